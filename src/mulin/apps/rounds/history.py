@@ -1,4 +1,4 @@
-"""What a resident answered on rounds, as items of her history; the contact record has the visits themselves."""
+"""A resident's answers on rounds, as items of the resident's history; the visits are in the contact record."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from mulin.core.people.models import Person
 
 
 def _list_answer_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    tried = Stop.objects.filter(build_resident_filter(person), noted_at__isnull=False).select_related("round")
-    stops = list(gate.filter_visible(tried, viewer, "list").order_by("-noted_at", "-pk")[:most])
+    tried_stops = Stop.objects.filter(build_resident_filter(person), noted_at__isnull=False).select_related("round")
+    stops = list(gate.filter_visible(tried_stops, viewer, "list").order_by("-noted_at", "-pk")[:most])
     facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
 
     for progress in load_progress(stops).values():

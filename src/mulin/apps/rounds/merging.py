@@ -9,7 +9,7 @@ from mulin.core.people.merging import MergeContext, MergeRules
 
 
 def _join_stops(work: MergeContext) -> None:
-    """Give the kept record's stop the attempts and replies of the other's; that stop stays behind, empty."""
+    """Move the attempts and replies of the merged record's stops to the kept record's; the emptied stops remain."""
     kept_stops = {stop.round_id: stop for stop in Stop.objects.filter(person=work.kept)}
     for stop in Stop.objects.filter(person=work.other, round__in=kept_stops).order_by("pk"):
         work.update_rows(stop.attempts.all(), stop=kept_stops[stop.round_id])

@@ -86,7 +86,7 @@ class Round(models.Model):
 
     @property
     def takes_replies(self) -> bool:
-        """Whether residents can answer by themselves; nobody confirms her own hand-out."""
+        """Whether residents can answer by themselves; they cannot confirm their own hand-outs."""
         is_about_residents = self.kind != self.Kind.HANDOUT and self.target != self.Target.BUILDINGS
         return self.closed_at is None and is_about_residents and bool(self.questions)
 
@@ -132,7 +132,7 @@ class Stop(models.Model):
 
     @property
     def door_key(self) -> tuple[int, int | None]:
-        """What the stops at one door share; a person without a door is a door of her own."""
+        """The key that the stops at one door share; a person whose door is unknown counts as a separate door."""
         return self.home.pk, None if self.home.kind == PlaceKind.DOOR else self.person_id
 
     @property
@@ -182,26 +182,26 @@ class Answer(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     attempt = models.ForeignKey(Attempt, on_delete=models.CASCADE, related_name="answers")
-    question = models.CharField(max_length=20)
+    question = models.CharField(max_length=20)  # the key of a `RoundQuestion`
     value = models.TextField()
     note = models.CharField(max_length=200, blank=True)
     at = models.DateTimeField()
     sealed = models.BinaryField(default=b"")
     state = models.CharField(max_length=8, choices=State.choices, blank=True)
-    problem = models.CharField(max_length=200, blank=True)
-    report_number = models.CharField(max_length=40, blank=True)
+    problem = models.CharField(max_length=200, blank=True)  # why the answer was refused
+    report_number = models.CharField(max_length=40, blank=True)  # of the report that a fault led to
     replaced = models.BooleanField(default=False)
 
 
 class Reply(models.Model):
-    """A resident's own answers, encrypted, until a worker confirms them; `stop` is the target that she seems to be."""
+    """A resident's own answers, encrypted, until a worker confirms them; `stop` is the sender's likely target."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     round = models.ForeignKey(Round, on_delete=models.CASCADE, related_name="replies")
     stop = models.ForeignKey(Stop, on_delete=models.CASCADE, null=True, blank=True, related_name="replies")
     name = models.CharField(max_length=120)
     door = models.CharField(max_length=60, blank=True)
-    by_card = models.BooleanField(default=False)
+    by_card = models.BooleanField(default=False)  # sent by a signed-in resident, not through the group's link
     needs_help = models.BooleanField(default=False)
     sealed = models.BinaryField()
     received_at = models.DateTimeField()

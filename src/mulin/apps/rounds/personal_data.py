@@ -24,7 +24,7 @@ SHARED = gettext_lazy("这是全户共同的记录，已删除您的姓名，其
 
 
 def _select_shared_stops(person: Person) -> QuerySet[Stop]:
-    """Return the stops of her household and her door at which something was noted."""
+    """Return the stops of the person's household and door at which something was noted."""
     return Stop.objects.filter(build_resident_filter(person), person=None).exclude(outcome="")
 
 
@@ -34,7 +34,7 @@ def _select_replies(person: Person) -> QuerySet[Reply]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("上门任务")
+    section_name = _("上门任务")
     stops = list(
         (Stop.objects.filter(person=person) | _select_shared_stops(person)).select_related("round").order_by("pk")
     )
@@ -43,12 +43,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for progress in load_progress(stops).values():
         stop = progress.stop
         parts = (stop.round.title, stop.get_outcome_display(), describe_answers(stop.round, progress.answers, facts))
-        stays = "" if stop.person_id else str(SHARED)
-        when = stop.noted_at or stop.round.made_at
-        yield PersonalDataRow(when, stop.round.purpose_text, " ".join(filter(None, parts)), where, stays)
+        retention_note = "" if stop.person_id else str(SHARED)
+        noted_at = stop.noted_at or stop.round.made_at
+        yield PersonalDataRow(
+            noted_at, stop.round.purpose_text, " ".join(filter(None, parts)), section_name, retention_note
+        )
 
     for reply in _select_replies(person).select_related("round").order_by("pk"):
-        yield PersonalDataRow(reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, where)
+        yield PersonalDataRow(reply.received_at, _("本人填写的回答（待社区确认）"), reply.round.title, section_name)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -60,17 +62,19 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     shared_count = _select_shared_stops(person).count()
     own_stops = Stop.objects.filter(person=person)
-    gone_count = _select_replies(person).delete()[0] + own_stops.count()
+    deleted_count = _select_replies(person).delete()[0] + own_stops.count()
     own_stops.delete()
 
-    # She may have signed for somebody at her door.
+    # The person may have signed for somebody else at the same door.
     at_door = Q(attempt__stop__place=person.place_id) | Q(attempt__stop__person__place=person.place_id)
-    named = Q(value__contains=person.name) | Q(note__contains=person.name)
+    contains_name = Q(value__contains=person.name) | Q(note__contains=person.name)
     if len(person.name) > 1:
-        redacted = {column: Replace(column, Value(person.name), Value(REDACTED_NAME)) for column in ("value", "note")}
-        Answer.objects.filter(at_door, named).update(**redacted)
+        redacted_columns = {
+            column: Replace(column, Value(person.name), Value(REDACTED_NAME)) for column in ("value", "note")
+        }
+        Answer.objects.filter(at_door, contains_name).update(**redacted_columns)
 
-    return ErasureResult(gone_count, ((shared_count, str(SHARED)),) if shared_count else ())
+    return ErasureResult(deleted_count, ((shared_count, str(SHARED)),) if shared_count else ())
 
 
 def register_personal_data() -> None:

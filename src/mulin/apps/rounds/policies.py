@@ -1,4 +1,4 @@
-"""Permissions of rounds: the care workers of the community, and a resident for her own stops."""
+"""Permissions of rounds: the community's care workers see all stops, and residents their own."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ OWN = "own"
 
 
 class StopPolicy:
-    """Access to stops: the workers where the target is now; for the purpose `own`, who is or lives in that target."""
+    """Access to stops: for the workers where the target is now, and with the purpose `own` for its residents."""
 
     def visible(self, rows: QuerySet[Stop], viewer: Viewer, purpose: str) -> QuerySet[Stop]:
         if purpose == OWN:

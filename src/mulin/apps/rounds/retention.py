@@ -25,13 +25,13 @@ def _select_expired_earlier_rounds(now: datetime, days: int) -> QuerySet[Round]:
 
 
 def register_retention() -> None:
-    own_period = _("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）")
+    own_period_ground = _("保存期限在创建任务时设定，期满次日删除（个人信息保护法第十九条）")
     retention.register(
         RetentionCategory(
             "rounds.answers",
             _("超过保存期限的上门任务"),
             1,
-            own_period,
+            own_period_ground,
             _select_expired_rounds,
             retention.delete_rows,
             most=1,

@@ -55,4 +55,5 @@ def open_phone_part(sealed: bytes, phone_key: str) -> bytes:
             return cipher.decrypt(sealed[:NONCE_BYTES], sealed[NONCE_BYTES:], None)
         except (InvalidTag, ValueError):
             continue
+
     raise Refusal(_("加密密钥已更换，无法读取这份回答，请重新询问。"))

@@ -1,4 +1,4 @@
-"""Residents' pages of rounds: what was noted about her, and answering with her card or through the group's link."""
+"""Residents' pages of rounds: what was noted about them, and answering when signed in or through the group's link."""
 
 from __future__ import annotations
 
@@ -36,28 +36,35 @@ REPLIES_PER_HOUR = 120  # from one address, which a whole estate may share
 PREFIX = "reply"
 
 
-def _show_refusal(refusal: Refusal | None, sender: TokenForm, answers: AnswersForm) -> None:
+def _show_refusal(refusal: Refusal | None, sender_form: TokenForm, answers_form: AnswersForm) -> None:
     if isinstance(refusal, AnswerRefusal):
-        answers.add_error(refusal.question, str(refusal))
+        answers_form.add_error(refusal.question, str(refusal))
     elif refusal:
-        sender.add_error(None, str(refusal))
+        sender_form.add_error(None, str(refusal))
 
 
-def _render_reply_form(request: Request, round_: Round, sender: TokenForm, answers: AnswersForm) -> HttpResponse:
-    context = {"round": round_, "home": get_community_title(round_.place_path), "sender": sender, "form": answers}
+def _render_reply_form(
+    request: Request, round_: Round, sender_form: TokenForm, answers_form: AnswersForm
+) -> HttpResponse:
+    context = {
+        "round": round_,
+        "home": get_community_title(round_.place_path),
+        "sender": sender_form,
+        "form": answers_form,
+    }
     return render(request, "rounds/reply_form.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(signed_in=True)
 def show_own_rounds(request: Request) -> HttpResponse:
-    """Show a resident what she is being asked, and what was noted about her."""
+    """Show the resident's open questions, and what was noted on earlier visits."""
     get_signed_in_resident(request.viewer)
     return render(request, "rounds/own.html", {"stops": list_own_stops(request.viewer)})
 
 
 @declare_page_access(signed_in=True, post=True)
 def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
-    """Take the answers of a resident who is signed in; she is shown what the roll says of her."""
+    """Take the answers of a signed-in resident, who is shown the roll's values to confirm."""
     viewer = request.viewer
     now = timezone.now()
     person = get_signed_in_resident(viewer)
@@ -66,33 +73,34 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
         messages.warning(request, _("本次登记已结束。"))
         return redirect("rounds:own")
 
-    herself = viewer.with_grant("people.edit", person.place_path).with_grant(SENSITIVE, person.place_path)
-    roll = load_roll_values([stop], herself, now, log=False)
+    # The grants only serve to load the resident's own values from the roll.
+    viewer_with_grants = viewer.with_grant("people.edit", person.place_path).with_grant(SENSITIVE, person.place_path)
+    roll = load_roll_values([stop], viewer_with_grants, now, log=False)
     sheet = replace(build_answer_sheet(stop, roll, stop.asked_questions), by_resident=True)
     data = request.POST if request.method == "POST" else None
-    sender = TokenForm(data)
-    answers = AnswersForm(data, sheet=sheet, prefix=PREFIX)
+    sender_form = TokenForm(data)
+    answers_form = AnswersForm(data, sheet=sheet, prefix=PREFIX)
 
-    if sender.is_valid() and answers.is_valid():
-        with catch_refusal() as tried:
+    if sender_form.is_valid() and answers_form.is_valid():
+        with catch_refusal() as attempt:
             receive_reply(
                 round_=stop.round,
                 own_stop=stop,
                 name=person.name,
                 door=person.place.name,
-                answers=answers.read_answers(),
+                answers=answers_form.read_answers(),
                 now=now,
-                key=sender.cleaned_data["key"],
+                key=sender_form.cleaned_data["key"],
             )
             messages.success(request, _("已收到，谢谢您。社区确认后就不再上门询问这些问题。"))
             return redirect("rounds:own")
-        _show_refusal(tried.refusal, sender, answers)
-    return _render_reply_form(request, stop.round, sender, answers)
+        _show_refusal(attempt.refusal, sender_form, answers_form)
+    return _render_reply_form(request, stop.round, sender_form, answers_form)
 
 
 @declare_page_access(everybody=True, post=True)
 def reply_by_link(request: Request, code: str) -> HttpResponse:
-    """Take anybody's answers. The page shows nothing that is stored, not even whether she is on the round."""
+    """Take anybody's answers. The page shows nothing that is stored, not even whether the sender is on the round."""
     now = timezone.now()
     round_ = Round.objects.filter(link_code=code).first()
     if round_ is None:
@@ -102,15 +110,15 @@ def reply_by_link(request: Request, code: str) -> HttpResponse:
 
     sheet = AnswerSheet(questions=round_.questions, facts=get_asked_facts(round_.questions), by_resident=True)
     data = request.POST if request.method == "POST" else None
-    sender = SenderForm(data)
-    answers = AnswersForm(data, sheet=sheet, prefix=PREFIX)
+    sender_form = SenderForm(data)
+    answers_form = AnswersForm(data, sheet=sheet, prefix=PREFIX)
 
-    if sender.is_valid() and answers.is_valid():
-        with catch_refusal() as tried:
+    if sender_form.is_valid() and answers_form.is_valid():
+        with catch_refusal() as attempt:
             bucket = f"round-reply:{get_client_ip(request)}"
             is_allowed = consume_rate_limit_attempt(bucket, limit=REPLIES_PER_HOUR, window=timedelta(hours=1), now=now)
             require(is_allowed, _("当前填写人数较多，请稍后再试，或致电社区。"))
-            receive_reply(round_=round_, answers=answers.read_answers(), now=now, **sender.cleaned_data)
+            receive_reply(round_=round_, answers=answers_form.read_answers(), now=now, **sender_form.cleaned_data)
             return redirect(f"{request.path}?sent=1")
-        _show_refusal(tried.refusal, sender, answers)
-    return _render_reply_form(request, round_, sender, answers)
+        _show_refusal(attempt.refusal, sender_form, answers_form)
+    return _render_reply_form(request, round_, sender_form, answers_form)

@@ -18,43 +18,53 @@ State = Loan.State
 
 
 def _verify_loans() -> Iterator[int | Finding]:
-    book = Q(item__kind=ItemKind.BOOK)
-    free = Copy.objects.filter(~is_taken, item=OuterRef("item"), station=OuterRef("station"), state=Copy.State.KEPT)
-    wrong = {
-        "已借出或已预留，但未记录是哪一件": Q(copy=None) & (Q(state=State.OUT) | (Q(state=State.READY) & book)),
+    is_book = Q(item__kind=ItemKind.BOOK)
+    free_copies = Copy.objects.filter(
+        ~is_taken, item=OuterRef("item"), station=OuterRef("station"), state=Copy.State.KEPT
+    )
+    fault_conditions = {
+        "已借出或已预留，但未记录是哪一件": Q(copy=None) & (Q(state=State.OUT) | (Q(state=State.READY) & is_book)),
         "所借的馆藏不属于该条目": Q(copy__isnull=False) & ~Q(copy__item=F("item")),
         "在借的馆藏同时记为遗失、剔除或运送中": Q(state__in=HOLDING_STATES, copy__isnull=False)
         & ~Q(copy__state__in=(Copy.State.KEPT, Copy.State.BROKEN)),
-        "有书在架，但读者仍在排队": Q(Exists(free), state=State.ASKED) & book,
+        "有书在架，但读者仍在排队": Q(Exists(free_copies), state=State.ASKED) & is_book,
         "借用已结束但缺少结束日期，无法按期匿名": Q(closed_at=None) & ~Q(state__in=OPEN_STATES),
     }
-    for what, rows in wrong.items():
-        yield from (Finding(str(uuid), what) for uuid in Loan.objects.filter(rows).values_list("uuid", flat=True))
-    held = Counter(
+    for fault, condition in fault_conditions.items():
+        yield from (Finding(str(uuid), fault) for uuid in Loan.objects.filter(condition).values_list("uuid", flat=True))
+
+    holder_counts = Counter(
         Loan.objects.filter(state__in=HOLDING_STATES, copy__isnull=False).values_list("copy", "copy__barcode")
     )
-    yield from (Finding(code, "同时借给或预留给两人") for (_key, code), count in held.items() if count > 1)
-    adrift = Copy.objects.filter(state=Copy.State.TRAVELLING, box__sent_at=None)
-    yield from (Finding(code, "记为运送中，但不在已发出的书箱内") for code in adrift.values_list("barcode", flat=True))
+    yield from (
+        Finding(barcode, "同时借给或预留给两人") for (_copy_id, barcode), count in holder_counts.items() if count > 1
+    )
+
+    stray_copies = Copy.objects.filter(state=Copy.State.TRAVELLING, box__sent_at=None)
+    yield from (
+        Finding(barcode, "记为运送中，但不在已发出的书箱内")
+        for barcode in stray_copies.values_list("barcode", flat=True)
+    )
     yield Loan.objects.count()
 
 
 def _verify_room_bookings() -> Iterator[int | Finding]:
     """Report room bookings that clash with a loan; other clashes are ignored, as meetings may be entered late."""
-    names = dict(Item.objects.exclude(facility=None).values_list("facility", "title"))
-    lent = Loan.objects.filter(item__kind=ItemKind.ROOM, state__in=HOLDING_STATES)
-    ours = {str(uuid) for uuid in lent.values_list("uuid", flat=True)}
-    if ours:
+    room_titles = dict(Item.objects.exclude(facility=None).values_list("facility", "title"))
+    room_loans = Loan.objects.filter(item__kind=ItemKind.ROOM, state__in=HOLDING_STATES)
+    loan_uuids = {str(uuid) for uuid in room_loans.values_list("uuid", flat=True)}
+    if loan_uuids:
         for room, taken in bookings.group_bookings_by_room(
-            names, **lent.aggregate(first=Min("starts_at"), last=Max("ends_at"))
+            room_titles, **room_loans.aggregate(first=Min("starts_at"), last=Max("ends_at"))
         ).items():
             for one, other in combinations(taken, 2):
-                if one.overlaps(other) and ours & {one.what, other.what}:
+                if one.overlaps(other) and loan_uuids & {one.what, other.what}:
                     yield Finding(
-                        names[room],
+                        room_titles[room],
                         f"同一时段重复预约：{bookings.describe_booking(one)}；{bookings.describe_booking(other)}",
                     )
-    yield len(names)
+
+    yield len(room_titles)
 
 
 def register_checks() -> None:

@@ -25,7 +25,9 @@ ENTRY_TEXTS = {
 def describe_station_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence for one register entry of a lending station."""
     names = {
-        key: known.translate_name(line.payload[key]) for key, known in TRANSLATED_NAMES.items() if key in line.payload
+        key: known_names.translate_name(line.payload[key])
+        for key, known_names in TRANSLATED_NAMES.items()
+        if key in line.payload
     }
     return str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names}, ""
 

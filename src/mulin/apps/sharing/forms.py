@@ -92,15 +92,16 @@ class ScanForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         """Add `scans` to the cleaned data: first the typed codes, then those read from the photo."""
-        data = super().clean() or {}
-        scans = self.split_input(data.get("code", "")) + (
-            _parse_or_raise_validation_error(scanning.read_barcodes_from_photo, data["photo"])
-            if data.get("photo")
+        cleaned_data = super().clean() or {}
+        scans = self.split_input(cleaned_data.get("code", "")) + (
+            _parse_or_raise_validation_error(scanning.read_barcodes_from_photo, cleaned_data["photo"])
+            if cleaned_data.get("photo")
             else []
         )
         if len(scans) > MOST_SCANS:
             raise forms.ValidationError(_("每次最多 300 个条码，请分批保存。"))
-        return data | {"scans": scans}
+
+        return cleaned_data | {"scans": scans}
 
 
 class BulkScanForm(ScanForm):
@@ -141,8 +142,10 @@ class ItemForm(QuerysetChoiceForm):
         unasked += ["picture"] if book and new else []
         for name in {*unasked, *(() if new else ("kind", "barcode", "count"))}:
             del self.fields[name]
+
         if book:
             self.fields["title"].label = _("书名")
+
         self.fields["title"].widget.attrs["autofocus"] = new
 
     def get_catalogue_details(self) -> dict[str, Any]:

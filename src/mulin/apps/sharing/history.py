@@ -16,8 +16,8 @@ from mulin.core.people.models import Person
 
 
 def _list_loan_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    rows = gate.filter_visible(Loan.objects.filter(person=person), viewer, "desk").select_related("item")
-    for loan in rows.order_by("-asked_at", "-pk")[:most]:
+    loans = gate.filter_visible(Loan.objects.filter(person=person), viewer, "desk").select_related("item")
+    for loan in loans.order_by("-asked_at", "-pk")[:most]:
         url = reverse("sharing:loan", args=[loan.uuid])
         yield HistoryItem(loan.asked_at, _("借用"), loan.item.title, loan.get_state_display(), url, icon="book-open")
 

@@ -43,12 +43,15 @@ def _list_waiting_loans(_now: datetime) -> QuerySet[Loan]:
 
 
 def _save_reservations_for_undo(work: DepartureContext) -> None:
-    rows = list(_list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk"))
-    for loan in rows:
-        promised = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
+    waiting_loans = list(
+        _list_waiting_loans(work.now).filter(person=work.person).select_related(*loans.JOINS).order_by("pk")
+    )
+    for loan in waiting_loans:
+        promised_ids = Loan.objects.filter(item=loan.item_id, state=State.READY).values_list("pk", flat=True)
         if loan.state == State.READY or loan.item.is_book:
-            work.add_undo_note([loan.pk, loan.state, sorted(promised) if loan.item.is_book else []])
-    for loan in {loan.series: loan for loan in rows}.values():
+            work.add_undo_note([loan.pk, loan.state, sorted(promised_ids) if loan.item.is_book else []])
+
+    for loan in {loan.series: loan for loan in waiting_loans}.values():
         if group := loan.group:
             work.notify_affected(
                 [
@@ -70,16 +73,17 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
 
 
 def _restore_reservations(work: DepartureUndoContext) -> None:
-    for key, state, promised in work.notes:
-        dropped = Loan.objects.filter(pk=key, state=State.DROPPED, why=Loan.Why.LEFT, person__left_on=None)
-        if (item := dropped.values_list("item", flat=True).first()) is None:
+    for loan_id, state, promised_ids in work.notes:
+        dropped_loan = Loan.objects.filter(pk=loan_id, state=State.DROPPED, why=Loan.Why.LEFT, person__left_on=None)
+        if (item_id := dropped_loan.values_list("item", flat=True).first()) is None:
             continue
-        lock_item(item)
-        loan = dropped.select_related(*loans.JOINS).get()
+
+        lock_item(item_id)
+        loan = dropped_loan.select_related(*loans.JOINS).get()
         if not loan.item.is_book:
             _restore_reserved_date(work, loan)
         else:
-            _restore_queue_position(work, loan, was_ready=state == State.READY, promised=promised)
+            _restore_queue_position(work, loan, was_ready=state == State.READY, promised=promised_ids)
 
 
 def _reopen_loan(loan: Loan, state: str) -> None:
@@ -95,13 +99,17 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     if not list_unavailable_reservation_dates(loan.item, [loan], loans.list_open_loans(loan.item), work.now):
         _reopen_loan(loan, State.READY)
         return
+
     loan.state = State.MISSED
     loan.why = Loan.Why.TAKEN
     loan.save()
     notices.notify_borrower(loan, notices.MISSED, work.now)
     work.replaced.add(str(loan.series))
-    said = _("%(day)s的%(thing)s期间已被他人预约，未能恢复，将通知本人。")
-    work.add_warning(said % {"day": format_short_date(to_local_date(loan.starts_at or work.now)), "thing": loan.item})
+
+    message = _("%(day)s的%(thing)s期间已被他人预约，未能恢复，将通知本人。")
+    work.add_warning(
+        message % {"day": format_short_date(to_local_date(loan.starts_at or work.now)), "thing": loan.item}
+    )
 
 
 def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
@@ -115,29 +123,40 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
     item = loan.item
     if not was_ready and kept_until < today:
         return
-    since = Loan.objects.filter(item=item, station=loan.station_id, state=State.READY).exclude(pk__in=promised)
-    behind = since.filter(asked_at__gte=loan.asked_at).select_related(*loans.JOINS).order_by("-asked_at", "-pk").first()
-    held = Loan.objects.filter(copy=loan.copy_id, state__in=OPEN_STATES)
-    still_free = (
-        was_ready and not held.exists() and Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
+
+    holds_since = Loan.objects.filter(item=item, station=loan.station_id, state=State.READY).exclude(pk__in=promised)
+    loan_behind = (
+        holds_since.filter(asked_at__gte=loan.asked_at)
+        .select_related(*loans.JOINS)
+        .order_by("-asked_at", "-pk")
+        .first()
     )
-    if behind and not still_free:
-        heard = (
-            delivery_records.list_delivered_notifications([notices.format_loan_reference(behind)])
+    copy_loans = Loan.objects.filter(copy=loan.copy_id, state__in=OPEN_STATES)
+    is_copy_free = (
+        was_ready
+        and not copy_loans.exists()
+        and Copy.objects.filter(pk=loan.copy_id or 0, state=Copy.State.KEPT).exists()
+    )
+
+    if loan_behind and not is_copy_free:
+        was_notified = (
+            delivery_records.list_delivered_notifications([notices.format_loan_reference(loan_behind)])
             .filter(at__gte=work.since)
             .exists()
         )
-        if was_ready or not heard:
-            loan.copy_id = behind.copy_id
-            still_free = was_ready
-            _requeue_loan(behind, today + QUEUE_PERIOD, work.now, tell=heard)
-    if still_free and kept_until >= today:
+        if was_ready or not was_notified:
+            loan.copy_id = loan_behind.copy_id
+            is_copy_free = was_ready
+            _requeue_loan(loan_behind, today + QUEUE_PERIOD, work.now, tell=was_notified)
+
+    if is_copy_free and kept_until >= today:
         _reopen_loan(loan, State.READY)
     else:
         loan.copy = None
         loan.due_on = today + QUEUE_PERIOD if was_ready else kept_until
         loan.untold = False
         _reopen_loan(loan, State.ASKED)
+
     assign_free_copies(item, work.now)
     if was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists():
         notices.withdraw_loan_notices(loan, work.now)
@@ -158,47 +177,52 @@ def _requeue_loan(loan: Loan, until: date, now: datetime, *, tell: bool) -> None
 
 def drop_merged_duplicate_requests(work: MergeContext) -> None:
     """Drop a merged person's duplicate requests, keeping the one on loan, else approved, else the earliest."""
-    better = [State.OUT, State.READY, State.ASKED]
-    seen = set()
-    rows = Loan.objects.filter(person__in=(work.kept, work.other), state__in=OPEN_STATES).order_by("asked_at", "pk")
-    for loan in sorted(rows, key=lambda loan: better.index(State(loan.state))):
-        wanted = (loan.item_id, loan.starts_at, loan.ends_at)
-        if wanted in seen and loan.state in WAITING_STATES:
+    states_by_priority = [State.OUT, State.READY, State.ASKED]
+    seen_requests = set()
+    open_loans = Loan.objects.filter(person__in=(work.kept, work.other), state__in=OPEN_STATES).order_by(
+        "asked_at", "pk"
+    )
+
+    for loan in sorted(open_loans, key=lambda loan: states_by_priority.index(State(loan.state))):
+        request_key = (loan.item_id, loan.starts_at, loan.ends_at)
+        if request_key in seen_requests and loan.state in WAITING_STATES:
             lock_item(loan.item_id)
             work.update_rows(Loan.objects.filter(pk=loan.pk), state=State.DROPPED.value, closed_at=work.now)
             if not Loan.objects.filter(series=loan.series, state__in=OPEN_STATES).exists():
                 notices.withdraw_loan_notices(loan, work.now)
-        seen.add(wanted)
+        seen_requests.add(request_key)
 
 
 def assign_copies_after_merge(work: MergeContext) -> None:
     """Give the next reader a book copy that was freed by merging two duplicate resident records."""
-    freed = Loan.objects.filter(person=work.kept, item__kind=ItemKind.BOOK, closed_at=work.now)
-    for key in sorted(set(freed.values_list("item", flat=True))):
-        assign_free_copies(lock_item(key), work.now)
+    dropped_loans = Loan.objects.filter(person=work.kept, item__kind=ItemKind.BOOK, closed_at=work.now)
+    for item_id in sorted(set(dropped_loans.values_list("item", flat=True))):
+        assign_free_copies(lock_item(item_id), work.now)
 
 
 def requeue_after_unmerge(work: MergeContext) -> None:
     """Requeue a loan request after a merge of residents is undone, if its copy or date has been given away."""
-    rows = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(*loans.JOINS)
-    for loan in rows.order_by("item", "-pk"):
+    ready_loans = Loan.objects.filter(person__in=(work.kept, work.other), state=State.READY).select_related(
+        *loans.JOINS
+    )
+    for loan in ready_loans.order_by("item", "-pk"):
         item = lock_item(loan.item_id)
-        others = [one for one in loans.list_open_loans(item) if one.pk != loan.pk]
-        if item.is_book and any(one.copy_id == loan.copy_id for one in others):
+        other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
+        if item.is_book and any(other.copy_id == loan.copy_id for other in other_loans):
             _requeue_loan(loan, to_local_date(work.now) + QUEUE_PERIOD, work.now, tell=True)
             assign_free_copies(item, work.now)
         elif (
             item.kind != ItemKind.ROOM
             and not item.is_book
-            and list_unavailable_reservation_dates(item, [loan], others, work.now)
+            and list_unavailable_reservation_dates(item, [loan], other_loans, work.now)
         ):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
 
 
 def _describe_departing_person_requests(person: Person, now: datetime) -> Iterator[str]:
-    if n := _list_waiting_loans(now).filter(person=person).values("series").distinct().count():
-        yield _("图书和物品预约：%(n)s 项") % {"n": n}
+    if request_count := _list_waiting_loans(now).filter(person=person).values("series").distinct().count():
+        yield _("图书和物品预约：%(n)s 项") % {"n": request_count}
 
 
 life_events.register(

@@ -147,10 +147,10 @@ class Loan(models.Model):
         """The latest reminder queued for a loan's current due day."""
 
         NONE = 0
-        MOVED = 1
-        BEFORE = 2
-        AFTER = 3
-        AGAIN = 4
+        MOVED = 1  # the due day was moved
+        BEFORE = 2  # shortly before the due day
+        AFTER = 3  # the day after it
+        AGAIN = 4  # two weeks after it
 
     uuid = models.UUIDField(unique=True, default=uuid4)
     series = models.UUIDField(default=uuid4, db_index=True)
@@ -230,7 +230,7 @@ class Rule(models.Model):
     renewals = models.PositiveSmallIntegerField()
     least_age = models.PositiveSmallIntegerField()
     starts_on = models.DateField()
-    source = models.CharField(max_length=200)
+    source = models.CharField(max_length=200)  # the regulation or decision behind the rule
     set_by = models.CharField(max_length=60)
 
 

@@ -18,14 +18,15 @@ TITLES_NAMED = 6
 
 def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper story about the books added in the period, if there are any."""
-    rows = catalogue.list_new_books(span.path, span.since, span.until)
-    if not (count := rows.count()):
+    new_copies = catalogue.list_new_books(span.path, span.since, span.until)
+    if not (count := new_copies.count()):
         return
-    latest = list(rows[: 10 * TITLES_NAMED])
-    titles = "".join(list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest))[:TITLES_NAMED])
-    where = "、".join(sorted(set(rows.order_by().values_list("station__facility__name", flat=True))))
+
+    latest_copies = list(new_copies[: 10 * TITLES_NAMED])
+    titles = "".join(list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest_copies))[:TITLES_NAMED])
+    stations_text = "、".join(sorted(set(new_copies.order_by().values_list("station__facility__name", flat=True))))
     text = (
-        f"{where}新上架{format_chinese_count(count)}本书，有{titles}。",
+        f"{stations_text}新上架{format_chinese_count(count)}本书，有{titles}。",
         "凭邻里卡或报姓名、门牌即可借阅。出行不便的居民可来电预约，由邻居送书上门。",
     )
     link = reverse("sharing:catalogue")

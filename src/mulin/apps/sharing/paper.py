@@ -36,22 +36,25 @@ def _build_pdf_header(station: Station) -> dict[str, Any]:
     return {"community": str(station), "phone": stations.get_station_phone(station), "english": is_english_active()}
 
 
-def _render_list_pdf(station: Station, file: str, now: datetime, discloses: Disclosure, **said: Any) -> HttpResponse:
-    piece = typeset.ListSheet(day=to_local_date(now), **_build_pdf_header(station), **said)
-    return render_pdf_response("list", piece, file=file, place_path=station.place_path, discloses=discloses)
+def _render_list_pdf(
+    station: Station, file: str, now: datetime, discloses: Disclosure, **sheet_fields: Any
+) -> HttpResponse:
+    sheet = typeset.ListSheet(day=to_local_date(now), **_build_pdf_header(station), **sheet_fields)
+    return render_pdf_response("list", sheet, file=file, place_path=station.place_path, discloses=discloses)
 
 
 def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     """Render the PDF of overdue loans, one row per borrower; only a worker's copy has telephone numbers."""
-    rows = gate.filter_visible(
+    overdue_loans = gate.filter_visible(
         Loan.objects.filter(loans.build_overdue_filter(to_local_date(now)), station=station), viewer, "desk"
     )
-    by_person: dict[Person, list[Loan]] = {}
-    for loan in rows.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
+    loans_by_person: dict[Person, list[Loan]] = {}
+    for loan in overdue_loans.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
-            by_person.setdefault(loan.person, []).append(loan)
-    require(by_person, _("暂无逾期未还的记录。"))
-    rings = viewer.can(stations.LEND_PERMISSION, station.place_path)
+            loans_by_person.setdefault(loan.person, []).append(loan)
+
+    require(loans_by_person, _("暂无逾期未还的记录。"))
+    shows_phones = viewer.can(stations.LEND_PERMISSION, station.place_path)
     table = [
         (
             " ".join(
@@ -61,25 +64,27 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
                     _("（已不在本地居住）") if person.left_on else "",
                 ]
             ),
-            (person.phone or _("未留电话")) if rings else "",
+            (person.phone or _("未留电话")) if shows_phones else "",
             " ".join(str(loan.item) for loan in hers)[:2000],
             format_short_date(hers[0].due_on),
             "",
         )
-        for person, hers in by_person.items()
+        for person, hers in loans_by_person.items()
     ]
     heads = ((_("借用人"), 5), (_("电话"), 6), (_("图书或物品"), 9), (_("到期日"), 4), (_("催还结果"), 4))
     intro = [_("仅作提醒，不收罚款。借用内容只告知本人，本名单用后请销毁。")]
-    intro += [] if rings else [_("电话号码仅在社工打印的名单上显示。")]
-    discloses = Disclosure(
-        [one.uuid for one in by_person], "phone" if rings else "loans", gettext_noop("打电话提醒归还")
+    intro += [] if shows_phones else [_("电话号码仅在社工打印的名单上显示。")]
+    disclosure = Disclosure(
+        [person.uuid for person in loans_by_person],
+        "phone" if shows_phones else "loans",
+        gettext_noop("打电话提醒归还"),
     )
     columns = [Column(*head) for head in heads]
     return _render_list_pdf(
         station,
         "late",
         now,
-        discloses,
+        disclosure,
         title=_("催还名单"),
         columns=columns,
         rows=table,
@@ -100,38 +105,43 @@ def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
 
 def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
     """Render a large-print PDF of a person's open loans and due dates, with each station's hours."""
-    by_station: dict[Station, list[typeset.Step]] = {}
-    for loan, times in loans.group_loans_by_request(one for one in rows if one.state in OPEN_STATES):
-        by_station.setdefault(loan.station, []).append(_build_receipt_line(loan, times))
+    steps_by_station: dict[Station, list[typeset.Step]] = {}
+    for loan, times in loans.group_loans_by_request(loan for loan in rows if loan.state in OPEN_STATES):
+        steps_by_station.setdefault(loan.station, []).append(_build_receipt_line(loan, times))
+
     blocks: list[Any] = [typeset.Paragraph(person.name)]
-    for station, steps in by_station.items():
+    for station, steps in steps_by_station.items():
         hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
         blocks += [typeset.Heading(str(station)), typeset.Steps(steps), typeset.Paragraph(hours)]
-    blocks.append(typeset.Paragraph(_("如不能按时归还，可来电续借。") if by_station else _("暂无在借的图书或物品。")))
-    first = next(iter(by_station), None)
-    path = first.place_path if first else person.place_path
-    piece = typeset.LargePrint(
+
+    blocks.append(
+        typeset.Paragraph(_("如不能按时归还，可来电续借。") if steps_by_station else _("暂无在借的图书或物品。"))
+    )
+
+    first_station = next(iter(steps_by_station), None)
+    path = first_station.place_path if first_station else person.place_path
+    receipt = typeset.LargePrint(
         title=_("借书条"),
         blocks=blocks,
         community=get_community_title(path),
-        phone=stations.get_station_phone(first)
-        if first
+        phone=stations.get_station_phone(first_station)
+        if first_station
         else choose_duty_phone(find_community_of_path(path), find_subdistrict()),
         printed=to_local_date(now),
         english=is_english_active(),
     )
-    discloses = Disclosure([person.uuid], "loans", gettext_noop("打印借书条"))
-    return render_pdf_response("large_print", piece, file="borrowed", place_path=path, discloses=discloses)
+    disclosure = Disclosure([person.uuid], "loans", gettext_noop("打印借书条"))
+    return render_pdf_response("large_print", receipt, file="borrowed", place_path=path, discloses=disclosure)
 
 
 def render_copy_labels(copies: Sequence[Copy], station: Station) -> HttpResponse:
     """Render a PDF with a barcode and spine label for each copy."""
     require(copies, _("该批次没有可打印的标签，请核对日期和批次。"))
-    pieces = [
+    labels = [
         typeset.Label(title=copy.item.title[:40], owner=str(station), code=copy.barcode, spine=copy.item.call_number)
         for copy in copies
     ]
-    return render_pdf_response("label", pieces, file="labels", discloses=NOBODY)
+    return render_pdf_response("label", labels, file="labels", discloses=NOBODY)
 
 
 def render_box_labels(box: Box, station: Station) -> HttpResponse:
@@ -146,15 +156,16 @@ def render_box_labels(box: Box, station: Station) -> HttpResponse:
 
 def render_new_books_poster(station: Station, address: str, now: datetime) -> HttpResponse:
     """Render a poster of the books that a station added in the last two months."""
-    rows = catalogue.list_new_books(station.place_path, now - NEW_BOOK_PERIOD, now).filter(station=station)
-    items = list(dict.fromkeys(copy.item for copy in rows[: 10 * MOST_NEW]))[:MOST_NEW]
+    new_copies = catalogue.list_new_books(station.place_path, now - NEW_BOOK_PERIOD, now).filter(station=station)
+    items = list(dict.fromkeys(copy.item for copy in new_copies[: 10 * MOST_NEW]))[:MOST_NEW]
     require(items, _("近两个月没有新书入库。"))
+
     blocks: list[Any] = [
         typeset.Steps([typeset.Step(str(item), f"{item.author} {item.call_number}"[-60:], "line") for item in items]),
         typeset.Paragraph(opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))),
         typeset.Paragraph(_("出行不便的居民可来电预约，由邻居送书上门。")),
     ]
-    piece = typeset.LargePrint(
+    poster = typeset.LargePrint(
         title=_("新书上架"),
         blocks=blocks,
         printed=to_local_date(now),
@@ -162,14 +173,14 @@ def render_new_books_poster(station: Station, address: str, now: datetime) -> Ht
         points=20,
         **_build_pdf_header(station),
     )
-    return render_pdf_response("large_print", piece, file="new-books", place_path=station.place_path, discloses=NOBODY)
+    return render_pdf_response("large_print", poster, file="new-books", place_path=station.place_path, discloses=NOBODY)
 
 
 def render_missing_copies(stocktake: Stocktake, now: datetime) -> HttpResponse:
     """Render the PDF of the copies that a stocktake has not yet found, in shelf order."""
     rows = [
-        (one.item.call_number, one.item.title, one.barcode, "")
-        for one in stocktaking.list_missing_copies(stocktake)[:MOST_ROWS]
+        (copy.item.call_number, copy.item.title, copy.barcode, "")
+        for copy in stocktaking.list_missing_copies(stocktake)[:MOST_ROWS]
     ]
     require(rows, _("已全部盘到。"))
     columns = [Column(_("索书号"), 3), Column(_("名称"), 7), Column(_("条码"), 3), Column(_("已找到"), 2)]

@@ -47,13 +47,14 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
     """Cancel a person's requests and anonymise all the loans; anything still borrowed stays out, unnamed."""
-    hers = Loan.objects.filter(person=person)
-    for loan in hers.filter(state__in=WAITING_STATES).order_by("item"):
+    own_loans = Loan.objects.filter(person=person)
+    for loan in own_loans.filter(state__in=WAITING_STATES).order_by("item"):
         item = lock_item(loan.item_id)
         close_loan(loan, Loan.State.DROPPED, now)
         assign_free_copies(item, now)
-    private_notices.delete_notifications_about([notices.format_loan_reference(loan) for loan in hers])
-    return ErasureResult(hers.update(**ANONYMIZED_FIELDS) + Turn.objects.filter(person=person).delete()[0])
+
+    private_notices.delete_notifications_about([notices.format_loan_reference(loan) for loan in own_loans])
+    return ErasureResult(own_loans.update(**ANONYMIZED_FIELDS) + Turn.objects.filter(person=person).delete()[0])
 
 
 def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:
@@ -65,25 +66,28 @@ def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
 
     A loan of a thing in this year leaves a `Turn` row for fair turns; a loan of a book leaves nothing.
     """
-    turns = [loan for loan in rows if loan.state in LENT_STATES and not loan.group_id and loan.starts_at]
+    personal_uses = [loan for loan in rows if loan.state in LENT_STATES and not loan.group_id and loan.starts_at]
     Turn.objects.bulk_create(
         Turn(item_id=loan.item_id, person_id=loan.person_id, year=to_local_date(now).year)
-        for loan in turns
+        for loan in personal_uses
         if loan.person_id and loan.starts_at and to_local_date(loan.starts_at).year == to_local_date(now).year
     )
-    gone = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**ANONYMIZED_FIELDS)
-    named = Loan.objects.filter(series__in={loan.series for loan in rows}, person__isnull=False)
-    running = set(named.values_list("series", flat=True))
+
+    anonymized_count = Loan.objects.filter(pk__in=[loan.pk for loan in rows]).update(**ANONYMIZED_FIELDS)
+
+    still_named = Loan.objects.filter(series__in={loan.series for loan in rows}, person__isnull=False)
+    named_series = set(still_named.values_list("series", flat=True))
     # The dates of a request share their messages, so these go only with the last date that names the borrower.
-    ended = [loan for loan in rows if loan.series not in running]
+    ended_loans = [loan for loan in rows if loan.series not in named_series]
     private_notices.delete_notifications_about(
         [
-            *map(notices.format_loan_reference, ended),
-            *(arrangement_checks.format_setback_reference(str(loan.series)) for loan in ended),
+            *map(notices.format_loan_reference, ended_loans),
+            *(arrangement_checks.format_setback_reference(str(loan.series)) for loan in ended_loans),
         ]
     )
+
     reminders.delete_loan_reminders(rows)
-    return gone
+    return anonymized_count
 
 
 def _list_expired_item_usage_records(now: datetime, days: int) -> QuerySet[Turn]:
@@ -102,6 +106,7 @@ def register_personal_data() -> None:
         rank=43,
         busy=lambda: Loan.objects.filter(state__in=OPEN_STATES, person__isnull=False).values("person"),
     )
+
     moves = ("sharing.Loan.person", "sharing.Turn.person")
     merging.register(
         "sharing",
@@ -109,19 +114,21 @@ def register_personal_data() -> None:
             moves, settle=drop_merged_duplicate_requests, joined=assign_copies_after_merge, parted=requeue_after_unmerge
         ),
     )
-    source = gettext_lazy("借阅信息受法律保护（《公共图书馆法》第四十三条）；自归还之日起算，天数为本地规定")
+
+    ground = gettext_lazy("借阅信息受法律保护（《公共图书馆法》第四十三条）；自归还之日起算，天数为本地规定")
     retention.register(
         RetentionCategory(
             "sharing.borrowers",
             gettext_lazy("借用人信息"),
             RETENTION_DAYS,
-            source,
+            ground,
             _list_expired_loans,
             _anonymize_loans,
         )
     )
-    source = gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定")
+
+    ground = gettext_lazy("仅用于确定当年的优先顺序；自年底起算，天数为本地规定")
     title = gettext_lazy("每年借用工具、车辆和场地的次数")
     retention.register(
-        RetentionCategory("sharing.turns", title, 1, source, _list_expired_item_usage_records, retention.delete_rows)
+        RetentionCategory("sharing.turns", title, 1, ground, _list_expired_item_usage_records, retention.delete_rows)
     )

@@ -1,4 +1,4 @@
-"""What take-downs must know of the catalogue."""
+"""The catalogue's public texts, registered so that they can be taken down."""
 
 from __future__ import annotations
 

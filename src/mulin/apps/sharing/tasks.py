@@ -21,10 +21,10 @@ from mulin.core.records import tasks
 ASKED = Q(state=Loan.State.ASKED) & ~Q(item__kind=ItemKind.BOOK)
 
 
-def _group_loans_by_station(viewer: Viewer, rows: Q) -> QuerySet[Any]:
+def _group_loans_by_station(viewer: Viewer, condition: Q) -> QuerySet[Any]:
     """Return one row for each station with matching loans; the task takes the earliest loan's day."""
     return (
-        Loan.objects.filter(viewer.build_scope_filter(LEND_PERMISSION, "station__place_path"), rows)
+        Loan.objects.filter(viewer.build_scope_filter(LEND_PERMISSION, "station__place_path"), condition)
         .values("station")
         .annotate(Min("pk"))
     )
@@ -39,7 +39,7 @@ def _make_station_url_builder(name: str, query: str = "") -> Callable[[str], str
 
 
 def register_tasks() -> None:
-    station: dict[str, Any] = {
+    station_columns: dict[str, Any] = {
         "text": "station__facility__name",
         "key": "station__uuid",
         "place": "station__place_path",
@@ -53,7 +53,7 @@ def register_tasks() -> None:
             day=Min("asked_at"),
             due=lambda day: day + timedelta(days=1),
             url=_make_station_url_builder("loans", "?pile=asked"),
-            **station,
+            **station_columns,
         ),
         tasks.TaskType(
             "sharing.late",
@@ -64,7 +64,7 @@ def register_tasks() -> None:
             due=lambda day: day + timedelta(days=14),
             url=_make_station_url_builder("loans", "?pile=late"),
             covers=("sharing.Loan.due_on", "sharing.Loan.ends_at"),
-            **station,
+            **station_columns,
         ),
         tasks.TaskType(
             "sharing.box",

@@ -26,22 +26,28 @@ def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
 
 
 def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    out = loan.out_at or writer.now
-    until = loan.closed_at or writer.now
-    require(out <= until, _("归还时间不能早于借出时间。"))
-    others = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT_STATES).exclude(pk=loan.pk)
-    overlapping = others.filter(Q(closed_at=None) | Q(closed_at__gt=out), out_at__lt=until)
-    require(not overlapping.exists(), _("该时段内此件已记为借给他人，请先更正那条记录。"))
+    lent_at = loan.out_at or writer.now
+    returned_at = loan.closed_at or writer.now
+    require(lent_at <= returned_at, _("归还时间不能早于借出时间。"))
+
+    other_loans = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT_STATES).exclude(pk=loan.pk)
+    overlapping_loans = other_loans.filter(Q(closed_at=None) | Q(closed_at__gt=lent_at), out_at__lt=returned_at)
+    require(not overlapping_loans.exists(), _("该时段内此件已记为借给他人，请先更正那条记录。"))
+
     if "out_at" in was:
-        loan.asked_at = out if loan.asked_at == was["out_at"] else min(loan.asked_at, out)
+        loan.asked_at = lent_at if loan.asked_at == was["out_at"] else min(loan.asked_at, lent_at)
         if loan.starts_at == was["out_at"]:
-            loan.starts_at = out
+            loan.starts_at = lent_at
+
         if loan.item.is_book and not loan.renewals:  # the days of other things were agreed, and a renewal counts anew
-            last = get_lending_terms(loan.item, loan.station, to_local_date(out)).compute_last_day(to_local_date(out))
-            if (due := compute_due_date(loan.station, last, out)) != loan.due_on:
+            last = get_lending_terms(loan.item, loan.station, to_local_date(lent_at)).compute_last_day(
+                to_local_date(lent_at)
+            )
+            if (due := compute_due_date(loan.station, last, lent_at)) != loan.due_on:
                 reminders.withdraw_loan_reminder(loan, writer.now)
                 loan.due_on = due
                 loan.reminder = Loan.Reminder.NONE
+
     loan.save()
 
 

@@ -54,24 +54,28 @@ def show_catalogue(request: Request) -> HttpResponse:
     """Show the searchable catalogue of what can be borrowed where, and which stations are open now."""
     viewer = request.viewer
     now = timezone.now()
-    asked = request.GET
-    serving = list(stations.list_active_stations(to_local_date(now)))
-    at = next((one for one in serving if str(one.uuid) == asked.get("at")), None)
-    words = asked.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
-    kind = asked["kind"] if asked.get("kind") in ItemKind.values else ""
-    letter = asked["class"] if asked.get("class") in CLASSES else ""
-    rows = gate.filter_visible(
-        catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=at), viewer, "search"
+    query = request.GET
+    active_stations = list(stations.list_active_stations(to_local_date(now)))
+    chosen_station = next((station for station in active_stations if str(station.uuid) == query.get("at")), None)
+    words = query.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
+    kind = query["kind"] if query.get("kind") in ItemKind.values else ""
+    letter = query["class"] if query.get("class") in CLASSES else ""
+
+    items = gate.filter_visible(
+        catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=chosen_station), viewer, "search"
     )
-    shown = Paginator(rows[:MOST_FOUND] if words else rows, ROWS).get_page(asked.get("page"))
+    page = Paginator(items[:MOST_FOUND] if words else items, ROWS).get_page(query.get("page"))
     context = {
-        "page": shown,
-        "rows": catalogue_queries.pair_items_with_stations(list(shown), serving),
-        "stations": [_describe_station_hours(one, now) for one in ([at] if at else serving)],
-        "choices": {"serving": serving, "kinds": ItemKind.choices, "classes": CLASSES.items()},
-        "asked": {"words": words, "kind": kind, "letter": letter, "at": at},
-        "more": "+" if words and shown.paginator.count == MOST_FOUND else "",
-        "filtered": words or kind or letter or at,
+        "page": page,
+        "rows": catalogue_queries.pair_items_with_stations(list(page), active_stations),
+        "stations": [
+            _describe_station_hours(station, now)
+            for station in ([chosen_station] if chosen_station else active_stations)
+        ],
+        "choices": {"serving": active_stations, "kinds": ItemKind.choices, "classes": CLASSES.items()},
+        "asked": {"words": words, "kind": kind, "letter": letter, "at": chosen_station},
+        "more": "+" if words and page.paginator.count == MOST_FOUND else "",
+        "filtered": words or kind or letter or chosen_station,
         "keeper": bool(viewer.ref) and stations.list_managed_stations(viewer, to_local_date(now)).exists(),
     }
     return render(request, "sharing/catalogue.html", context)
@@ -88,65 +92,77 @@ def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]
 
 
 def _build_request_form(
-    request: Request, item: Item, where: set[int], *, keeper: bool, now: datetime
+    request: Request, item: Item, station_ids: set[int], *, keeper: bool, now: datetime
 ) -> LoanRequestForm:
     form = LoanRequestForm(request.POST or None, item=item, keeper=keeper)
     if item.is_book:
-        form.set_queryset("station", stations.list_active_stations(to_local_date(now)).filter(pk__in=where))
+        form.set_queryset("station", stations.list_active_stations(to_local_date(now)).filter(pk__in=station_ids))
     else:
-        clubs = Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM, GroupKind.COMMITTEE), ended_on=None)
-        groups = Group.objects.filter(clubs) if keeper else list_groups_managed_by(request.viewer, to_local_date(now))
+        may_borrow = Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM, GroupKind.COMMITTEE), ended_on=None)
+        groups = (
+            Group.objects.filter(may_borrow) if keeper else list_groups_managed_by(request.viewer, to_local_date(now))
+        )
         form.set_queryset("group", groups.order_by("place_path", "name"))
+
     if keeper and not request.viewer.person:
         form.fields["reader"].required = True
         form.fields["reader"].help_text = _("扫描邻里卡，或输入姓名和门牌")
+
     return form
 
 
-def _submit_book_request(request: Request, item: Item, person: Person, data: dict[str, Any], now: datetime) -> None:
-    station = data["station"]
+def _submit_book_request(request: Request, item: Item, person: Person, values: dict[str, Any], now: datetime) -> None:
+    station = values["station"]
     viewer = request.viewer
     loan = waiting_list.request_book(
-        item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now
+        item=item, person=person, station=station, to_door=values["to_door"], by=viewer, now=now
     )
-    facts = {"name": person.name, "station": loan.station, "day": format_short_date(loan.due_on)}
+
+    placeholders = {"name": person.name, "station": loan.station, "day": format_short_date(loan.due_on)}
     if loan.state == State.ASKED:
-        said = _("已为%(name)s预约，排第 %(place)s 位。图书归还后将预留，并由社区通知。")
-        facts["place"] = loans.compute_queue_positions([item.pk])[loan.pk]
+        message = _("已为%(name)s预约，排第 %(place)s 位。图书归还后将预留，并由社区通知。")
+        placeholders["place"] = loans.compute_queue_positions([item.pk])[loan.pk]
     elif loan.to_door:
-        said = _("已为%(name)s预留。社区将请邻居送书上门，并为其记录服务时长。")
+        message = _("已为%(name)s预留。社区将请邻居送书上门，并为其记录服务时长。")
     else:
-        said = _("已为%(name)s预留，请在%(day)s前到%(station)s领取。")
-    messages.success(request, said % facts)
+        message = _("已为%(name)s预留，请在%(day)s前到%(station)s领取。")
+
+    messages.success(request, message % placeholders)
 
 
 def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
     options = {name: form.cleaned_data[name] for name in ("group", "words", "key") if name in form.fields}
     options["override"] = form.cleaned_data.get("anyway", False)
-    rows = reservations.reserve_item(
+    requested_loans = reservations.reserve_item(
         item=item, person=person, wish=form.to_requested_period(), by=request.viewer, now=now, **options
     )
-    missed = [loan for loan in rows if loan.state == State.MISSED]
-    days = _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in missed)
-    told = " ".join([_("%(days)s已被占用，未能预约。") % {"days": days}, *(loan.answer for loan in missed[:3])])
+
+    missed_loans = [loan for loan in requested_loans if loan.state == State.MISSED]
+    days = _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in missed_loans)
+    missed_message = " ".join(
+        [_("%(days)s已被占用，未能预约。") % {"days": days}, *(loan.answer for loan in missed_loans[:3])]
+    )
     if (
-        missed
+        missed_loans
         and item.facility
-        and (free := bookings.list_free_rooms(*get_requested_loan_period(missed[0]), near=item.facility))
+        and (free := bookings.list_free_rooms(*get_requested_loan_period(missed_loans[0]), near=item.facility))
     ):
         rooms = _("、").join(room.title for room in free[: bookings.MOST_OFFERED])
-        told = f"{told} {_('该时段空闲的场地：%(rooms)s。') % {'rooms': rooms}}"
-    if len(missed) == len(rows):
-        form.add_error(None, told)
+        missed_message = f"{missed_message} {_('该时段空闲的场地：%(rooms)s。') % {'rooms': rooms}}"
+
+    if len(missed_loans) == len(requested_loans):
+        form.add_error(None, missed_message)
         return False
+
     messages.success(request, _("已提交，请等待%(station)s答复。") % {"station": item.station})
-    first = next(loan for loan in rows if loan.state != State.MISSED)
-    if first.fetch_on and first.has_other_days:
-        days_open = {"fetch": format_short_date(first.fetch_on), "due": format_short_date(first.due_on)}
-        messages.info(request, _("根据借用点的开放时间，请于%(fetch)s领取，%(due)s归还。") % days_open)
-    if missed:
-        messages.warning(request, told)
+    first_loan = next(loan for loan in requested_loans if loan.state != State.MISSED)
+    if first_loan.fetch_on and first_loan.has_other_days:
+        placeholders = {"fetch": format_short_date(first_loan.fetch_on), "due": format_short_date(first_loan.due_on)}
+        messages.info(request, _("根据借用点的开放时间，请于%(fetch)s领取，%(due)s归还。") % placeholders)
+    if missed_loans:
+        messages.warning(request, missed_message)
+
     return True
 
 
@@ -155,35 +171,45 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     """Show an item's copies and free dates, with the form to request it for oneself or, as a keeper, another."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(
+    item = gate.get_visible_or_404(
         Item.objects.select_related("picture", "station__facility"), viewer, "read", uuid=uuid
     )
-    every = list(catalogue_queries.list_item_copies([row]))
-    copies = [copy for copy in every if copy.state not in catalogue_queries.GONE_STATES]
-    kept = list(stations.list_managed_stations(viewer, to_local_date(now))) if viewer.ref else []
-    keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or any(copy.station in kept for copy in copies)
+    all_copies = list(catalogue_queries.list_item_copies([item]))
+    copies = [copy for copy in all_copies if copy.state not in catalogue_queries.GONE_STATES]
+
+    managed_stations = list(stations.list_managed_stations(viewer, to_local_date(now))) if viewer.ref else []
+    is_keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or any(
+        copy.station in managed_stations for copy in copies
+    )
+
     form = None
-    if copies and (keeper or viewer.person):
-        form = _build_request_form(request, row, {copy.station_id for copy in copies}, keeper=keeper, now=now)
+    if copies and (is_keeper or viewer.person):
+        form = _build_request_form(request, item, {copy.station_id for copy in copies}, keeper=is_keeper, now=now)
     if request.method == "POST" and form is None:
         raise Http404
+
     if form and form.is_valid():
         with refusal_as_form_error(form):
-            typed = form.cleaned_data.get("reader")
-            person = scanning.identify_reader(typed, viewer) if typed else Person.objects.get(uuid=viewer.person)
-            if row.is_book:
-                _submit_book_request(request, row, person, form.cleaned_data, now)
-            if row.is_book or _submit_reservation(request, row, person, form, now):
-                return redirect(request.path if typed else "sharing:mine")
+            typed_reader = form.cleaned_data.get("reader")
+            person = (
+                scanning.identify_reader(typed_reader, viewer)
+                if typed_reader
+                else Person.objects.get(uuid=viewer.person)
+            )
+            if item.is_book:
+                _submit_book_request(request, item, person, form.cleaned_data, now)
+            if item.is_book or _submit_reservation(request, item, person, form, now):
+                return redirect(request.path if typed_reader else "sharing:mine")
+
     context = {
-        "item": row,
+        "item": item,
         "copies": copies,
         "form": form,
-        "main_class_name": CLASSES.get(row.call_number[:1], ""),
-        "owner": get_community_title(row.place_path),
-        "taken": _list_upcoming_bookings(row, now),
-        "terms": stations.get_lending_terms(row, copies[0].station if copies else row.station, to_local_date(now)),
-        "may_edit": any(copy.home in kept for copy in every),
+        "main_class_name": CLASSES.get(item.call_number[:1], ""),
+        "owner": get_community_title(item.place_path),
+        "taken": _list_upcoming_bookings(item, now),
+        "terms": stations.get_lending_terms(item, copies[0].station if copies else item.station, to_local_date(now)),
+        "may_edit": any(copy.home in managed_stations for copy in all_copies),
     }
     return render(request, "sharing/item.html", context, status=get_form_status_code(request))
 
@@ -195,20 +221,26 @@ def list_my_loans(request: Request) -> HttpResponse:
     now = timezone.now()
     if not viewer.person:
         raise Http404
-    rows = list(gate.filter_visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk"))
+
+    own_loans = list(
+        gate.filter_visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk")
+    )
     if "print" in request.GET:
-        return paper.render_loan_receipt(Person.objects.get(uuid=viewer.person), rows, now)
-    queued = {loan.item_id for loan in rows if loan.state == State.ASKED and loan.item.is_book}
-    places = loans.compute_queue_positions(queued)
-    forgetting = retention.find_retention_category("sharing.borrowers")
+        return paper.render_loan_receipt(Person.objects.get(uuid=viewer.person), own_loans, now)
+
+    queued_book_ids = {loan.item_id for loan in own_loans if loan.state == State.ASKED and loan.item.is_book}
+    queue_positions = loans.compute_queue_positions(queued_book_ids)
+    retention_category = retention.find_retention_category("sharing.borrowers")
     context = {
         "live": [
-            (loan, n, places.get(loan.pk))
-            for loan, n in loans.group_loans_by_request(one for one in rows if one.state in OPEN_STATES)
+            (loan, date_count, queue_positions.get(loan.pk))
+            for loan, date_count in loans.group_loans_by_request(one for one in own_loans if one.state in OPEN_STATES)
         ],
-        "ended": loans.group_loans_by_request(one for one in reversed(rows) if one.state not in OPEN_STATES)[:ROWS],
+        "ended": loans.group_loans_by_request(one for one in reversed(own_loans) if one.state not in OPEN_STATES)[
+            :ROWS
+        ],
         "today": to_local_date(now),
-        "days": retention.get_retention_days(forgetting, on=to_local_date(now)) if forgetting else 0,
+        "days": retention.get_retention_days(retention_category, on=to_local_date(now)) if retention_category else 0,
     }
     return render(request, "sharing/mine.html", context)
 
@@ -216,12 +248,14 @@ def list_my_loans(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_lending_totals(request: Request) -> HttpResponse:
     """Show what each community lent and borrowed in a year."""
-    this = timezone.localdate().year
-    asked = request.GET.get("year", "")
-    year = next((one for one in range(this - 50, this) if str(one) == asked), this)
+    this_year = timezone.localdate().year
+    asked_year = request.GET.get("year", "")
+    year = next(
+        (candidate for candidate in range(this_year - 50, this_year) if str(candidate) == asked_year), this_year
+    )
     context = {
         "year": year,
-        "this": this,
+        "this": this_year,
         "sums": yearly_totals.compute_annual_lending_totals(year),
         "least": yearly_totals.MIN_PUBLISHED_COUNT,
     }

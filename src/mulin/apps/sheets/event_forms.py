@@ -139,21 +139,23 @@ def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tu
     except (ReadBackError, CellRefusedError) as error:
         raise BadFile(_("填写后的文件校验未通过，无法下载。请用 Excel 或 WPS 另存后重新上传。")) from error
 
-    unwritten = {problem.cell for problem in filled.problems}
-    written = [(blank.heading, "" if blank.key in unwritten else str(answers.get(blank.key, ""))) for blank in blanks]
-    return filled.files[0], TYPES[f".{form.extension}"], written
+    unwritten_keys = {problem.cell for problem in filled.problems}
+    written_values = [
+        (blank.heading, "" if blank.key in unwritten_keys else str(answers.get(blank.key, ""))) for blank in blanks
+    ]
+    return filled.files[0], TYPES[f".{form.extension}"], written_values
 
 
 def _download_filled_sheet(request: Request, event: Event, token: str) -> HttpResponse:
     file = list_temporary_files(token, request.viewer).filter(role="form").last()
-    data = storage.read_file(file.path) if file else None
-    if file is None or data is None:
+    content = storage.read_file(file.path) if file else None
+    if file is None or content is None:
         raise BadFile(_("请选择文件。"))
 
-    ending = next(ending for ending, content_type in TYPES.items() if content_type == file.content_type)
+    extension = next(extension for extension, content_type in TYPES.items() if content_type == file.content_type)
     disclosure = Disclosure(_build_row(event, request.viewer).people, "name", gettext_noop("导出工作台账"))
-    response = HttpResponse(data, content_type=file.content_type)
-    return mark_as_download(response, documents.format_file_stem(event) + ending, discloses=disclosure)
+    response = HttpResponse(content, content_type=file.content_type)
+    return mark_as_download(response, documents.format_file_stem(event) + extension, discloses=disclosure)
 
 
 def _build_own_form_action(request: Request, event: Event) -> dict[str, Action]:
@@ -164,13 +166,13 @@ def _build_own_form_action(request: Request, event: Event) -> dict[str, Action]:
         if upload is None:
             return _download_filled_sheet(request, event, token)
 
-        data, content_type, written = _fill_record_sheet(upload.read(), _build_row(event, request.viewer))
+        content, content_type, written_values = _fill_record_sheet(upload.read(), _build_row(event, request.viewer))
         file = TemporaryFile(
             owner=request.viewer.ref, token=token, role="form", content_type=content_type, stored_at=timezone.now()
         )
-        store_temporary_file(file, data)
+        store_temporary_file(file, content)
 
-        subject = ActionSubject(title=event.title, url=event.url, context=lambda: {"written": written})
+        subject = ActionSubject(title=event.title, url=event.url, context=lambda: {"written": written_values})
         preview = replace(action, fields="sheets/filled_event_form.html", button=_("下载"))
         return render_action(request, subject, preview, "own_form", form)
 

@@ -21,7 +21,7 @@ class RememberedForm(models.Model):
     title = models.CharField(max_length=120)
     file_name = models.CharField(max_length=120, blank=True)
     blank = models.BinaryField(default=b"")
-    one_person = models.BooleanField(default=False)
+    one_person = models.BooleanField(default=False)  # a form about one resident, not a list
     setup = models.TextField()
     saved_by = models.CharField(max_length=60)
     saved_at = models.DateTimeField()
@@ -78,11 +78,11 @@ class Fill(models.Model):
     setup = models.TextField()
     answers = models.TextField(blank=True)
     figures = models.TextField(blank=True)
-    day = models.DateField()
+    day = models.DateField()  # the reference date of the data
     made_by = models.CharField(max_length=60)
     made_at = models.DateTimeField(db_index=True)
     done_at = models.DateTimeField(null=True, blank=True)
-    rows = models.PositiveIntegerField(default=0)
+    rows = models.PositiveIntegerField(default=0)  # how many rows were filled in
     kept_until = models.DateField(null=True, blank=True)
     unconverted = models.BinaryField(default=b"")
     submitted_rows = models.BinaryField(default=b"")
@@ -110,7 +110,7 @@ class Answer(models.Model):
     place = models.ForeignKey("places.Place", on_delete=models.CASCADE, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     fill = models.ForeignKey(Fill, on_delete=models.SET_NULL, null=True, related_name="+")
-    returned_for = models.CharField(max_length=200, blank=True)
+    returned_for = models.CharField(max_length=200, blank=True)  # the office's reason for sending it back
 
     class Meta:
         constraints = (models.UniqueConstraint(fields=["collection", "place"], name="one_answer_of_a_community"),)

@@ -19,8 +19,8 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    rows = Listed.objects.filter(person=person).order_by("pk")
-    for done_at, title in rows.values_list("fill__done_at", "fill__title"):
+    listings = Listed.objects.filter(person=person).order_by("pk")
+    for done_at, title in listings.values_list("fill__done_at", "fill__title"):
         yield PersonalDataRow(done_at, _("列入社区填报的表格"), title, _("填表记录"))
 
 
@@ -29,19 +29,21 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _is_row_about(row: PlannedRow, person: Person) -> bool:
-    """Return whether a submitted row is hers; one that was matched to nobody is known by her name."""
+    """Return whether a submitted row is about the person; a row that was matched to nobody is recognised by name."""
     return person.uuid in row.item.people if row.item.people else person.name in row.cells.values()
 
 
 def _erase_person_from_fills(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     # A fill refers to the person by uuid inside its JSON answers, not by a foreign key.
-    names_her = Q(answers__contains=str(person.uuid)) | Q(listed__person=person, sealed=True, kept_until__isnull=False)
-    Fill.objects.filter(names_her).update(answers="", file=b"", file_name="")
+    names_person = Q(answers__contains=str(person.uuid)) | Q(
+        listed__person=person, sealed=True, kept_until__isnull=False
+    )
+    Fill.objects.filter(names_person).update(answers="", file=b"", file_name="")
 
     for fill in Fill.objects.filter(listed__person=person).exclude(submitted_rows=b"").defer("file"):
         rows = submissions.decrypt_rows(bytes(fill.submitted_rows))
-        remaining = [row for row in rows or () if not _is_row_about(row, person)]
-        fill.submitted_rows = b"" if rows is None else submissions.encrypt_rows(remaining)
+        remaining_rows = [row for row in rows or () if not _is_row_about(row, person)]
+        fill.submitted_rows = b"" if rows is None else submissions.encrypt_rows(remaining_rows)
         fill.save(update_fields=["submitted_rows"])
     return ErasureResult(Listed.objects.filter(person=person).delete()[0])
 

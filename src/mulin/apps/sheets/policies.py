@@ -20,8 +20,8 @@ class RememberedFormPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: RememberedForm) -> bool:
         """Allow `read` to all who fill forms, and `forget` to the office and the worker who last saved it."""
-        own = row.saved_by == viewer.ref or viewer.can_somewhere(COLLECT_PERMISSION)
-        return viewer.can_somewhere(FILL_PERMISSION) and (verb == "read" or own)
+        may_forget = row.saved_by == viewer.ref or viewer.can_somewhere(COLLECT_PERMISSION)
+        return viewer.can_somewhere(FILL_PERMISSION) and (verb == "read" or may_forget)
 
 
 class FillPolicy:
@@ -33,8 +33,8 @@ class FillPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Fill) -> bool:
         """Allow reading a finished form fill; only its creator may change one, unless it is kept for a round."""
-        shared = row.kept_until is not None or (verb == "read" and row.done_at is not None)
-        return viewer.can(FILL_PERMISSION, row.place_path) and (shared or row.made_by == viewer.ref)
+        is_shared = row.kept_until is not None or (verb == "read" and row.done_at is not None)
+        return viewer.can(FILL_PERMISSION, row.place_path) and (is_shared or row.made_by == viewer.ref)
 
 
 def register_policies() -> None:

@@ -18,16 +18,16 @@ OVER_A_YEAR = 400  # a yearly form is compared with last year's
 
 
 def _list_expired_uploads(now: datetime, days: int) -> QuerySet[Fill]:
-    held = Q(done_at=None) | ~Q(file_name="")
+    holds_data = Q(done_at=None) | ~Q(file_name="")
     cutoff = compute_retention_cutoff(now, days)
     is_over = Q(kept_until=None, made_at__lt=cutoff) | Q(kept_until__lte=to_local_date(cutoff))
-    return Fill.objects.filter(held, is_over).defer("file").order_by("pk")
+    return Fill.objects.filter(holds_data, is_over).defer("file").order_by("pk")
 
 
 def _delete_drafts_and_files(rows: Sequence[Fill], now: datetime) -> int:  # noqa: ARG001
-    due = Fill.objects.filter(pk__in=[row.pk for row in rows])
-    due.filter(done_at=None).delete()
-    due.update(file=b"", file_name="", answers="", kept_until=None)
+    expired_fills = Fill.objects.filter(pk__in=[row.pk for row in rows])
+    expired_fills.filter(done_at=None).delete()
+    expired_fills.update(file=b"", file_name="", answers="", kept_until=None)
     return len(rows)
 
 
@@ -56,11 +56,17 @@ def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:  # no
 
 
 def register_retention() -> None:
-    shortest = _("填写完成后不再需要（个人信息保护法第十九条）")
-    compared = _("用于下次填表时对比人员增减；本地规定")
+    files_ground = _("填写完成后不再需要（个人信息保护法第十九条）")
+    history_ground = _("用于下次填表时对比人员增减；本地规定")
     retention.register(
         RetentionCategory(
-            "sheets.files", _("上传待填的表格"), 1, shortest, _list_expired_uploads, _delete_drafts_and_files, most=1
+            "sheets.files",
+            _("上传待填的表格"),
+            1,
+            files_ground,
+            _list_expired_uploads,
+            _delete_drafts_and_files,
+            most=1,
         )
     )
     retention.register(
@@ -75,10 +81,15 @@ def register_retention() -> None:
         )
     )
     retention.register(
-        RetentionCategory("sheets.fills", _("填表记录"), OVER_A_YEAR, compared, _list_expired_fills, _delete_rows)
+        RetentionCategory("sheets.fills", _("填表记录"), OVER_A_YEAR, history_ground, _list_expired_fills, _delete_rows)
     )
     retention.register(
         RetentionCategory(
-            "sheets.collections", _("街道下发的表"), OVER_A_YEAR, compared, _list_expired_collections, _delete_rows
+            "sheets.collections",
+            _("街道下发的表"),
+            OVER_A_YEAR,
+            history_ground,
+            _list_expired_collections,
+            _delete_rows,
         )
     )

@@ -20,14 +20,14 @@ from mulin.core.records import tasks
 
 def list_unsubmitted_community_forms(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
     """Return the requested forms that the viewer's communities have yet to submit; none for office staff."""
-    rows = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
-    return rows.none() if viewer.can_somewhere(COLLECT_PERMISSION) else rows
+    answers = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
+    return answers.none() if viewer.can_somewhere(COLLECT_PERMISSION) else answers
 
 
 def _list_collections_ready_to_merge(viewer: Viewer, now: datetime) -> QuerySet[Collection]:
-    waiting = Exists(Answer.objects.filter(collection=OuterRef("pk"), fill=None))
-    rows = Collection.objects.filter(viewer.build_scope_filter(COLLECT_PERMISSION), closed_at=None)
-    return rows.filter(~Q(waiting) | Q(due_on__lte=to_local_date(now)))
+    has_missing_answer = Exists(Answer.objects.filter(collection=OuterRef("pk"), fill=None))
+    open_collections = Collection.objects.filter(viewer.build_scope_filter(COLLECT_PERMISSION), closed_at=None)
+    return open_collections.filter(~Q(has_missing_answer) | Q(due_on__lte=to_local_date(now)))
 
 
 def _build_form_collection_url(key: str) -> str:

@@ -34,16 +34,21 @@ from mulin.core.web.submit import refusal_as_form_error
 MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options there are
 
 
-def _build_question_hint(asked: Question, before: Sequence[Question]) -> str:
-    parts = describe_question_conditions(asked, before)
-    if asked.kind == NUMBER:
-        parts.append(gettext("请填整数，单位：%(unit)s") % {"unit": asked.unit} if asked.unit else gettext("请填整数"))
-    if asked.kind == AGREE:
+def _build_question_hint(question: Question, earlier_questions: Sequence[Question]) -> str:
+    parts = describe_question_conditions(question, earlier_questions)
+    if question.kind == NUMBER:
         parts.append(
-            gettext("共 %(n)s 句，每句一个数字，连续输入：1 同意，2 不同意，3 说不好，0 未答") % {"n": asked.top}
+            gettext("请填整数，单位：%(unit)s") % {"unit": question.unit} if question.unit else gettext("请填整数")
         )
-    if asked.kind == RANK:
+
+    if question.kind == AGREE:
+        parts.append(
+            gettext("共 %(n)s 句，每句一个数字，连续输入：1 同意，2 不同意，3 说不好，0 未答") % {"n": question.top}
+        )
+
+    if question.kind == RANK:
         parts.append(gettext("请把最重要的排在最前面"))
+
     return " · ".join(parts)
 
 
@@ -59,64 +64,78 @@ class RankField(forms.MultiValueField):
     """A form field for ranking options, with one drop-down list for each rank."""
 
     def __init__(self, choices: Sequence[tuple[str, str]], **kwargs: Any) -> None:
-        places = range(1, min(len(choices), MAX_RANKS_SHOWN) + 1)
-        names = [gettext("第 %(n)s 位") % {"n": place} for place in places]
-        offered = [[("", name), *choices] for name in names]
-        boxes = [
-            forms.Select(choices=one, attrs={"aria-label": f"{kwargs['label']} {name}"})
-            for one, name in zip(offered, names, strict=True)
+        ranks = range(1, min(len(choices), MAX_RANKS_SHOWN) + 1)
+        names = [gettext("第 %(n)s 位") % {"n": rank} for rank in ranks]
+        choices_by_rank = [[("", name), *choices] for name in names]
+        selects = [
+            forms.Select(choices=rank_choices, attrs={"aria-label": f"{kwargs['label']} {name}"})
+            for rank_choices, name in zip(choices_by_rank, names, strict=True)
         ]
-        fields = [forms.ChoiceField(choices=one, required=False) for one in offered]
-        super().__init__(fields, widget=RankWidget(boxes), required=False, require_all_fields=False, **kwargs)
+        fields = [forms.ChoiceField(choices=rank_choices, required=False) for rank_choices in choices_by_rank]
+        super().__init__(fields, widget=RankWidget(selects), required=False, require_all_fields=False, **kwargs)
 
     def compress(self, data_list: list[str]) -> list[str]:
         """Return the chosen option numbers in rank order, skipping empty ranks."""
         return [number for number in data_list if number]
 
 
-def _build_question_field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
-    choices = [(str(number), option) for number, option in enumerate(asked.offered, 1)]
-    if asked.kind == TEXT:
-        area = forms.Textarea(attrs={"rows": 3}) if not typed else forms.TextInput()
-        return WordsField(label=label, help_text=hint, required=False, widget=area, fit=rules.clean_free_text)
+def _build_question_field(question: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
+    choices = [(str(number), option) for number, option in enumerate(question.offered, 1)]
+    if question.kind == TEXT:
+        text_widget = forms.Textarea(attrs={"rows": 3}) if not typed else forms.TextInput()
+        return WordsField(label=label, help_text=hint, required=False, widget=text_widget, fit=rules.clean_free_text)
+
     if typed:
-        shown = " · ".join(f"{number} {option}" for number, option in choices if asked.kind != AGREE)
-        if asked.kind == SCALE:
-            shown = " · ".join(filter(None, (hint, asked.span)))
-        box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
-        return forms.CharField(label=label, help_text=shown or hint, required=False, widget=box, max_length=100)
-    if asked.kind in MULTI_SELECT_KINDS:
-        boxes = forms.CheckboxSelectMultiple
-        return forms.MultipleChoiceField(label=label, help_text=hint, required=False, choices=choices, widget=boxes)
-    if asked.kind == RANK:
+        legend = " · ".join(f"{number} {option}" for number, option in choices if question.kind != AGREE)
+        if question.kind == SCALE:
+            legend = " · ".join(filter(None, (hint, question.span)))
+        number_input = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
+        return forms.CharField(
+            label=label, help_text=legend or hint, required=False, widget=number_input, max_length=100
+        )
+
+    if question.kind in MULTI_SELECT_KINDS:
+        checkboxes = forms.CheckboxSelectMultiple
+        return forms.MultipleChoiceField(
+            label=label, help_text=hint, required=False, choices=choices, widget=checkboxes
+        )
+    if question.kind == RANK:
         return RankField(choices, label=label, help_text=hint)
-    if asked.kind in {ONE, SCALE}:
-        steps = [(str(step), words) for step, words in enumerate(asked.steps, 1)]
+
+    if question.kind in {ONE, SCALE}:
+        steps = [(str(step), words) for step, words in enumerate(question.steps, 1)]
         return forms.ChoiceField(
             label=label, help_text=hint, required=False, choices=choices or steps, widget=forms.RadioSelect
         )
-    box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
-    return forms.CharField(label=label, help_text=hint, required=False, widget=box, max_length=100)
+
+    number_input = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
+    return forms.CharField(label=label, help_text=hint, required=False, widget=number_input, max_length=100)
 
 
-def _build_question_fields(asked: Question, before: Sequence[Question], *, typed: bool) -> dict[str, forms.Field]:
+def _build_question_fields(
+    question: Question, earlier_questions: Sequence[Question], *, typed: bool
+) -> dict[str, forms.Field]:
     """Build a question's form field, or one field per statement for an on-screen agreement question."""
-    number = len(before) + 1
-    if asked.kind == AGREE and not typed:
+    number = len(earlier_questions) + 1
+    if question.kind == AGREE and not typed:
         return {
-            f"{asked.key}_{place}": forms.ChoiceField(
-                label=f"{number}.{place} {text}",
-                help_text=asked.label if place == 1 else "",
+            f"{question.key}_{position}": forms.ChoiceField(
+                label=f"{number}.{position} {text}",
+                help_text=question.label if position == 1 else "",
                 required=False,
                 choices=list(enumerate(agreement.list_agreement_labels(), 1)),
                 widget=forms.RadioSelect,
             )
-            for place, text in enumerate(asked.options, 1)
+            for position, text in enumerate(question.options, 1)
         }
-    field = _build_question_field(asked, f"{number}. {asked.label}", _build_question_hint(asked, before), typed=typed)
-    if asked.when and not typed:
-        field.widget.attrs |= {"data-when": asked.when, "data-among": " ".join(map(str, asked.among))}
-    return {asked.key: field}
+
+    field = _build_question_field(
+        question, f"{number}. {question.label}", _build_question_hint(question, earlier_questions), typed=typed
+    )
+    if question.when and not typed:
+        field.widget.attrs |= {"data-when": question.when, "data-among": " ".join(map(str, question.among))}
+
+    return {question.key: field}
 
 
 class AnswerForm(TokenForm):
@@ -136,8 +155,8 @@ class AnswerForm(TokenForm):
         self.survey = survey
         self.questions = questions
         self.typed = typed
-        groups = rules.list_age_groups(survey.youngest, survey.oldest)
-        self.groups = groups
+        age_groups = rules.list_age_groups(survey.youngest, survey.oldest)
+        self.groups = age_groups
         if coded:
             self.fields["code"] = forms.CharField(
                 label=_("问卷码"),
@@ -151,7 +170,8 @@ class AnswerForm(TokenForm):
             self.fields["community"] = forms.ModelChoiceField(
                 label=_("您住在哪个社区"), queryset=communities, empty_label=_("请选择"), to_field_name="path"
             )
-        labels = [(str(number), rules.format_age_group(age)) for number, age in enumerate(groups, 1)]
+
+        labels = [(str(number), rules.format_age_group(age)) for number, age in enumerate(age_groups, 1)]
         if typed:
             self.fields["door"] = forms.ChoiceField(
                 label=_("来源"),
@@ -160,11 +180,12 @@ class AnswerForm(TokenForm):
                     for door in (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)
                 ],
             )
-            shown = " · ".join(f"{number} {label}" for number, label in labels)
-            box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
-            self.fields["age"] = forms.CharField(label=_("年龄"), help_text=shown, widget=box, max_length=10)
+            legend = " · ".join(f"{number} {label}" for number, label in labels)
+            number_input = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
+            self.fields["age"] = forms.CharField(label=_("年龄"), help_text=legend, widget=number_input, max_length=10)
         else:
             self.fields["age"] = forms.ChoiceField(label=_("您的年龄"), choices=labels, widget=forms.RadioSelect)
+
         if coded and survey.counting == CountingUnit.PERSON:
             self.fields["adults"] = forms.CharField(
                 label=rules.format_household_size_question(survey.youngest, survey.oldest),
@@ -173,10 +194,13 @@ class AnswerForm(TokenForm):
                 widget=forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"}),
                 max_length=10,
             )
+
         if survey.named:
             self.fields["name"] = NameField(label=_("您的称呼"), required=False, max_length=120)
-        for number, asked in enumerate(questions, 1):
-            self.fields |= _build_question_fields(asked, questions[: number - 1], typed=typed)
+
+        for number, question in enumerate(questions, 1):
+            self.fields |= _build_question_fields(question, questions[: number - 1], typed=typed)
+
         if any(question.kind == TEXT for question in questions):
             label = (
                 _("纸质问卷上已勾选：留言需要答复")
@@ -184,10 +208,13 @@ class AnswerForm(TokenForm):
                 else _("请答复我的留言（社区会登记办理，并给您编号和回执）")
             )
             self.fields["reply"] = forms.BooleanField(label=label, required=False)
+
         if typed and self.data.get("instead"):
             self.add_replace_checkbox()
         if typed:
-            self.order_fields(["door", "code", "instead", "name", "age", "adults", *(one.key for one in questions)])
+            self.order_fields(
+                ["door", "code", "instead", "name", "age", "adults", *(question.key for question in questions)]
+            )
 
     def add_replace_checkbox(self) -> None:
         """Add the checkbox with which a respondent replaces the answer given earlier under the same code."""
@@ -196,42 +223,47 @@ class AnswerForm(TokenForm):
 
     def clean(self) -> dict[str, Any]:
         """Parse each answer according to its question, reporting errors on the answer's own field."""
-        data: dict[str, Any] = super().clean() or {}
-        if self.typed and "age" in data:
-            age = parse_natural_number(re.sub(r"\s", "", data["age"]))
+        values: dict[str, Any] = super().clean() or {}
+        if self.typed and "age" in values:
+            age = parse_natural_number(re.sub(r"\s", "", values["age"]))
             if age is None or not 1 <= age <= len(self.groups):
                 self.add_error("age", gettext("年龄请填 1 至 %(n)s。") % {"n": len(self.groups)})
             else:
-                data["age"] = str(age)
-        if "adults" in data:
+                values["age"] = str(age)
+
+        if "adults" in values:
             adults = parse_natural_number(
-                data["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
+                values["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
             )
             if adults is None or not 1 <= adults <= MOST_ADULTS:
                 self.add_error("adults", gettext("家庭人数请填 1 至 %(n)s。") % {"n": MOST_ADULTS})
             else:
-                data["adults"] = adults
-        for asked in self.questions:
-            if asked.kind == AGREE and not self.typed:
-                data[asked.key] = [data.get(f"{asked.key}_{place}") or "0" for place in range(1, asked.top + 1)]
-            if asked.key not in data or asked.kind == TEXT:
+                values["adults"] = adults
+
+        for question in self.questions:
+            if question.kind == AGREE and not self.typed:
+                values[question.key] = [
+                    values.get(f"{question.key}_{position}") or "0" for position in range(1, question.top + 1)
+                ]
+            if question.key not in values or question.kind == TEXT:
                 continue
-            with refusal_as_form_error(self, asked.key):
-                data[asked.key] = parse_question_answer(asked, data[asked.key])
-        return data
+            with refusal_as_form_error(self, question.key):
+                values[question.key] = parse_question_answer(question, values[question.key])
+
+        return values
 
     def to_filled_form(self) -> FilledForm:
         """Return the cleaned data as a `FilledForm` for recording."""
-        data = self.cleaned_data
-        texts = {question.key for question in self.questions if question.kind == TEXT}
+        values = self.cleaned_data
+        text_keys = {question.key for question in self.questions if question.kind == TEXT}
         return FilledForm(
-            age=self.groups[int(data["age"]) - 1],
-            values={one.key: data[one.key] for one in self.questions if one.key not in texts},
-            words={key: data[key] for key in texts},
-            name=data.get("name", ""),
-            adults=data.get("adults", 1),
-            community=data.get("community"),
-            reply=data.get("reply", False),
+            age=self.groups[int(values["age"]) - 1],
+            values={question.key: values[question.key] for question in self.questions if question.key not in text_keys},
+            words={key: values[key] for key in text_keys},
+            name=values.get("name", ""),
+            adults=values.get("adults", 1),
+            community=values.get("community"),
+            reply=values.get("reply", False),
         )
 
 

@@ -32,6 +32,6 @@ class SurveysConfig(AppConfig):
         priorities.register(self.label, list_survey_budget_results)
         stored_titles.register(yearly.TITLE, yearly.PURPOSE)
         paper_forms.register_sheet_reader("surveys", redirect_scanned_questionnaire)
-        # The sample was drawn from these.
+        # Take-downs must leave these alone, because the sample was drawn from them.
         drawn_from = ("surveys.Survey.seed", "survey_announced.seed", "surveys.Survey.sizes", "surveys.Survey.frame")
         takedowns.register(self.label, takedowns.PublicTexts(untouched=(*drawn_from, "surveys.Invitation")))

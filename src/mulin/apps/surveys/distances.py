@@ -23,7 +23,7 @@ from mulin.core.records.indicator_definitions import (
     Observation,
 )
 
-# so many forms in an hour, of one worker or else of one community, are marked
+# `BURST` forms within an `HOUR`, from one worker or else from one community, are marked as rushed.
 HOUR = timedelta(hours=1)
 BURST = 30
 SENTENCES = {
@@ -35,8 +35,10 @@ SENTENCES = {
 
 
 def _find_yearly_survey(span: MonthRange) -> Survey | None:
-    rows = Survey.objects.filter(yearly=yearly.EDITION, opened_at__isnull=False).select_related("thread")
-    return span.memoize("yearly", lambda: next((one for one in rows if span.first <= one.last_day <= span.last), None))
+    surveys = Survey.objects.filter(yearly=yearly.EDITION, opened_at__isnull=False).select_related("thread")
+    return span.memoize(
+        "yearly", lambda: next((survey for survey in surveys if span.first <= survey.last_day <= span.last), None)
+    )
 
 
 def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
@@ -50,10 +52,12 @@ def _find_suspiciously_rapid_answers(came: Sequence[tuple[str, datetime]]) -> se
     found = set[int]()
     for at in sorted(range(len(came)), key=lambda at: came[at][1]):
         sources[came[at][0]].append(at)
+
     for forms in sources.values():
         for start in range(len(forms) - BURST + 1):
             if came[forms[start + BURST - 1]][1] - came[forms[start]][1] <= HOUR:
                 found.update(forms[start : start + BURST])
+
     return found
 
 
@@ -75,12 +79,13 @@ def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAn
             one.place, 0, noted=how[at][3], rushed=at in rushed, weight=one.weight, unseen=one.unseen, groups=groups
         )
         found.append((one, case))
+
     unanswered = survey.invitations.exclude(stratum="").exclude(outcome=Invitation.Outcome.ANSWERED)
     return found + [(None, Observation(path, None)) for path in unanswered.values_list("place_path", flat=True)]
 
 
-def _answered_yes(given: CountedAnswer, key: str) -> bool:
-    return 1 in given.values.get(key, ())
+def _answered_yes(answer: CountedAnswer, key: str) -> bool:
+    return 1 in answer.values.get(key, ())
 
 
 def _list_question_indicator_observations(key: str, span: MonthRange) -> Iterator[Observation]:
@@ -129,6 +134,7 @@ def register_survey_indicators() -> None:
                 ),
             )
         )
+
     indicator_definitions.register(
         IndicatorDefinition(
             key="not-asked",

@@ -14,24 +14,26 @@ from mulin.core.records.writing import EntryData
 
 
 def _describe_survey_closed(fact: dict[str, Any]) -> tuple[str, str]:
-    n = sum(fact["answers"].values())
-    return ngettext("问卷回收结束，共收到 %(n)d 份", "问卷回收结束，共收到 %(n)d 份", n) % {"n": n}, ""
+    count = sum(fact["answers"].values())
+    return ngettext("问卷回收结束，共收到 %(n)d 份", "问卷回收结束，共收到 %(n)d 份", count) % {"n": count}, ""
 
 
 def _describe_survey_opened(fact: dict[str, Any]) -> tuple[str, str]:
-    n = fact["questions"]
-    return ngettext("问卷调查开始，共 %(n)d 道题", "问卷调查开始，共 %(n)d 道题", n) % {"n": n}, ""
+    count = fact["questions"]
+    return ngettext("问卷调查开始，共 %(n)d 道题", "问卷调查开始，共 %(n)d 道题", count) % {"n": count}, ""
 
 
 def _describe_sample_drawn(fact: dict[str, Any]) -> tuple[str, str]:
-    n = fact["drawn"]
-    return ngettext("已按公布的办法抽取 %(n)d 户", "已按公布的办法抽取 %(n)d 户", n) % {"n": n}, fact["code"]
+    count = fact["drawn"]
+    return ngettext("已按公布的办法抽取 %(n)d 户", "已按公布的办法抽取 %(n)d 户", count) % {"n": count}, fact["code"]
 
 
 def _describe_sampling_announced(fact: dict[str, Any]) -> tuple[str, str]:
-    n = sum(fact["sizes"].values())
-    said = ngettext("已公布抽样办法：口令“%(seed)s”，抽取 %(n)d 户", "已公布抽样办法：口令“%(seed)s”，抽取 %(n)d 户", n)
-    return said % {"seed": fact["seed"], "n": n}, ""
+    count = sum(fact["sizes"].values())
+    message = ngettext(
+        "已公布抽样办法：口令“%(seed)s”，抽取 %(n)d 户", "已公布抽样办法：口令“%(seed)s”，抽取 %(n)d 户", count
+    )
+    return message % {"seed": fact["seed"], "n": count}, ""
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {

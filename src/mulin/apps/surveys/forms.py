@@ -152,47 +152,55 @@ class QuestionForm(forms.Form):
 
     def __init__(self, *args: Any, before: Sequence[Question], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.before = {one.key: one for one in before}
-        asked = [
-            (one.key, f"{n}. {one.label}") for n, one in enumerate(before, 1) if one.kind in {"one", "many", "scale"}
+        self.before = {question.key: question for question in before}
+        condition_choices = [
+            (question.key, f"{number}. {question.label}")
+            for number, question in enumerate(before, 1)
+            if question.kind in {"one", "many", "scale"}
         ]
-        self.fields["when"].choices = [("", _("所有人都回答")), *asked]  # type: ignore[attr-defined]
+        self.fields["when"].choices = [("", _("所有人都回答")), *condition_choices]  # type: ignore[attr-defined]
 
     def build_question(self) -> Question:
         """Return the cleaned data as a question; its key is assigned when it is added."""
-        data = self.cleaned_data
-        options = tuple(line.strip() for line in data["options"].splitlines() if line.strip())
-        if data["kind"] == AGREE:  # statements are pasted from a numbered list, and the form numbers them again
+        values = self.cleaned_data
+        options = tuple(line.strip() for line in values["options"].splitlines() if line.strip())
+        if values["kind"] == AGREE:  # statements are pasted from a numbered list, and the form numbers them again
             options = tuple(amounts.strip_line_numbers(options))
-        chosen = data["kind"] in {ONE, MANY, RANK, AGREE}
-        earlier = self.before.get(data["when"])
-        among = (
-            parse_question_answer(Question("", MANY, "", options=("",) * earlier.top), data["among"]) if earlier else []
-        )
-        ends = data["low"], data["high"]
-        asked = Question(
-            key="",
-            kind=data["kind"],
-            label=data["label"].strip(),
-            options=options if chosen else (),
-            most=data["most"] or 0 if data["kind"] in MULTI_SELECT_KINDS else 0,
-            unit=data["unit"].strip() if data["kind"] == NUMBER else "",
-            when=data["when"],
-            among=tuple(among),
-            ends=ends if data["kind"] == SCALE and any(ends) else (),
-        )
-        return self._add_budget_and_costs(asked) if asked.kind == BUDGET else asked
 
-    def _add_budget_and_costs(self, asked: Question) -> Question:
+        has_options = values["kind"] in {ONE, MANY, RANK, AGREE}
+        condition_question = self.before.get(values["when"])
+        among = (
+            parse_question_answer(Question("", MANY, "", options=("",) * condition_question.top), values["among"])
+            if condition_question
+            else []
+        )
+        ends = values["low"], values["high"]
+        question = Question(
+            key="",
+            kind=values["kind"],
+            label=values["label"].strip(),
+            options=options if has_options else (),
+            most=values["most"] or 0 if values["kind"] in MULTI_SELECT_KINDS else 0,
+            unit=values["unit"].strip() if values["kind"] == NUMBER else "",
+            when=values["when"],
+            among=tuple(among),
+            ends=ends if values["kind"] == SCALE and any(ends) else (),
+        )
+        return self._add_budget_and_costs(question) if question.kind == BUDGET else question
+
+    def _add_budget_and_costs(self, question: Question) -> Question:
         """Add the budget and the options' costs to a question; a total in square metres makes them all areas."""
-        data = self.cleaned_data
-        require(data["money"], gettext("请填写总额。"))
-        total, areas = AREA.subn("", data["money"])
-        unit = SQUARE_METRES if areas else ""
+        values = self.cleaned_data
+        require(values["money"], gettext("请填写总额。"))
+
+        total, area_count = AREA.subn("", values["money"])
+        unit = SQUARE_METRES if area_count else ""
         money = amounts.parse_amount(total, unit)
-        listed = amounts.parse_costed_options(AREA.sub("", data["options"]) if areas else data["options"], money, unit)
-        names, prices = zip(*listed, strict=True)
-        return replace(asked, options=names, costs=prices, money=money, unit=unit, rule=data["rule"])
+        costed_options = amounts.parse_costed_options(
+            AREA.sub("", values["options"]) if area_count else values["options"], money, unit
+        )
+        names, prices = zip(*costed_options, strict=True)
+        return replace(question, options=names, costs=prices, money=money, unit=unit, rule=values["rule"])
 
 
 class TypoCorrectionForm(forms.Form):
@@ -214,25 +222,27 @@ class TypoCorrectionForm(forms.Form):
 def describe_question_conditions(asked: Question, before: Sequence[Question]) -> list[str]:
     """Return phrases on when a question is asked, how many options may be chosen, and any budget."""
     parts = []
-    earlier = next((number for number, one in enumerate(before, 1) if one.key == asked.when), 0)
-    if earlier:
+    condition_number = next((number for number, question in enumerate(before, 1) if question.key == asked.when), 0)
+    if condition_number:
         parts.append(
             gettext("第 %(n)s 题选%(among)s的请作答")
-            % {"n": earlier, "among": format_condition_options(before[earlier - 1], asked.among)}
+            % {"n": condition_number, "among": format_condition_options(before[condition_number - 1], asked.among)}
         )
+
     if asked.kind in MULTI_SELECT_KINDS and asked.most:
         parts.append(gettext("最多选 %(n)s 个") % {"n": asked.most})
     if asked.kind == BUDGET:
         parts.append(budget_results.describe_budget_rule(asked))
+
     return parts
 
 
 def describe_survey_questions(questions: Sequence[Question]) -> list[tuple[Question, str]]:
     """Pair each question with a summary of how it is answered, for the survey's editor."""
     kinds = dict(KIND_CHOICES)
-    found = []
-    for place, one in enumerate(questions):
-        measure = one.span if one.kind == SCALE else one.unit
-        parts = [kinds[one.kind], measure, *describe_question_conditions(one, questions[:place])]
-        found.append((one, " · ".join(map(str, filter(None, parts)))))
-    return found
+    descriptions = []
+    for index, question in enumerate(questions):
+        measure = question.span if question.kind == SCALE else question.unit
+        parts = [kinds[question.kind], measure, *describe_question_conditions(question, questions[:index])]
+        descriptions.append((question, " · ".join(map(str, filter(None, parts)))))
+    return descriptions

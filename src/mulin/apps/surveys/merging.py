@@ -9,12 +9,12 @@ from mulin.core.people.merging import MergeContext, MergeRules
 
 def _keep_latest_answer(work: MergeContext) -> None:
     """Count only a merged person's latest answer to each open survey, since one person answers once."""
-    counting = SurveyAnswer.objects.filter(replaced_at=None, survey__state=Survey.State.OPEN)
-    seen = set[int]()
-    for row in counting.filter(person__in=(work.kept, work.other)).order_by("-at", "-pk"):
-        if row.survey_id in seen:
-            work.update_rows(SurveyAnswer.objects.filter(pk=row.pk), replaced_at=work.now)
-        seen.add(row.survey_id)
+    valid_answers = SurveyAnswer.objects.filter(replaced_at=None, survey__state=Survey.State.OPEN)
+    seen_survey_ids = set[int]()
+    for answer in valid_answers.filter(person__in=(work.kept, work.other)).order_by("-at", "-pk"):
+        if answer.survey_id in seen_survey_ids:
+            work.update_rows(SurveyAnswer.objects.filter(pk=answer.pk), replaced_at=work.now)
+        seen_survey_ids.add(answer.survey_id)
 
 
 def register_merging() -> None:

@@ -45,22 +45,22 @@ class Survey(models.Model):
     purpose = models.TextField()
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
-    youngest = models.PositiveSmallIntegerField(default=18)
+    youngest = models.PositiveSmallIntegerField(default=18)  # the lowest age that is surveyed
     oldest = models.PositiveSmallIntegerField(default=120)
     opens_on = models.DateField()
     closes_on = models.DateField()
     counting = models.CharField(max_length=10, choices=CountingUnit.choices, default=CountingUnit.HOUSEHOLD)
-    named = models.BooleanField(default=False)
-    open_door = models.BooleanField(default=False)
+    named = models.BooleanField(default=False)  # respondents give their names
+    open_door = models.BooleanField(default=False)  # people outside the sample may answer online
     questions = models.TextField(default="[]")
     yearly = models.PositiveSmallIntegerField(default=0)
-    wording = models.PositiveSmallIntegerField(default=1)
+    wording = models.PositiveSmallIntegerField(default=1)  # the version of the wording, raised by each correction
     state = models.CharField(max_length=10, choices=State.choices, default=State.DRAFT)
-    seed = models.CharField(max_length=120, blank=True)
+    seed = models.CharField(max_length=120, blank=True)  # the announced phrase from which the sample is drawn
     seed_on = models.DateField(null=True, blank=True)
-    sizes = models.TextField(blank=True)
-    frame = models.TextField(default="{}")
-    frame_last = models.BigIntegerField(default=0)
+    sizes = models.TextField(blank=True)  # JSON: the sample size of each stratum
+    frame = models.TextField(default="{}")  # JSON: the households of each stratum at the draw
+    frame_last = models.BigIntegerField(default=0)  # the id of the last household when the method was announced
     results = models.TextField(blank=True)
     made_at = models.DateTimeField()
     opened_at = models.DateTimeField(null=True, blank=True)
@@ -88,8 +88,8 @@ class Survey(models.Model):
     @property
     def published_results(self) -> dict[str, Any]:
         """Return the survey's published results; empty before publication."""
-        found: dict[str, Any] = json.loads(self.results) if self.results else {}
-        return found
+        results: dict[str, Any] = json.loads(self.results) if self.results else {}
+        return results
 
 
 class Invitation(models.Model):
@@ -113,7 +113,7 @@ class Invitation(models.Model):
     household = models.ForeignKey("people.Household", on_delete=models.SET_NULL, null=True, related_name="+")
     place_path = models.CharField(max_length=120)
     stratum = models.CharField(max_length=80, blank=True)
-    order = models.PositiveIntegerField(default=0)
+    order = models.PositiveIntegerField(default=0)  # the position in the draw of its stratum
     salt = models.CharField(max_length=40, blank=True)
     code_mac = models.CharField(max_length=64, null=True, unique=True)  # noqa: DJ001 - unique where there is one
     outcome = models.CharField(max_length=10, choices=Outcome.choices, default=Outcome.WAITING)
@@ -161,9 +161,9 @@ class SurveyAnswer(models.Model):
     values = models.TextField()
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="survey_answers")
     name = models.CharField(max_length=120, blank=True)
-    proxy = models.BooleanField(default=False)
-    by = models.CharField(max_length=60, blank=True)
-    stack = models.UUIDField(null=True, blank=True)
+    proxy = models.BooleanField(default=False)  # somebody else answered for the respondent
+    by = models.CharField(max_length=60, blank=True)  # the worker who entered it
+    stack = models.UUIDField(null=True, blank=True)  # the stack of paper forms in which it was typed in
     at = models.DateTimeField()
     replaced_at = models.DateTimeField(null=True, blank=True)
 

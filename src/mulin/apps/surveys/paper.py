@@ -35,50 +35,58 @@ def _add_circled_numbers(options: Sequence[str]) -> list[str]:
 
 
 def _build_printed_question_field(
-    asked: Question, number: int, earlier: dict[str, tuple[int, str]]
+    question: Question, number: int, number_and_kind_by_key: dict[str, tuple[int, str]]
 ) -> typeset.Blank | typeset.Choice:
-    label = f"{number}. {asked.label}"
-    if asked.when:
-        before, kind = earlier[asked.when]
-        among = [chr(CIRCLED + n) if kind != SCALE else str(n) for n in asked.among]
-        label += _("（第 %(q)s 题选 %(n)s 的请作答）") % {"q": before, "n": "/".join(among)}
-    if asked.kind in MULTI_SELECT_KINDS and asked.most:
-        label += _("（最多选 %(n)s 个）") % {"n": asked.most}
-    if asked.kind in {ONE, *MULTI_SELECT_KINDS}:
-        return typeset.Choice(label, _add_circled_numbers(asked.offered), many=asked.kind in MULTI_SELECT_KINDS)
-    if asked.kind == SCALE:
-        return typeset.Choice(label, asked.steps)
-    if asked.kind == RANK:
-        return typeset.Blank(label, hint=_("请按顺序填写序号：") + " · ".join(_add_circled_numbers(asked.options)))
-    if asked.kind == NUMBER:
-        return typeset.Blank(label, hint=asked.unit)
+    label = f"{number}. {question.label}"
+    if question.when:
+        condition_number, condition_kind = number_and_kind_by_key[question.when]
+        option_marks = [
+            chr(CIRCLED + option_number) if condition_kind != SCALE else str(option_number)
+            for option_number in question.among
+        ]
+        label += _("（第 %(q)s 题选 %(n)s 的请作答）") % {"q": condition_number, "n": "/".join(option_marks)}
+
+    if question.kind in MULTI_SELECT_KINDS and question.most:
+        label += _("（最多选 %(n)s 个）") % {"n": question.most}
+    if question.kind in {ONE, *MULTI_SELECT_KINDS}:
+        return typeset.Choice(label, _add_circled_numbers(question.offered), many=question.kind in MULTI_SELECT_KINDS)
+    if question.kind == SCALE:
+        return typeset.Choice(label, question.steps)
+    if question.kind == RANK:
+        return typeset.Blank(label, hint=_("请按顺序填写序号：") + " · ".join(_add_circled_numbers(question.options)))
+    if question.kind == NUMBER:
+        return typeset.Blank(label, hint=question.unit)
+
     return typeset.Blank(label, lines=3)
 
 
-def _build_agree_disagree_fields(asked: Question, number: int) -> list[typeset.Blank | typeset.Choice]:
+def _build_agree_disagree_fields(question: Question, number: int) -> list[typeset.Blank | typeset.Choice]:
     answers = _add_circled_numbers(agreement.list_agreement_labels())
-    return [typeset.Choice(f"{number}.{place} {text}", answers) for place, text in enumerate(asked.options, 1)]
+    return [typeset.Choice(f"{number}.{position} {text}", answers) for position, text in enumerate(question.options, 1)]
 
 
 def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | typeset.Choice]:
-    asked = list_survey_questions(survey)
-    earlier = {one.key: (number, one.kind) for number, one in enumerate(asked, 1)}
+    questions = list_survey_questions(survey)
+    number_and_kind_by_key = {question.key: (number, question.kind) for number, question in enumerate(questions, 1)}
     ages = [rules.format_age_group(age) for age in rules.list_age_groups(survey.youngest, survey.oldest)]
-    first: list[typeset.Blank | typeset.Choice] = [typeset.Choice(_("您的年龄"), _add_circled_numbers(ages))]
+    fields: list[typeset.Blank | typeset.Choice] = [typeset.Choice(_("您的年龄"), _add_circled_numbers(ages))]
     if survey.counting == CountingUnit.PERSON:
-        first.append(
+        fields.append(
             typeset.Blank(rules.format_household_size_question(survey.youngest, survey.oldest), hint=_("包括您本人"))
         )
+
     if survey.named:
-        first.append(typeset.Blank(_("您的称呼")))
+        fields.append(typeset.Blank(_("您的称呼")))
+
     last = [typeset.Choice(_("您的留言是否需要答复"), [_("需要，请给我编号和回执"), _("不用")])]
-    for number, one in enumerate(asked, 1):
-        first += (
-            _build_agree_disagree_fields(one, number)
-            if one.kind == AGREE
-            else [_build_printed_question_field(one, number, earlier)]
+    for number, question in enumerate(questions, 1):
+        fields += (
+            _build_agree_disagree_fields(question, number)
+            if question.kind == AGREE
+            else [_build_printed_question_field(question, number, number_and_kind_by_key)]
         )
-    return [*first, *(last if any(question.kind == TEXT for question in asked) else [])]
+
+    return [*fields, *(last if any(question.kind == TEXT for question in questions) else [])]
 
 
 def _build_intro_paragraphs(survey: Survey) -> list[str]:
@@ -102,10 +110,10 @@ def _build_intro_paragraphs(survey: Survey) -> list[str]:
     return [survey.purpose, *who, once, private, *about]
 
 
-def _to_large_print_question(one: typeset.Blank | typeset.Choice) -> typeset.Question:
-    if isinstance(one, typeset.Choice):
-        return typeset.Question(one.label, options=one.options)
-    return typeset.Question(one.label, one.hint, lines=one.lines)
+def _to_large_print_question(field: typeset.Blank | typeset.Choice) -> typeset.Question:
+    if isinstance(field, typeset.Choice):
+        return typeset.Question(field.label, options=field.options)
+    return typeset.Question(field.label, field.hint, lines=field.lines)
 
 
 def _build_large_print_form(
@@ -114,7 +122,7 @@ def _build_large_print_form(
     blocks: list[typeset.Paragraph | typeset.Question] = [
         typeset.Paragraph(line) for line in _build_intro_paragraphs(survey)
     ]
-    blocks += [_to_large_print_question(one) for one in _build_printed_questionnaire_fields(survey)]
+    blocks += [_to_large_print_question(field) for field in _build_printed_questionnaire_fields(survey)]
     return typeset.LargePrint(
         title=survey.title,
         blocks=blocks,
@@ -131,8 +139,8 @@ def _build_large_print_form(
 
 def parse_questionnaire_qr(text: str) -> tuple[str, str]:
     """Return the survey number and code in a questionnaire's QR link; both empty for any other text."""
-    found = QR_LINK_PATTERN.search(text)
-    return (found[1], found[2]) if found else ("", "")
+    match = QR_LINK_PATTERN.search(text)
+    return (match[1], match[2]) if match else ("", "")
 
 
 def render_questionnaires_pdf(
@@ -140,43 +148,48 @@ def render_questionnaires_pdf(
 ) -> HttpResponse:
     """Render one questionnaire per household; its code is in the QR link's fragment, which no server sees."""
     link = request.build_absolute_uri(reverse("surveys:answer", kwargs={"number": survey.thread.number}))
-    named = {place.path: place for place in list_communities()}
-    whole = find_subdistrict()
-    duty = choose_duty_phone(whole)
-    pieces: list[typeset.Form | typeset.LargePrint] = []
-    for row in rows:
-        place: Place | None = named.get(get_community_path(row.place_path)) or whole
-        name = place.title if place else ""
-        phone = (place.phone if place else "") or duty
-        code = get_invitation_code(row)
-        here = f"{link}#{code}"
-        to = row.household.door.title if row.household else ""
+    community_by_path = {place.path: place for place in list_communities()}
+    subdistrict = find_subdistrict()
+    duty_phone = choose_duty_phone(subdistrict)
+
+    questionnaires: list[typeset.Form | typeset.LargePrint] = []
+    for invitation in rows:
+        place: Place | None = community_by_path.get(get_community_path(invitation.place_path)) or subdistrict
+        place_name = place.title if place else ""
+        phone = (place.phone if place else "") or duty_phone
+        code = get_invitation_code(invitation)
+        coded_link = f"{link}#{code}"
+        door_title = invitation.household.door.title if invitation.household else ""
         if large:
-            pieces.append(
-                _build_large_print_form(survey, code=code, link=here, place=name, phone=phone, today=today, to=to)
+            questionnaires.append(
+                _build_large_print_form(
+                    survey, code=code, link=coded_link, place=place_name, phone=phone, today=today, to=door_title
+                )
             )
             continue
-        pieces.append(
+
+        questionnaires.append(
             typeset.Form(
                 title=survey.title,
                 intro=_build_intro_paragraphs(survey),
                 fields=_build_printed_questionnaire_fields(survey),
-                community=name,
+                community=place_name,
                 phone=phone,
-                hand_in=_("%(place)s窗口，或交给上门的社工") % {"place": name},
-                link=here,
+                hand_in=_("%(place)s窗口，或交给上门的社工") % {"place": place_name},
+                link=coded_link,
                 code=code,
                 numbered=False,
-                to=to,
+                to=door_title,
                 english=is_english_active(),
             )
         )
+
     return render_pdf_response(
         "large_print" if large else "form",
-        pieces,
+        questionnaires,
         file=f"{survey.thread.number}-forms",
         place_path=survey.thread.place_path,
-        discloses=build_household_disclosure(Invitation.objects.filter(pk__in=[row.pk for row in rows])),
+        discloses=build_household_disclosure(Invitation.objects.filter(pk__in=[invitation.pk for invitation in rows])),
     )
 
 
@@ -193,25 +206,26 @@ def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
         blocks += one.first.blocks() if one.first else []
         for heading, statements in one.verdicts:
             blocks += [typeset.Heading(heading), typeset.Points([typeset.Point(*two) for two in statements])]
-    said = results.describe_survey_methodology(survey.published_results)
-    return [*blocks, typeset.Heading(_("调查和统计方法")), typeset.Paragraph("".join(said))]
+
+    methodology = results.describe_survey_methodology(survey.published_results)
+    return [*blocks, typeset.Heading(_("调查和统计方法")), typeset.Paragraph("".join(methodology))]
 
 
 def render_results_poster(request: HttpRequest, survey: Survey, *, today: date) -> HttpResponse:
     """Render a survey's results as a wall poster, in the largest print that fits."""
-    whole = find_subdistrict()
+    subdistrict = find_subdistrict()
     place = survey.place
-    piece = typeset.Poster(
+    poster = typeset.Poster(
         community=place.title,
         kind=_("问卷结果"),
         title=survey.title,
         blocks=_build_results_poster_content(survey),
         day=today,
-        phone=choose_duty_phone(place, whole),
+        phone=choose_duty_phone(place, subdistrict),
         link=request.build_absolute_uri(reverse("surveys:survey", kwargs={"number": survey.thread.number})),
         number=survey.thread.number,
         english=is_english_active(),
     )
     return render_pdf_response(
-        "poster", piece, file=f"{survey.thread.number}-results", place_path=survey.thread.place_path, discloses=NOBODY
+        "poster", poster, file=f"{survey.thread.number}-results", place_path=survey.thread.place_path, discloses=NOBODY
     )

@@ -27,8 +27,8 @@ THREE_YEARS = 1096
 
 
 def _list_person_survey_answers(person: Person) -> QuerySet[SurveyAnswer]:
-    rows = SurveyAnswer.objects.filter(person=person).select_related("survey__thread").prefetch_related("words")
-    return rows.order_by("pk")
+    answers = SurveyAnswer.objects.filter(person=person).select_related("survey__thread").prefetch_related("words")
+    return answers.order_by("pk")
 
 
 def _explain_why_invitation_not_erased() -> str:
@@ -36,13 +36,18 @@ def _explain_why_invitation_not_erased() -> str:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    shared = _explain_why_invitation_not_erased()
+    retention_reason = _explain_why_invitation_not_erased()
     if person.household_id:
-        drawn = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
-        for row in drawn.order_by("pk"):
+        invitations = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
+        for invitation in invitations.order_by("pk"):
             yield PersonalDataRow(
-                row.survey.made_at, _("本户被抽中参加问卷调查"), row.survey.title, row.survey.thread.number, shared
+                invitation.survey.made_at,
+                _("本户被抽中参加问卷调查"),
+                invitation.survey.title,
+                invitation.survey.thread.number,
+                retention_reason,
             )
+
     for answer in _list_person_survey_answers(person):
         texts = "　".join(words.text for words in answer.words.all())
         yield PersonalDataRow(
@@ -60,12 +65,12 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     """Anonymise a person's named answers and delete their free text; the figures remain in the results."""
-    kept = [row.stays for row in _list_personal_data_rows(person) if row.stays]
+    retention_reasons = [row.stays for row in _list_personal_data_rows(person) if row.stays]
     with transaction.atomic():
-        hers = list(_list_person_survey_answers(person).values_list("pk", flat=True))
-        SurveyWords.objects.filter(answer__in=hers).delete()
-        SurveyAnswer.objects.filter(pk__in=hers).update(person=None, name="")
-    return ErasureResult(len(hers), tuple(personal_data.count_retention_reasons(kept)))
+        answer_ids = list(_list_person_survey_answers(person).values_list("pk", flat=True))
+        SurveyWords.objects.filter(answer__in=answer_ids).delete()
+        SurveyAnswer.objects.filter(pk__in=answer_ids).update(person=None, name="")
+    return ErasureResult(len(answer_ids), tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
 def _list_expired_comments(now: datetime, days: int) -> QuerySet[SurveyWords]:
@@ -82,8 +87,10 @@ def _list_expired_invitations(now: datetime, days: int) -> QuerySet[Invitation]:
     They stay while the results can still be published, because those count them. Afterwards their number is
     in the published results.
     """
-    done = Q(survey__state=Survey.State.PUBLISHED) | ~build_enough_answers_filter("survey")
-    return Invitation.objects.filter(done, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
+    is_finished = Q(survey__state=Survey.State.PUBLISHED) | ~build_enough_answers_filter("survey")
+    return Invitation.objects.filter(is_finished, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by(
+        "pk"
+    )
 
 
 def register_personal_data() -> None:
@@ -97,10 +104,10 @@ def register_personal_data() -> None:
         covers=["surveys.Invitation", "surveys.SurveyAnswer", "surveys.SurveyWords"],
         rank=21,
     )
-    local = gettext_lazy("结果公布后不再需要保存（个人信息保护法第十九条），具体天数由本地设定")
-    for name, title, days, due in (
+    ground = gettext_lazy("结果公布后不再需要保存（个人信息保护法第十九条），具体天数由本地设定")
+    for name, title, days, list_expired in (
         ("survey.words", gettext_lazy("问卷留言"), A_YEAR, _list_expired_comments),
         ("survey.doors", gettext_lazy("问卷样本户名单"), A_YEAR, _list_expired_invitations),
         ("survey.answers", gettext_lazy("问卷原始答卷"), THREE_YEARS, _list_expired_answers),
     ):
-        retention.register(RetentionCategory(name, title, days, local, due, retention.delete_rows))
+        retention.register(RetentionCategory(name, title, days, ground, list_expired, retention.delete_rows))

@@ -19,6 +19,7 @@ class SurveyPolicy:
         """Return opened surveys; for staff pages those the viewer works on, for export published ones they run."""
         if purpose == "export":
             return rows.filter(viewer.build_scope_filter("survey.run"), state=Survey.State.PUBLISHED)
+
         if purpose == "desk":
             inside = Q(pk__in=[])
             for grant in viewer.grants:  # a street's survey is also gone round with in each community
@@ -27,6 +28,7 @@ class SurveyPolicy:
             return rows.filter(
                 viewer.build_scope_filter("survey.run") | (inside | viewer.build_scope_filter("voice.record")) & ~_DRAFT
             )
+
         return rows.filter(thread__public=True)
 
     def may(self, viewer: Viewer, verb: str, row: Survey) -> bool:

@@ -17,9 +17,11 @@ from mulin.core.records import tasks
 
 def _list_surveys_to_publish(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
     """Return the viewer's overdue open surveys, and the closed ones with enough answers to publish."""
-    enough = build_enough_answers_filter()
-    over = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now)) | Q(enough, state=Survey.State.CLOSED)
-    return Survey.objects.filter(viewer.build_scope_filter("survey.run"), over)
+    has_enough_answers = build_enough_answers_filter()
+    needs_publishing = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now)) | Q(
+        has_enough_answers, state=Survey.State.CLOSED
+    )
+    return Survey.objects.filter(viewer.build_scope_filter("survey.run"), needs_publishing)
 
 
 def register_tasks() -> None:

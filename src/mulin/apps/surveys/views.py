@@ -46,53 +46,56 @@ def _get_public_survey_or_404(request: Request, number: str) -> Survey:
 @declare_page_access(everybody=True)
 def list_public_surveys(request: Request) -> HttpResponse:
     """List the running surveys and the finished ones."""
-    shown = Paginator(survey_queries.list_visible_surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
-    return render(request, "surveys/list.html", {"page": shown, "today": to_local_date(timezone.now())})
+    page = Paginator(survey_queries.list_visible_surveys(request.viewer), ROWS).get_page(request.GET.get("page"))
+    return render(request, "surveys/list.html", {"page": page, "today": to_local_date(timezone.now())})
 
 
 @declare_page_access(everybody=True)
 def show_public_survey(request: Request, number: str) -> HttpResponse:
     """Show how to answer a running survey, or its results once published."""
-    one = _get_public_survey_or_404(request, number)
+    survey = _get_public_survey_or_404(request, number)
     today = to_local_date(timezone.now())
     context: dict[str, Any] = {
-        "survey": one,
-        "running": one.state == Survey.State.OPEN and one.opens_on <= today <= one.closes_on,
+        "survey": survey,
+        "running": survey.state == Survey.State.OPEN and survey.opens_on <= today <= survey.closes_on,
     }
-    if one.state == Survey.State.PUBLISHED:
-        context |= result_queries.build_results_context(one)
+    if survey.state == Survey.State.PUBLISHED:
+        context |= result_queries.build_results_context(survey)
     else:
         context["budgets"] = [
-            (asked.label, budget_results.describe_budget_rule(asked))
-            for asked in survey_queries.list_survey_questions(one)
-            if asked.kind == BUDGET
+            (question.label, budget_results.describe_budget_rule(question))
+            for question in survey_queries.list_survey_questions(survey)
+            if question.kind == BUDGET
         ]
+
     return render(request, "surveys/survey.html", context)
 
 
 @declare_page_access(everybody=True)
 def download_results_poster(request: Request, number: str) -> HttpResponse:
     """Serve a survey's published results as a PDF poster."""
-    one = _get_public_survey_or_404(request, number)
-    if one.state != Survey.State.PUBLISHED:
+    survey = _get_public_survey_or_404(request, number)
+    if survey.state != Survey.State.PUBLISHED:
         raise Http404
-    return render_results_poster(request, one, today=to_local_date(timezone.now()))
+    return render_results_poster(request, survey, today=to_local_date(timezone.now()))
 
 
 def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> bool:
     address = rate_limits.get_client_ip(request)
     now = timezone.now()
     if coded:
-        allowed = rate_limits.consume_rate_limit_attempt(
+        is_allowed = rate_limits.consume_rate_limit_attempt(
             f"survey-code:{address}", limit=MAX_WRONG_CODES_PER_HOUR, window=timedelta(hours=1), now=now
         )
     else:
-        allowed = rate_limits.consume_rate_limit_attempt(
+        is_allowed = rate_limits.consume_rate_limit_attempt(
             f"survey-open:{address}", limit=MAX_OPEN_ANSWERS_PER_DAY, window=timedelta(days=1), now=now
         )
-    if not allowed:
+
+    if not is_allowed:
         form.add_error(None, _("尝试次数过多，请稍后再试，或拨打值班电话，由我们代您填写。"))
-    return not allowed
+
+    return not is_allowed
 
 
 def _warn_of_danger_in_answer(request: Request, answer: SurveyAnswer) -> None:
@@ -105,40 +108,44 @@ def _warn_of_danger_in_answer(request: Request, answer: SurveyAnswer) -> None:
 @declare_page_access(everybody=True, post=True)
 def answer_survey_online(request: Request, number: str, *, coded: bool = True) -> HttpResponse:
     """Show or submit a questionnaire, with a paper's code or, where allowed, without and counted apart."""
-    one = _get_public_survey_or_404(request, number)
+    survey = _get_public_survey_or_404(request, number)
     viewer = request.viewer
-    here = list_communities().filter(path__startswith=one.place_path)
-    questions = survey_queries.list_localized_questions(one)
-    form = AnswerForm(request.POST or None, survey=one, questions=questions, coded=coded, communities=here)
+    communities = list_communities().filter(path__startswith=survey.place_path)
+    questions = survey_queries.list_localized_questions(survey)
+    form = AnswerForm(request.POST or None, survey=survey, questions=questions, coded=coded, communities=communities)
     form.initial["community"] = viewer.home
+
     if form.is_valid() and not _enforce_rate_limit(request, form, coded=coded):
-        data = form.cleaned_data
+        values = form.cleaned_data
         # A form sent again is answered without a look at its code, so it takes back only its own try.
-        release = (
+        release_limit = (
             rate_limits.refund_rate_limit_attempt
-            if idempotency.is_form_token_used(data["key"])
+            if idempotency.is_form_token_used(values["key"])
             else rate_limits.reset_rate_limit
         )
         with refusal_as_form_error(form, "code" if coded else None):
-            kept = answers.record_survey_answer(
+            answer = answers.record_survey_answer(
                 number=number,
-                code=data.get("code", ""),
+                code=values.get("code", ""),
                 filled=form.to_filled_form(),
                 door=SurveyAnswer.Door.WEB if coded else SurveyAnswer.Door.OPEN,
                 by=viewer,
                 now=timezone.now(),
                 person=Person.objects.filter(uuid=viewer.person).first() if viewer.person else None,
-                key=data["key"],
+                key=values["key"],
             )
             if coded:
-                release(f"survey-code:{rate_limits.get_client_ip(request)}")
+                release_limit(f"survey-code:{rate_limits.get_client_ip(request)}")
+
             messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-survey-{number}")
-            voice = survey_queries.get_answer_voice_number(kept)
-            if voice:
-                remember_receipt_in_session(request, voice, key=answers.build_receipt_token(data["key"]))
-                return redirect("voice:said", number=voice)
-            if kept:
-                _warn_of_danger_in_answer(request, kept)
+            voice_number = survey_queries.get_answer_voice_number(answer)
+            if voice_number:
+                remember_receipt_in_session(request, voice_number, key=answers.build_receipt_token(values["key"]))
+                return redirect("voice:said", number=voice_number)
+            if answer:
+                _warn_of_danger_in_answer(request, answer)
+
             return redirect("surveys:survey", number=number)
-    context = {"survey": one, "form": form, "coded": coded}
+
+    context = {"survey": survey, "form": form, "coded": coded}
     return render(request, "surveys/answer.html", context, status=get_form_status_code(request))

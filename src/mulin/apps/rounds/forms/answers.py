@@ -124,11 +124,11 @@ class AnswersForm(forms.Form):
     def _add_answer_fields(self, question: RoundQuestion, fact: Fact | None) -> None:
         key = question.key
         choices = list_fact_choices(fact) if fact else _name_words(*question.options)
-        others = _name_words(*question.other_answers)
+        other_choices = _name_words(*question.other_answers)
         if fact and key in self.sheet.known:
-            others = []  # one press declines all that is listed
+            other_choices = []  # one press declines all that is listed
         elif fact:
-            others = _name_words(*([NOTHING] if fact.type is FactType.TEXT else []), UNSURE, DECLINED)
+            other_choices = _name_words(*([NOTHING] if fact.type is FactType.TEXT else []), UNSURE, DECLINED)
 
         if question.kind == MANY and not fact:
             self.fields[key] = TickedKeysField(label=question.title, required=False, widget=AnswerCheckboxes)
@@ -139,13 +139,13 @@ class AnswersForm(forms.Form):
                 label=question.title, required=False, max_length=LONGEST_ANSWER, widget=widget
             )
         elif choices:
-            self.fields[key] = _build_radio_field(question.title, [*choices, *others])
-            others = []
+            self.fields[key] = _build_radio_field(question.title, [*choices, *other_choices])
+            other_choices = []
         else:
             self.fields[key] = self._build_text_field(question, fact)
 
-        if others:
-            self.fields[f"{key}-other"] = _build_radio_field(question.title, others)
+        if other_choices:
+            self.fields[f"{key}-other"] = _build_radio_field(question.title, other_choices)
 
     def _build_text_field(self, question: RoundQuestion, fact: Fact | None) -> forms.CharField:
         attributes = {}
@@ -222,18 +222,18 @@ class AnswersForm(forms.Form):
 
     def read_answers(self, *, all_unchanged: bool = False) -> dict[str, AnswerInput]:
         """Return the answers by question key; a change to one listed fact confirms the others."""
-        typed = {
+        typed_answers = {
             question.key: self.read_text(f"{question.key}-other") or self.read_text(question.key)
             for question in self.sheet.questions
         }
-        listed = [question.key for question in self.sheet.questions if question.fact]
-        listed = [key for key in listed if key in self.read_text("listed").split()]
+        listed_keys = [question.key for question in self.sheet.questions if question.fact]
+        listed_keys = [key for key in listed_keys if key in self.read_text("listed").split()]
 
         confirmation = self.read_text("facts")
         if confirmation != DECLINED:
-            is_confirmed = all_unchanged or confirmation == UNCHANGED or any(typed[key] for key in listed)
+            is_confirmed = all_unchanged or confirmation == UNCHANGED or any(typed_answers[key] for key in listed_keys)
             confirmation = UNCHANGED if is_confirmed else ""
-        typed |= {key: confirmation for key in listed if not typed[key]}
+        typed_answers |= {key: confirmation for key in listed_keys if not typed_answers[key]}
 
         return {
             key: AnswerInput(
@@ -242,7 +242,7 @@ class AnswersForm(forms.Form):
                 self.read_text(f"{key}-shown"),
                 self._read_photo(key),
             )
-            for key, value in typed.items()
+            for key, value in typed_answers.items()
             if value
         }
 

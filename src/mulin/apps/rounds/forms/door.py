@@ -54,30 +54,32 @@ def is_one_press_door(stops: Sequence[Stop]) -> bool:
 
 
 def build_answer_sheet(stop: Stop, roll: RollValues, questions: Sequence[RoundQuestion]) -> AnswerSheet:
-    """Return a stop's questions with what the roll says to them; a check also lists a tag that she does not have."""
-    known = {}
-    shown = {}
+    """Return a stop's questions with the roll's values; an optional tag that the resident lacks is listed as well."""
+    known_values = {}
+    shown_digests = {}
     for question in questions:
         fact = roll.facts.get(question.fact)
         if fact is None:
             continue
 
-        shown[question.key] = compute_value_digest(fact.key, roll.get_text(stop, question))
+        shown_digests[question.key] = compute_value_digest(fact.key, roll.get_text(stop, question))
         if text := roll.get_masked_text(stop, question):
-            known[question.key] = roll.describe(question, text)
+            known_values[question.key] = roll.describe(question, text)
         elif question.optional and fact.type is FactType.YES_NO:
-            known[question.key] = _("未登记")
-    return AnswerSheet(questions=questions, facts=roll.facts, known=known, shown=shown)
+            known_values[question.key] = _("未登记")
+    return AnswerSheet(questions=questions, facts=roll.facts, known=known_values, shown=shown_digests)
 
 
 def list_door_sheets(stops: Sequence[Stop], roll: RollValues) -> list[AnswerSheet]:
     """Return the sheet of each stop at a door; a fact that several rounds want is asked in the first of them."""
     one_press = is_one_press_door(stops)
-    asked = set[tuple[int | None, str]]()
+    asked_facts = set[tuple[int | None, str]]()
     sheets = []
     for stop in stops:
-        questions = [question for question in stop.asked_questions if (stop.person_id, question.fact) not in asked]
-        asked |= {(stop.person_id, question.fact) for question in questions if question.fact}
+        questions = [
+            question for question in stop.asked_questions if (stop.person_id, question.fact) not in asked_facts
+        ]
+        asked_facts |= {(stop.person_id, question.fact) for question in questions if question.fact}
         sheets.append(replace(build_answer_sheet(stop, roll, questions), one_press=one_press))
     return sheets
 
@@ -87,19 +89,21 @@ def build_sections(
 ) -> list[DoorSection]:
     """Build the sections of a door's page, filled with `data` if the page is shown again."""
     sheets = list_door_sheets([stop_progress.stop for stop_progress in progress], roll)
-    sent = set(data.getlist("stop")) if data else set()
+    sent_stop_uuids = set(data.getlist("stop")) if data else set()
 
     sections = []
     for stop_progress, sheet in zip(progress, sheets, strict=True):
         stop = stop_progress.stop
-        earlier = {
+        earlier_answers = {
             question.key: roll.describe(question, stop_progress.current[question.key].value)
             for question in sheet.questions
             if question.key in stop_progress.current
         }
-        own_data = data if stop.uuid.hex in sent else None
+        own_data = data if stop.uuid.hex in sent_stop_uuids else None
         sections.append(
-            DoorSection(stop, AnswersForm(own_data, sheet=replace(sheet, earlier=earlier), prefix=stop.uuid.hex))
+            DoorSection(
+                stop, AnswersForm(own_data, sheet=replace(sheet, earlier=earlier_answers), prefix=stop.uuid.hex)
+            )
         )
     return sections
 
@@ -134,14 +138,14 @@ class SentDoor:
             if question.fact
         ]
 
-        given = {
+        fact_answers = {
             (stop.person_id, question.fact): answers[stop.pk][question.key]
             for stop, question in asked_facts
             if question.key in answers[stop.pk]
         }
         for stop, question in asked_facts:
-            if shared := given.get((stop.person_id, question.fact)):
-                answers[stop.pk].setdefault(question.key, shared)
+            if shared_answer := fact_answers.get((stop.person_id, question.fact)):
+                answers[stop.pk].setdefault(question.key, shared_answer)
         return answers
 
     def _list_stop_inputs(self) -> list[StopInput]:
@@ -166,17 +170,17 @@ class SentDoor:
 
     def build_visit(self, moment: datetime, uuid: UUID | None = None) -> DoorVisit:
         """Return the visit, which took place at `moment` unless the form names a day."""
-        self.visit_form.is_valid()
+        self.visit_form.is_valid()  # fills `cleaned_data`
         values = self.visit_form.cleaned_data
 
-        existing = {section.stop.uuid for section in self.sections}
-        deleted = [StopInput(stop_uuid) for stop_uuid in self.stop_uuids if stop_uuid not in existing]
+        existing_uuids = {section.stop.uuid for section in self.sections}
+        deleted_inputs = [StopInput(stop_uuid) for stop_uuid in self.stop_uuids if stop_uuid not in existing_uuids]
         inputs = self._list_stop_inputs()
-        require(inputs or deleted, _("尚未选择任何回答。如家中无人，请点击“无人，下一户”。"))
+        require(inputs or deleted_inputs, _("尚未选择任何回答。如家中无人，请点击“无人，下一户”。"))
 
         return DoorVisit(
             uuid=uuid or values.get("uuid") or uuid4(),
             time=VisitTime.from_day(values.get("day"), moment),
             channel=values.get("how") or Channel.VISIT,
-            stops=[*inputs, *deleted],
+            stops=[*inputs, *deleted_inputs],
         )

@@ -91,6 +91,7 @@ class RoundForm(TokenForm):
         self._set_choices("handler", [("", _("各网格的网格员")), *choices.handlers.items()])
         self._set_choices("targets", choices.targets)
         self._set_choices("areas", choices.areas)
+
         for name in ("targets", "purpose", "keep_months"):
             if data is not None and name in self.fields and name not in data:
                 self.fields[name].disabled = True
@@ -177,6 +178,7 @@ class RoundForm(TokenForm):
         label, kind, typed_options = (self.cleaned_data[field.name] for field in self._list_edit_fields(question))
         is_untouched = typed_options == OPTION_SEPARATOR.join(question.options)
         options = question.options if is_untouched else split_options(typed_options)
+
         kind = kind or question.kind
         if kind in {NUMBER, TEXT} and is_untouched:
             options = ()
@@ -196,13 +198,15 @@ class RoundForm(TokenForm):
         if not self.cleaned_data["has_questions"]:
             return [offer.question for offer in self.offers if offer.ticked and not offer.refusal]
 
-        ticked = [offer.question for offer in self.offers if self.cleaned_data.get(f"ask_{offer.question.key}")]
-        typed = [
+        ticked_questions = [
+            offer.question for offer in self.offers if self.cleaned_data.get(f"ask_{offer.question.key}")
+        ]
+        filled_blanks = [
             blank
             for blank in self.blank_questions
             if self.cleaned_data[f"label_{blank.key}"] or self.cleaned_data[f"options_{blank.key}"]
         ]
-        return [*map(self._read_question, ticked), *map(self._read_added_question, typed)]
+        return [*map(self._read_question, ticked_questions), *map(self._read_added_question, filled_blanks)]
 
     def read_terms(self) -> RoundTerms:
         """Return the terms of a valid form."""

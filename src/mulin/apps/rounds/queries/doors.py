@@ -66,7 +66,7 @@ class Door:
 
     @property
     def first_stop(self) -> DoorStop:
-        """The stop by which an address names the door."""
+        """The stop whose uuid stands for the door in URLs."""
         return (self.open_stops or self.stops)[0]
 
     @property
@@ -88,7 +88,7 @@ def read_channel(query: QueryDict) -> str:
 
 
 class Walk:
-    """The doors that an address chooses: the viewer's own, a grid's or everybody's, perhaps for one round."""
+    """The doors that a query string selects: the viewer's own, a grid's or everybody's, perhaps for one round."""
 
     def __init__(self, viewer: Viewer, query: QueryDict) -> None:
         self.viewer = viewer
@@ -113,11 +113,11 @@ class Walk:
 
     @cached_property
     def scope(self) -> str:
-        """`MINE`, `EVERYBODYS` or a grid's value; by default the viewer's own doors if she has any."""
-        if chosen := self.query.get("grid"):
-            return chosen
-        has_own = self._select_door_stops(self._open_stops).filter(self._own_filter).exists()
-        return MINE if has_own else EVERYBODYS
+        """`MINE`, `EVERYBODYS` or a grid's value; the default is `MINE` if the viewer has any doors."""
+        if chosen_scope := self.query.get("grid"):
+            return chosen_scope
+        has_own_doors = self._select_door_stops(self._open_stops).filter(self._own_filter).exists()
+        return MINE if has_own_doors else EVERYBODYS
 
     def filter_stops(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
         """Narrow the stops of `select_stops` to this walk."""
@@ -130,20 +130,20 @@ class Walk:
 
     def list_doors(self) -> list[Door]:
         """Return the doors of the rounds that are under way."""
-        running = Round.objects.filter(pk__in=self._open_stops.values("round"))
-        stops = self.filter_stops(select_stops(self.viewer).filter(round__in=running))
+        running_rounds = Round.objects.filter(pk__in=self._open_stops.values("round"))
+        stops = self.filter_stops(select_stops(self.viewer).filter(round__in=running_rounds))
         columns: list[Any] = [*DoorStop._fields, "path", "person", Coalesce("person__place__kind", "place__kind")]
 
         doors: dict[tuple[str, int | None], Door] = {}
-        for *stop, path, person_id, kind in stops.order_by("pk").values_list(*columns):
-            key = (path, None if kind == Kind.DOOR else person_id)
-            doors.setdefault(key, Door(*key)).stops.append(DoorStop(*stop))
+        for *stop_values, path, person_id, place_kind in stops.order_by("pk").values_list(*columns):
+            door_key = (path, None if place_kind == Kind.DOOR else person_id)
+            doors.setdefault(door_key, Door(*door_key)).stops.append(DoorStop(*stop_values))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
     def count_waiting_doors(self) -> int:
         """Count the places that nobody has knocked on yet."""
-        waiting = self.filter_stops(self._open_stops).exclude(outcome=Stop.Outcome.MISSED)
-        return waiting.values("path").distinct().count()  # type: ignore[misc]
+        waiting_stops = self.filter_stops(self._open_stops).exclude(outcome=Stop.Outcome.MISSED)
+        return waiting_stops.values("path").distinct().count()  # type: ignore[misc]
 
     def find_next_door(self, after: Stop) -> Door | None:
         """Return the next door on the way that is in the state being worked through."""
@@ -168,11 +168,11 @@ class Walk:
 def list_stops_at_door(stop: Stop, viewer: Viewer) -> list[Stop]:
     """Return the stops at the same door as this one, of all rounds that were not closed, and this one in any case."""
     door_id, person_id = stop.door_key
-    here = Q(person=person_id) if person_id else Q(place=door_id) | Q(person__in=stop.home.people.values("pk"))
+    at_door = Q(person=person_id) if person_id else Q(place=door_id) | Q(person__in=stop.home.people.values("pk"))
     if not person_id and stop.home.kind != Kind.DOOR:
-        here = Q(place=door_id)
+        at_door = Q(place=door_id)
 
-    stops = select_stops(viewer).filter(here, Q(round__closed_at=None) | Q(pk=stop.pk))
+    stops = select_stops(viewer).filter(at_door, Q(round__closed_at=None) | Q(pk=stop.pk))
     return sort_stops_at_door(stops.exclude(round__kind=Round.Kind.PAIRING).select_related(*RELATED))
 
 
@@ -180,8 +180,8 @@ def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
     """Sort one door's stops: the eldest person first, then the door itself, each by the round's deadline."""
 
     def get_position(stop: Stop) -> tuple[object, ...]:
-        born = (stop.person.birth_year or date.max.year, stop.person.pk) if stop.person else ()
-        return stop.person is None, born, stop.round.due_on, stop.pk
+        age_order = (stop.person.birth_year or date.max.year, stop.person.pk) if stop.person else ()
+        return stop.person is None, age_order, stop.round.due_on, stop.pk
 
     return sorted(stops, key=get_position)
 

@@ -1,4 +1,4 @@
-"""A resident's own stops: what she is being asked, and what was noted."""
+"""A resident's own stops: the questions asked, and what was noted."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class OwnStop:
 
     @property
     def can_answer(self) -> bool:
-        """Whether her own answers would save a knock."""
+        """Whether the resident's own answers would save a visit."""
         return self.stop.round.takes_replies and self.stop.outcome not in SETTLED
 
 
@@ -36,7 +36,7 @@ def list_own_stops(viewer: Viewer) -> list[OwnStop]:
     """Return the viewer's stops, the latest first."""
     stops = list(_select_own_stops(viewer))
     facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
-    replied = set(Reply.objects.filter(stop__in=stops, by_card=True).values_list("stop", flat=True))
+    replied_stop_ids = set(Reply.objects.filter(stop__in=stops, by_card=True).values_list("stop", flat=True))
 
     own_stops = []
     for progress in load_progress(stops).values():
@@ -45,11 +45,11 @@ def list_own_stops(viewer: Viewer) -> list[OwnStop]:
             (attempt, describe_answers(stop.round, progress.list_answers(attempt), facts))
             for attempt in progress.attempts
         ]
-        own_stops.append(OwnStop(stop, attempts, stop.pk in replied))
+        own_stops.append(OwnStop(stop, attempts, stop.pk in replied_stop_ids))
     return own_stops
 
 
 def find_stop_to_answer(viewer: Viewer) -> Stop | None:
     """Return a stop whose questions the viewer could answer now and has not."""
-    waiting = _select_own_stops(viewer).filter(round__closed_at=None, replies=None).exclude(outcome__in=SETTLED)
-    return next((stop for stop in waiting if stop.round.takes_replies), None)
+    waiting_stops = _select_own_stops(viewer).filter(round__closed_at=None, replies=None).exclude(outcome__in=SETTLED)
+    return next((stop for stop in waiting_stops if stop.round.takes_replies), None)

@@ -29,7 +29,7 @@ def get_asked_facts(questions: Iterable[RoundQuestion]) -> dict[str, Fact]:
 
 
 def compute_value_digest(fact_key: str, text: str, salt: str = "") -> str:
-    """Return the mark by which a page says which value it showed; it is salted, so that equal values do not show."""
+    """Return the digest by which a page reports the value it showed; it is salted to hide equal values."""
     salt = salt or secrets.token_hex(SALT_LENGTH // 2)
     return salt + salted_hmac("rounds.shown", f"{salt} {fact_key} {text}", algorithm="sha256").hexdigest()[:12]
 
@@ -60,6 +60,7 @@ def describe_answers(round_: Round, answers: Iterable[Answer], facts: Mapping[st
         if details:
             value = _("%(name)s（%(title)s）") % {"name": value, "title": details}
         parts.append(_("%(act)s：%(subject)s") % {"act": question.title.rstrip("？?"), "subject": value})
+
     return _("；").join(parts)
 
 
@@ -93,18 +94,18 @@ class RollValues:
 
 def load_roll_values(stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True) -> RollValues:
     """Load the facts that these stops ask for; without `log` no value may be shown."""
-    asking = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
-    facts = get_asked_facts(question for stop in asking for question in stop.round.questions)
+    stops_with_facts = [stop for stop in stops if any(question.fact for question in stop.round.questions)]
+    facts = get_asked_facts(question for stop in stops_with_facts for question in stop.round.questions)
     texts = {}
 
-    if people := {stop.person.pk: stop.person for stop in asking if stop.person}:
+    if people := {stop.person.pk: stop.person for stop in stops_with_facts if stop.person}:
         values = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
-        for stop in asking:
+        for stop in stops_with_facts:
             if stop.person_id:
                 texts[stop.pk] = {key: format_fact_text(value) for key, value in values[stop.person_id].items()}
 
-    if doors := {stop.pk: stop.place_id for stop in asking if stop.place_id}:
-        uses = dict(Dwelling.objects.filter(door__in=doors.values()).values_list("door", "use"))
-        texts |= {stop_id: {DOOR_USE.key: uses.get(door_id, "")} for stop_id, door_id in doors.items()}
+    if door_ids := {stop.pk: stop.place_id for stop in stops_with_facts if stop.place_id}:
+        door_uses = dict(Dwelling.objects.filter(door__in=door_ids.values()).values_list("door", "use"))
+        texts |= {stop_id: {DOOR_USE.key: door_uses.get(door_id, "")} for stop_id, door_id in door_ids.items()}
 
     return RollValues(facts, texts)

@@ -33,18 +33,19 @@ def _build_present_filter() -> Q:
 
 
 def select_stops(viewer: Viewer) -> QuerySet[Stop]:
-    """Return the visible stops with their `path` and `is_open`; who has left stays only if she has answered."""
-    present = _build_present_filter()
+    """Return the visible stops with `path` and `is_open`; a target that left stays only if settled or partly done."""
+    is_present = _build_present_filter()
     is_looked_after = Q(round__kind=Round.Kind.PAIRING) & profile.build_care_recipient_filter(
         "person", "round__made_at"
     )
     is_open = Case(
         When(Q(outcome__in=SETTLED) | is_looked_after, then=False),
-        When(present, then=True),
+        When(is_present, then=True),
         default=False,
         output_field=BooleanField(),
     )
-    stops = Stop.objects.filter(Q(outcome__in=(*SETTLED, Stop.Outcome.PARTIAL)) | present, person__merged_into=None)
+
+    stops = Stop.objects.filter(Q(outcome__in=(*SETTLED, Stop.Outcome.PARTIAL)) | is_present, person__merged_into=None)
     stops = stops.annotate(path=Coalesce("person__place_path", "place__path"), is_open=is_open)
     return gate.filter_visible(stops, viewer, "list")
 
@@ -55,13 +56,13 @@ def select_open_stops(viewer: Viewer) -> QuerySet[Stop]:
 
 
 def build_resident_filter(person: Person, prefix: str = "") -> Q:
-    """Return a `Q` for the stops about a resident: hers, her household's and her door's."""
-    own = Q((f"{prefix}person", person))
+    """Return a `Q` for the stops about a resident: the person's own, the household's and the door's."""
+    of_person = Q((f"{prefix}person", person))
     if person.left_on or person.place.kind != PlaceKind.DOOR:
-        return own
+        return of_person
 
     of_household = Q((f"{prefix}household", None)) | Q((f"{prefix}household", person.household_id))
-    return own | (Q((f"{prefix}place", person.place_id)) & of_household)
+    return of_person | (Q((f"{prefix}place", person.place_id)) & of_household)
 
 
 def find_kept_stop(stop: Stop) -> Stop:
@@ -74,32 +75,34 @@ def find_kept_stop(stop: Stop) -> Stop:
 
 def load_progress(stops: Sequence[Stop]) -> dict[int, StopProgress]:
     """Return the attempts and answers of stops by primary key, in two queries."""
-    attempts = defaultdict[int, list[Attempt]](list)
-    stop_ids = {}
+    attempts_by_stop = defaultdict[int, list[Attempt]](list)
+    stop_id_by_attempt = {}
     for attempt in Attempt.objects.filter(stop__in=[stop.pk for stop in stops]).order_by("at", "pk"):
-        attempts[attempt.stop_id].append(attempt)
-        stop_ids[attempt.pk] = attempt.stop_id
+        attempts_by_stop[attempt.stop_id].append(attempt)
+        stop_id_by_attempt[attempt.pk] = attempt.stop_id
 
-    answers = defaultdict[int, list[Answer]](list)
-    for answer in Answer.objects.filter(attempt__in=stop_ids, replaced=False).order_by("at", "pk"):
-        answers[stop_ids[answer.attempt_id]].append(answer)
+    answers_by_stop = defaultdict[int, list[Answer]](list)
+    for answer in Answer.objects.filter(attempt__in=stop_id_by_attempt, replaced=False).order_by("at", "pk"):
+        answers_by_stop[stop_id_by_attempt[answer.attempt_id]].append(answer)
 
-    return {stop.pk: StopProgress(stop, attempts[stop.pk], answers[stop.pk]) for stop in stops}
+    return {stop.pk: StopProgress(stop, attempts_by_stop[stop.pk], answers_by_stop[stop.pk]) for stop in stops}
 
 
 def load_people_at_stops(stops: Sequence[Stop]) -> dict[int, list[Person]]:
     """Return by stop its person, or those who live in its household or at its door, the eldest first."""
-    doors = {stop.place_id for stop in stops if stop.place and stop.place.kind == PlaceKind.DOOR}
-    residents = defaultdict[int, list[Person]](list)
-    for person in list_current_residents().filter(place__in=doors).order_by(F("birth_year").asc(nulls_last=True), "pk"):
-        residents[person.place_id].append(person)
+    door_ids = {stop.place_id for stop in stops if stop.place and stop.place.kind == PlaceKind.DOOR}
+    residents_by_door = defaultdict[int, list[Person]](list)
+    for person in (
+        list_current_residents().filter(place__in=door_ids).order_by(F("birth_year").asc(nulls_last=True), "pk")
+    ):
+        residents_by_door[person.place_id].append(person)
 
-    people = {}
+    people_by_stop = {}
     for stop in stops:
-        at_door = residents[stop.place_id] if stop.place_id else []
-        members = [person for person in at_door if stop.household_id in {None, person.household_id}]
-        people[stop.pk] = [stop.person] if stop.person else members
-    return people
+        door_residents = residents_by_door[stop.place_id] if stop.place_id else []
+        members = [person for person in door_residents if stop.household_id in {None, person.household_id}]
+        people_by_stop[stop.pk] = [stop.person] if stop.person else members
+    return people_by_stop
 
 
 def log_round_access(people: Iterable[Person], viewer: Viewer, now: datetime) -> None:

@@ -68,8 +68,8 @@ def require_permitted_selection(selection: Selection) -> None:
 
 
 def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
-    within = reduce(or_, (Q((f"{column}__below", path)) for path in areas), Q())
-    return viewer.build_scope_filter(ROUND_PERMISSION, column) & within
+    within_areas = reduce(or_, (Q((f"{column}__below", path)) for path in areas), Q())
+    return viewer.build_scope_filter(ROUND_PERMISSION, column) & within_areas
 
 
 def _run_selection(query: str, areas: Sequence[str], viewer: Viewer, now: datetime) -> SelectionResult:
@@ -86,8 +86,8 @@ def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) 
 
 
 def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
-    at_doors = people.filter(place__kind=Kind.DOOR).order_by()
-    return at_doors.values_list("place_path", "place", "household").distinct()
+    people_at_doors = people.filter(place__kind=Kind.DOOR).order_by()
+    return people_at_doors.values_list("place_path", "place", "household").distinct()
 
 
 def count_targets(target: str, selection: str, viewer: Viewer, now: datetime) -> int:
@@ -114,4 +114,5 @@ def find_targets(target: str, selection: str, areas: Sequence[str], viewer: View
     else:
         places = _select_places(target, selection, areas, viewer).values_list("path", "pk")
         targets = [Target(path, place_id=place_id) for path, place_id in places]
+
     return TargetList(target, targets, selection, areas)

@@ -22,9 +22,9 @@ class StopProgress:
 
     @cached_property
     def current(self) -> dict[str, Answer]:
-        """The latest answer to each question, by key; what was handed out stays so whatever she says later."""
-        counted = [answer for answer in self.answers if answer.state != Answer.State.REFUSED]
-        return {answer.question: answer for answer in (*counted, *self.receipts)}
+        """The latest answer to each question, by key; a later answer does not undo a receipt."""
+        accepted_answers = [answer for answer in self.answers if answer.state != Answer.State.REFUSED]
+        return {answer.question: answer for answer in (*accepted_answers, *self.receipts)}
 
     @cached_property
     def receipts(self) -> list[Answer]:
@@ -39,9 +39,11 @@ class StopProgress:
     @property
     def open_questions(self) -> list[RoundQuestion]:
         """The questions that must still be answered."""
-        settled = {*self.stop.prefilled.split(), *self.current}
+        settled_keys = {*self.stop.prefilled.split(), *self.current}
         return [
-            question for question in self.stop.round.questions if not question.optional and question.key not in settled
+            question
+            for question in self.stop.round.questions
+            if not question.optional and question.key not in settled_keys
         ]
 
     def list_answers(self, attempt: Attempt) -> list[Answer]:
@@ -71,12 +73,12 @@ class StopProgress:
         if not outcomes:
             return ""
 
-        was_only_rung = all(attempt.channel == Channel.CALL for attempt in self.attempts)
-        is_visit_owed = was_only_rung and self.stop.round.kind != Round.Kind.CALL
+        was_only_called = all(attempt.channel == Channel.CALL for attempt in self.attempts)
+        is_visit_owed = was_only_called and self.stop.round.kind != Round.Kind.CALL
         return Stop.Outcome.UNANSWERED if is_visit_owed else Stop.Outcome.MISSED
 
     @property
     def deciding_attempt(self) -> Attempt | None:
         """The latest attempt at which somebody was reached, or else the latest of all."""
-        reached = [attempt for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED]
-        return next(reversed(reached or self.attempts), None)
+        reached_attempts = [attempt for attempt in self.attempts if attempt.outcome == Attempt.Outcome.REACHED]
+        return next(reversed(reached_attempts or self.attempts), None)

@@ -19,7 +19,7 @@ from mulin.core.refusals import Refusal, require
 
 DECLINED = gettext_noop("不愿回答")
 UNSURE = gettext_noop("不清楚")
-NOTHING = gettext_noop("没有")  # she has no telephone, say
+NOTHING = gettext_noop("没有")  # for example, the resident has no telephone
 UNCHANGED = gettext_noop("无变化")
 RECEIVED = gettext_noop("已领取")
 NO_VALUE = (DECLINED, UNSURE)
@@ -92,16 +92,16 @@ class RoundQuestion(Question):
     def list_consequences(self, value: str) -> set[Consequence]:
         """Return what an answer to this question sets off; typed text sets off nothing."""
         if self.kind == MANY:
-            chosen = [option for option in self.options if f"、{option}、" in f"、{value}、"]
+            chosen_options = [option for option in self.options if f"、{option}、" in f"、{value}、"]
         else:
-            chosen = [value] if self.kind == ONE and not self.fact else []
-        return set(filter(None, map(find_consequence, chosen)))
+            chosen_options = [value] if self.kind == ONE and not self.fact else []
+        return set(filter(None, map(find_consequence, chosen_options)))
 
 
 def dump_questions(questions: Iterable[RoundQuestion]) -> str:
     """Return questions as the JSON that a round stores."""
-    stored = [{name: getattr(question, name) for name in _STORED_FIELDS} for question in questions]
-    return json.dumps(stored, ensure_ascii=False)
+    stored_questions = [{name: getattr(question, name) for name in _STORED_FIELDS} for question in questions]
+    return json.dumps(stored_questions, ensure_ascii=False)
 
 
 def load_questions(text: str) -> list[RoundQuestion]:
@@ -123,13 +123,13 @@ def explain_refused_subject(question: RoundQuestion) -> str:
 def validate_questions(questions: Sequence[RoundQuestion]) -> None:
     """Refuse questions that are malformed, doubled or about a subject that the roll refuses."""
     for position, question in enumerate(questions):
-        earlier = questions[:position]
+        earlier_questions = questions[:position]
         try:
             require(question.kind in KINDS, _("请从列表中选择。"))
-            require_valid_question(question, earlier)
-            require(question.label not in [other.label for other in earlier], _("该问题重复。"))
-            if why := explain_refused_subject(question):
-                raise Refusal(why)  # noqa: TRY301 - named with its question below
+            require_valid_question(question, earlier_questions)
+            require(question.label not in [other.label for other in earlier_questions], _("该问题重复。"))
+            if reason := explain_refused_subject(question):
+                raise Refusal(reason)  # noqa: TRY301 - named with its question below
         except Refusal as refusal:
             raise Refusal(_("%(act)s：%(subject)s") % {"act": question.title, "subject": refusal}) from refusal
 
@@ -140,6 +140,7 @@ def split_options(text: str) -> tuple[str, ...]:
     >>> split_options("已装 / 未装"), split_options("米、油、面"), split_options("够，不多了／没有")
     (('已装', '未装'), ('米', '油', '面'), ('够，不多了', '没有'))
     """
+    # The first kind of separator that occurs wins, so that an option may contain the later kinds.
     separator = next((signs for signs in (" / ", "[/／|]", "[、，,;；]") if re.search(signs, text)), r"\s")
     return tuple(filter(None, map(collapse_whitespace, re.split(separator, text))))
 
@@ -154,10 +155,11 @@ def parse_answer(question: RoundQuestion, typed: str) -> str:
     if question.kind == NUMBER:
         return str(parse_question_answer(question, text)[0])
 
-    chosen = [
+    chosen_options = [
         option for option in question.options if option in split_options(text) or f"、{option}、" in f"、{text}、"
     ]
-    if len(SEPARATOR.join(chosen)) < len(SEPARATOR.join(split_options(text))):
-        chosen = [question.options[number - 1] for number in parse_question_answer(question, text)]
-    require(chosen and (question.kind == MANY or len(chosen) == 1), _("请从列表中选择。"))
-    return SEPARATOR.join(chosen)
+    # Some of the text is not an option's wording, so read it as option numbers.
+    if len(SEPARATOR.join(chosen_options)) < len(SEPARATOR.join(split_options(text))):
+        chosen_options = [question.options[number - 1] for number in parse_question_answer(question, text)]
+    require(chosen_options and (question.kind == MANY or len(chosen_options) == 1), _("请从列表中选择。"))
+    return SEPARATOR.join(chosen_options)

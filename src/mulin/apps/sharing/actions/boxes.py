@@ -29,16 +29,16 @@ def _list_packable_books(station: Station) -> QuerySet[Copy]:
 
 
 def _lock_box(box: Box) -> Box:
-    row = lock_row(Box, "station__facility", "target__facility", pk=box.pk)
-    assert row  # noqa: S101 - boxes are never deleted
-    return row
+    locked_box = lock_row(Box, "station__facility", "target__facility", pk=box.pk)
+    assert locked_box  # noqa: S101 - boxes are never deleted
+    return locked_box
 
 
 def _lock_unsent_box(box: Box, by: Viewer, now: datetime) -> Box:
-    row = _lock_box(box)
-    require_station_keeper(by, row.station, now)
-    require(row.sent_at is None, _("该书箱已发出。"))
-    return row
+    locked_box = _lock_box(box)
+    require_station_keeper(by, locked_box.station, now)
+    require(locked_box.sent_at is None, _("该书箱已发出。"))
+    return locked_box
 
 
 def create_book_box(
@@ -47,23 +47,28 @@ def create_book_box(
     """Create a book box for another station and pack `fill` titles which that one lacks, longest unread first."""
     require_station_keeper(by, station, now)
     require(target != station, _("请选择其他借用点。"))
+
     with transaction.atomic():
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Box.objects.get(uuid=earlier)
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return Box.objects.get(uuid=earlier_uuid)
+
         box = Box.objects.create(barcode=allocate_barcodes(station, 1)[0], station=station, target=target)
-        there = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
-        wanted = Loan.objects.filter(station=station, state__in=WAITING_STATES).values("item")
-        rows = (
+        items_at_target = Copy.objects.filter(station=target, state=Copy.State.KEPT).values("item")
+        requested_items = Loan.objects.filter(station=station, state__in=WAITING_STATES).values("item")
+        candidates = (
             _list_packable_books(station)
             .filter(box=None)
-            .exclude(Q(item__in=there) | Q(item__in=wanted))
+            .exclude(Q(item__in=items_at_target) | Q(item__in=requested_items))
             .order_by("seen_at", "pk")
         )
-        chosen: dict[int, int] = {}
-        for item, copy in rows.values_list("item", "pk") if fill else ():
-            chosen.setdefault(item, copy)  # one of each title
-        Copy.objects.filter(pk__in=list(chosen.values())[:fill]).update(box=box)
+
+        copy_id_by_item: dict[int, int] = {}
+        for item, copy in candidates.values_list("item", "pk") if fill else ():
+            copy_id_by_item.setdefault(item, copy)  # one of each title
+
+        Copy.objects.filter(pk__in=list(copy_id_by_item.values())[:fill]).update(box=box)
         idempotency.store_form_token_result(key, str(box.uuid))
+
     return box
 
 
@@ -71,14 +76,16 @@ def pack_book_box(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime
     """Put books into a box, or with `out` take them out; return the copies that cannot go in."""
     with transaction.atomic():
         box = _lock_unsent_box(box, by, now)
-        keys = [copy.pk for copy in copies]
+        copy_ids = [copy.pk for copy in copies]
         if out:
-            box.copies.filter(pk__in=keys).update(box=None)
+            box.copies.filter(pk__in=copy_ids).update(box=None)
             return []
-        free = set(_list_packable_books(box.station).filter(pk__in=keys).values_list("pk", flat=True))
-        Copy.objects.filter(pk__in=free).update(box=box)
+
+        packable_ids = set(_list_packable_books(box.station).filter(pk__in=copy_ids).values_list("pk", flat=True))
+        Copy.objects.filter(pk__in=packable_ids).update(box=box)
         require(box.copies.count() <= MAX_BOX_SIZE, _("每个书箱最多装 200 册。"))
-    return [copy for copy in copies if copy.pk not in free]
+
+    return [copy for copy in copies if copy.pk not in packable_ids]
 
 
 def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime) -> None:
@@ -98,25 +105,29 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
     twice at one station moves nothing.
     """
     require_station_keeper(by, station, now)
-    with open_lending_register_transaction(station.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(station.place_path, by=by, now=now) as entries:
         box = _lock_box(box)
-        leaves = box.station == station and box.target != station
-        if leaves and (box.sent_at or box.target is None):
+        is_leaving = box.station == station and box.target != station
+        if is_leaving and (box.sent_at or box.target is None):
             return box, box.copies.count()
-        require(leaves or box.sent_at or box.target == station, _("该书箱在其他借用点，尚未发出。"))
+
+        require(is_leaving or box.sent_at or box.target == station, _("该书箱在其他借用点，尚未发出。"))
         if box.sent_at is None:  # also where the sender forgot to scan it
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
-        facts = {"source": box.station.facility.name, "target": (box.target if leaves else station).facility.name}  # type: ignore[union-attr]
-        if leaves:
-            count = box.copies.update(state=Copy.State.TRAVELLING)
+
+        route = {"source": box.station.facility.name, "target": (box.target if is_leaving else station).facility.name}  # type: ignore[union-attr]
+        if is_leaving:
+            book_count = box.copies.update(state=Copy.State.TRAVELLING)
             box.sent_at = now
-            require(count, _("书箱为空，请先装箱。"))
+            require(book_count, _("书箱为空，请先装箱。"))
         else:
-            count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
+            book_count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
             box.station = station
             box.target = None
             box.sent_at = None
+
         box.save()
         assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)
-        acts.add_entry("box_sent" if leaves else "box_arrived", count=count, **facts)
-    return box, count
+        entries.add_entry("box_sent" if is_leaving else "box_arrived", count=book_count, **route)
+
+    return box, book_count

@@ -54,8 +54,8 @@ class ItemDetails:
         """Return the key that identifies the item; the title counts too, as the volumes of a set share an ISBN."""
         edition = self.isbn or build_name_key(f"{self.author}|{self.publisher}|{self.year}")
         # A book is one item across all stations; any other item belongs to its own station.
-        which = edition if self.kind == ItemKind.BOOK else station.number
-        return hashlib.sha256(f"{self.kind}|{build_name_key(self.title, 200)}|{which}".encode()).hexdigest()[:32]
+        distinction = edition if self.kind == ItemKind.BOOK else station.number
+        return hashlib.sha256(f"{self.kind}|{build_name_key(self.title, 200)}|{distinction}".encode()).hexdigest()[:32]
 
     def build_field_values(self, key: str) -> dict[str, object]:
         """Return the details as field values for an `Item` row."""
@@ -84,26 +84,33 @@ def add_copies_to_catalogue(
     stations = {line.station for line in lines}
     for station in stations:
         require_station_keeper(by, station, now)
-    keys = [line.facts.compute_key(line.station) for line in lines]
+
+    item_keys = [line.facts.compute_key(line.station) for line in lines]
     with transaction.atomic():
-        wanted = Counter(line.station for line in lines if not line.barcode)
-        labels = {one: iter(allocate_barcodes(one, wanted[one])) for one in sorted(stations, key=lambda one: one.pk)}
-        items: dict[str, Item] = {}
-        for start in range(0, len(keys), BATCH):
-            items |= {item.key: item for item in Item.objects.filter(key__in=keys[start : start + BATCH])}
-        new = []
-        for key, line in zip(keys, lines, strict=True):
-            if key not in items:
-                items[key] = Item(
-                    station=line.station, place_path=line.station.place_path, **line.facts.build_field_values(key)
+        label_counts = Counter(line.station for line in lines if not line.barcode)
+        labels_by_station = {
+            one: iter(allocate_barcodes(one, label_counts[one])) for one in sorted(stations, key=lambda one: one.pk)
+        }
+
+        items_by_key: dict[str, Item] = {}
+        for start in range(0, len(item_keys), BATCH):
+            items_by_key |= {item.key: item for item in Item.objects.filter(key__in=item_keys[start : start + BATCH])}
+
+        new_items = []
+        for item_key, line in zip(item_keys, lines, strict=True):
+            if item_key not in items_by_key:
+                items_by_key[item_key] = Item(
+                    station=line.station, place_path=line.station.place_path, **line.facts.build_field_values(item_key)
                 )
-                new.append(items[key])
-        Item.objects.bulk_create(new, BATCH)
-        search.index_search_texts(ITEM, map(build_item_search_text, new))
+                new_items.append(items_by_key[item_key])
+
+        Item.objects.bulk_create(new_items, BATCH)
+        search.index_search_texts(ITEM, map(build_item_search_text, new_items))
+
         copies = [
             Copy(
-                item=items[key],
-                barcode=line.barcode or next(labels[line.station]),
+                item=items_by_key[item_key],
+                barcode=line.barcode or next(labels_by_station[line.station]),
                 state=line.state,
                 home=line.station,
                 station=line.station,
@@ -112,12 +119,13 @@ def add_copies_to_catalogue(
                 seen_at=now,
                 imported=imported,
             )
-            for key, line in zip(keys, lines, strict=True)
+            for item_key, line in zip(item_keys, lines, strict=True)
         ]
         Copy.objects.bulk_create(copies, BATCH)
         # A new copy may be the one that a reader is waiting for.
-        assign_copies_to_waiting_readers((item.pk for item in items.values()), now)
-    return new, copies
+        assign_copies_to_waiting_readers((item.pk for item in items_by_key.values()), now)
+
+    return new_items, copies
 
 
 def add_catalogue_item(
@@ -140,37 +148,44 @@ def add_catalogue_item(
         1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能对应一件。登记多件时，请将条码留空。")
     )
     require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地须选择对应的设施，其他类别无需选择。"))
+
     with open_lending_register_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Copy.objects.get(uuid=earlier)
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return Copy.objects.get(uuid=earlier_uuid)
+
         if facts.facility:
             require(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
-            listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
-            require(count == 1 and not listed.exists(), _("该场地已登记，不能重复登记。"))
+            same_rooms = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
+            require(count == 1 and not same_rooms.exists(), _("该场地已登记，不能重复登记。"))
+
         copy = add_copies_to_catalogue(lines=[NewCopy(facts, station, barcode)] * count, by=by, now=now)[1][0]
         if picture:
             _replace_item_picture(copy.item, picture, by, now)
+
         idempotency.store_form_token_result(key, str(copy.uuid))
+
     return copy
 
 
 def _replace_item_picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
-    with open_lending_register_transaction(item.place_path, by=by, now=now) as acts:
-        before = item.picture
+    with open_lending_register_transaction(item.place_path, by=by, now=now) as entries:
+        old_picture = item.picture
         item.picture = attachments.create_attachment(
-            acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
+            entries.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
         )
         require(item.picture.width, _("请上传 JPG、PNG 或 WebP 格式的照片。"))
+
         item.save(update_fields=["picture"])
-        acts.add_entry("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)
-        if before:
-            attachments.delete_attachment(before, by=by, now=now)
+        entries.add_entry("thing_photographed", name=item.station.facility.name, file=item.picture.sha256)
+        if old_picture:
+            attachments.delete_attachment(old_picture, by=by, now=now)
 
 
 def update_catalogue_item(*, item: Item, facts: ItemDetails, by: Viewer, now: datetime, picture: bytes = b"") -> None:
     """Correct an item's details; any keeper of a station that owns a copy may do so."""
     if not item.copies.filter(home__in=list_managed_stations(by, to_local_date(now)).values("pk")).exists():
         raise Http404
+
     with open_lending_register_transaction(item.place_path, by=by, now=now):
         item = lock_item(item.pk)
         Item.objects.filter(pk=item.pk).update(**facts.build_field_values(facts.compute_key(item.station)))
@@ -192,6 +207,7 @@ def update_copy_state_and_barcode(*, copy: Copy, state: str, barcode: str, by: V
             copy.state = state
             copy.box = None
             copy.seen_at = now
+
         copy.barcode = barcode
         copy.save()
         assign_free_copies(item, now)
@@ -202,19 +218,22 @@ def delete_imported_copies(*, copies: Sequence[Copy], by: Viewer, now: datetime)
     """Delete copies that were imported by mistake; return those that must stay, each with the reason."""
     for station in Station.objects.filter(pk__in={copy.home_id for copy in copies}):
         require_station_keeper(by, station, now)
-    wanted = Loan.objects.filter(item__in={copy.item_id for copy in copies}, state__in=OPEN_STATES, copy=None).values(
-        "item"
+
+    requested_items = Loan.objects.filter(
+        item__in={copy.item_id for copy in copies}, state__in=OPEN_STATES, copy=None
+    ).values("item")
+    imported_copies = Copy.objects.filter(pk__in=[copy.pk for copy in copies])
+    used_ids = set(
+        imported_copies.filter(Q(loans__isnull=False) | Q(item__in=requested_items)).values_list("pk", flat=True)
     )
-    rows = Copy.objects.filter(pk__in=[copy.pk for copy in copies])
-    used = set(rows.filter(Q(loans__isnull=False) | Q(item__in=wanted)).values_list("pk", flat=True))
-    rows.exclude(pk__in=used).delete()
-    return dict.fromkeys(used, _("已有借用记录"))
+    imported_copies.exclude(pk__in=used_ids).delete()
+    return dict.fromkeys(used_ids, _("已有借用记录"))
 
 
 def delete_imported_items(*, items: Sequence[Item]) -> dict[int, str]:
     """Delete mistakenly imported items that have no copies or loans; return the others, each with the reason."""
-    rows = Item.objects.filter(pk__in=[item.pk for item in items])
-    used = set(rows.filter(Q(copies__isnull=False) | Q(loans__isnull=False)).values_list("pk", flat=True))
-    search.remove_from_search_index(ITEM, [item.pk for item in items if item.pk not in used])
-    rows.exclude(pk__in=used).delete()
-    return dict.fromkeys(used, _("仍有馆藏"))
+    imported_items = Item.objects.filter(pk__in=[item.pk for item in items])
+    used_ids = set(imported_items.filter(Q(copies__isnull=False) | Q(loans__isnull=False)).values_list("pk", flat=True))
+    search.remove_from_search_index(ITEM, [item.pk for item in items if item.pk not in used_ids])
+    imported_items.exclude(pk__in=used_ids).delete()
+    return dict.fromkeys(used_ids, _("仍有馆藏"))

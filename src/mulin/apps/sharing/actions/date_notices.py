@@ -37,12 +37,14 @@ def _describe_pickup_and_return_days(loan: Loan) -> str:
 def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None:
     if loan.starts_at is None:
         return None
+
     key = loan.uuid.hex[:12]
     slot = Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
     if loan.state == State.READY:
         return DateChange(key, None, slot, _describe_pickup_and_return_days(loan) + remark)
-    why = f"未预约成功：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
-    return DateChange(key, slot, None, why)
+
+    reason = f"未预约成功：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
+    return DateChange(key, slot, None, reason)
 
 
 def notify_reservation_date_outcomes(
@@ -52,16 +54,22 @@ def notify_reservation_date_outcomes(
 
     Returns False if none of those days is still to come.
     """
-    changed = Q(state__in=[State.MISSED, State.DROPPED], closed_at=now) | Q(state=State.READY if agreed else None)
-    rows = Loan.objects.filter(changed, series=loan.series, ends_at__gt=now).select_related("station__facility")
+    just_changed = Q(state__in=[State.MISSED, State.DROPPED], closed_at=now) | Q(state=State.READY if agreed else None)
+    changed_loans = Loan.objects.filter(just_changed, series=loan.series, ends_at__gt=now).select_related(
+        "station__facility"
+    )
     with override("zh-hans"):
         subject = AppointmentSubject(about, STYLE, str(loan.item), reverse("sharing:mine"))
-        changes = [_build_reservation_date_change(row, PARTLY if partly else "") for row in rows.order_by("starts_at")]
+        changes = [
+            _build_reservation_date_change(changed_loan, PARTLY if partly else "")
+            for changed_loan in changed_loans.order_by("starts_at")
+        ]
+
     notices = [
-        one
+        notice
         for change in changes
         if change
-        for one in appointments.build_notices_for_people([loan.person], subject, change)
+        for notice in appointments.build_notices_for_people([loan.person], subject, change)
     ]
     appointments.announce_date_changes(notices, now=now, by=by)
     return bool(notices)

@@ -67,13 +67,13 @@ class ReturnResult:
 def _lock_scanned_copy(copy: Copy, station: Station) -> Copy:
     """Lock a copy's item and reload the copy; refuse a withdrawn copy, or a non-book away from its station."""
     item = lock_item(copy.item_id)
-    locked = Copy.objects.get(pk=copy.pk)
-    locked.item = item
-    if not item.is_book and locked.home_id != station.pk:
-        raise Refusal(_("%(thing)s属于%(home)s，请到该借用点办理借还。") % {"thing": item, "home": locked.home})
-    if locked.state == Copy.State.WITHDRAWN:
+    locked_copy = Copy.objects.get(pk=copy.pk)
+    locked_copy.item = item
+    if not item.is_book and locked_copy.home_id != station.pk:
+        raise Refusal(_("%(thing)s属于%(home)s，请到该借用点办理借还。") % {"thing": item, "home": locked_copy.home})
+    if locked_copy.state == Copy.State.WITHDRAWN:
         raise Refusal(_("%(thing)s已剔除。如需外借，请先在馆藏清单中变更状态。") % {"thing": item})
-    return locked
+    return locked_copy
 
 
 def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
@@ -97,6 +97,7 @@ def _end_loan(loan: Loan, now: datetime) -> None:
         loan.save()
     else:
         close_loan(loan, State.BACK, now)
+
     reminders.withdraw_loan_reminder(loan, now)
 
 
@@ -113,9 +114,11 @@ def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> R
         )
         if loan:
             _end_loan(loan, now)
+
         _put_copy_on_shelf(copy, station, now)
         if not any(open_loan.state in WAITING_STATES for open_loan in open_loans):
             return ReturnResult(copy, loan, was_lost, None)
+
         assign_free_copies(copy.item, now)
         recheck_item_reservations(copy.item, now)
         reserved_for = copy.loans.filter(state=State.READY).select_related("person").first()
@@ -125,8 +128,8 @@ def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> R
 
 
 def _list_item_and_borrower_loans(item: Item, person: Person) -> list[Loan]:
-    rows = Loan.objects.filter(Q(item=item) | Q(person=person), state__in=OPEN_STATES).select_related("item")
-    return list(rows.order_by("asked_at", "pk"))
+    open_loans = Loan.objects.filter(Q(item=item) | Q(person=person), state__in=OPEN_STATES).select_related("item")
+    return list(open_loans.order_by("asked_at", "pk"))
 
 
 def lend_copy(
@@ -152,6 +155,7 @@ def lend_copy(
         ):
             objections = _try_loan_renewal(current_loan, now, override=override)
             return LendResult(None if objections else current_loan, already_borrowed=True, objections=objections)
+
         if (
             current_loan
             and current_loan.person_id != person.pk
@@ -159,18 +163,21 @@ def lend_copy(
             and now - current_loan.out_at < SIMULTANEOUS_SCAN_WINDOW
         ):
             return _handle_simultaneous_scan(copy.item, person, station, open_loans, now)
+
         # The copy is at the counter, so whatever the records say, it has come back and is at this station.
         if current_loan:
             _end_loan(current_loan, now)
+
         if current_loan or copy.station_id != station.pk or copy.state != Copy.State.KEPT:
             _put_copy_on_shelf(copy, station, now)
             assign_free_copies(copy.item, now)
             open_loans = _list_item_and_borrower_loans(copy.item, person)
-        result = _check_out_copy(
+
+        lend_result = _check_out_copy(
             copy, person, station, open_loans, now, override=override, condition_note=condition_note
         )
-        result.was_returned_first = current_loan is not None
-        return result
+        lend_result.was_returned_first = current_loan is not None
+        return lend_result
 
 
 def _list_borrower_requests(item: Item, person: Person, open_loans: list[Loan]) -> list[Loan]:
@@ -183,13 +190,14 @@ def _list_borrower_requests(item: Item, person: Person, open_loans: list[Loan]) 
 
 def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], now: datetime) -> Loan | None:
     """Return the person's approved reservation that starts by tomorrow or before the station next opens."""
-    approved = [
+    reservations = [
         loan
         for loan in _list_borrower_requests(item, person, open_loans)
         if loan.state == State.READY and not item.is_book
     ]
-    if not approved:
+    if not reservations:
         return None
+
     tomorrow = to_local_date(now) + DAY
     latest_start = max(
         end_of_day(tomorrow), start_of_day(OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow)
@@ -197,7 +205,7 @@ def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], no
     return min(
         (
             loan
-            for loan in approved
+            for loan in reservations
             if get_requested_loan_period(loan)[0] < latest_start and now < get_requested_loan_period(loan)[1]
         ),
         key=get_requested_loan_period,
@@ -258,20 +266,24 @@ def _check_out_copy(
     today = to_local_date(now)
     terms = get_lending_terms(item, station, today)
     reservation = _find_due_reservation(item, person, open_loans, now)
+
     age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date)
     if age_objection and item.kind == ItemKind.VEHICLE:  # a child might be hurt, so no keeper may override this
         return LendResult(objections=[age_objection], cannot_override=True)
     if item.kind == ItemKind.ROOM and reservation is None:
         return LendResult(objections=[_("场地须先预约，再领取钥匙。")], cannot_override=True)
+
     objections = [
         *filter(None, [age_objection]),
         *_list_reasons_against_lending(copy, person, terms, open_loans, has_reservation=reservation is not None),
     ]
+
     existing_request = (
         next(iter(_list_borrower_requests(item, person, open_loans)), None) if item.is_book else reservation
     )
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
+
     last_day = (
         to_deadline_day(get_requested_loan_period(reservation)[1]) if reservation else terms.compute_last_day(today)
     )
@@ -283,8 +295,10 @@ def _check_out_copy(
         due_on, last_day = fitted_dates or ((due_on, last_day) if reservation else (today, today))
         loan.starts_at = now
         loan.ends_at = end_of_day(last_day)
+
     if objections and not override:
         return LendResult(objections=objections)
+
     loan.state = State.OUT
     loan.copy = copy
     loan.station = station
@@ -297,11 +311,13 @@ def _check_out_copy(
     loan.fetch_on = None
     loan.reminder = Loan.Reminder.NONE
     loan.save()
+
     if existing_request and item.is_book:
         notices.withdraw_loan_notices(loan, now)
     if any(other.state in WAITING_STATES for other in other_loans):
         assign_free_copies(item, now)
         recheck_item_reservations(item, now)
+
     return LendResult(loan)
 
 
@@ -312,12 +328,15 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     terms = get_lending_terms(item, loan.station, today)
     last_day = terms.compute_last_day(today)
     due_on = compute_due_date(loan.station, last_day, now)
+
     if due_on <= loan.due_on or item.kind == ItemKind.ROOM or (loan.out_at and to_local_date(loan.out_at) == today):
         return []
+
     other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
     objections = []
     if loan.renewals >= terms.renewals:
         objections.append(_("最多续借 %(most)s 次（%(why)s）。") % {"most": terms.renewals, "why": terms.source_label})
+
     stations_with_queue = {other.station_id for other in other_loans if other.state == State.ASKED}
     if (
         item.is_book
@@ -325,14 +344,17 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
         and stations_with_queue & {loan.station_id, loan.copy and loan.copy.home_id}
     ):
         objections.append(_("已有其他读者预约此书。"))
+
     if not item.is_book:
         fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
         if fitted_dates and fitted_dates[0] > loan.due_on:
             due_on, last_day = fitted_dates
         else:
             objections.append(_("后续时段已被他人预约。"))
+
     if objections and not override:
         return objections
+
     reminders.withdraw_loan_reminder(loan, now)
     loan.due_on = due_on
     loan.renewals = loan.renewals + 1
@@ -342,6 +364,7 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     loan.save()
     if any(other.state in WAITING_STATES for other in other_loans):
         recheck_item_reservations(item, now)
+
     return []
 
 
@@ -361,11 +384,12 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
         loan = lock_loan(loan, by, now)
         if loan.state == State.OUT:
             return
+
         require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("当前不能办理借出。"))
         assert loan.person  # noqa: S101 - checked above; narrows the type
         may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], now)
         require(may_collect, _("不在预约日期内，最早可提前一天领取。"))
-        result = lend_copy(
+        lend_result = lend_copy(
             copy=copy,
             person=loan.person,
             station=loan.station,
@@ -374,7 +398,7 @@ def hand_over_reservation(*, loan: Loan, copy: Copy, by: Viewer, now: datetime, 
             override=True,
             condition_note=condition_note,
         )
-        require(result.loan, " ".join(result.objections))
+        require(lend_result.loan, " ".join(lend_result.objections))
 
 
 def record_return_condition(
@@ -396,6 +420,7 @@ def record_return_condition(
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:
             return_copy(copy=loan.copy, station=loan.station, by=by, now=now)
+
         Loan.objects.filter(pk=loan.pk).update(**changes)
         assign_free_copies(loan.item, now)
         recheck_item_reservations(loan.item, now)

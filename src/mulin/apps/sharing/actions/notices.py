@@ -42,14 +42,16 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
     """Send a message about a loan to its borrower, unless the borrower caused the change."""
     if loan.person is None:
         return
+
     agreed = text is AGREED or text is PARTLY
-    of_days = (agreed or text is MISSED or text is DROPPED) and not loan.item.is_book
-    if of_days and notify_reservation_date_outcomes(
+    is_about_dates = (agreed or text is MISSED or text is DROPPED) and not loan.item.is_book
+    if is_about_dates and notify_reservation_date_outcomes(
         loan, format_loan_reference(loan), now, by=by, agreed=agreed, partly=text is PARTLY
     ):
         return
+
     with override("zh-hans"):
-        facts = {
+        placeholders = {
             "station": loan.station.facility.name,
             "thing": _("图书") if loan.item.is_book else loan.item,
             "day": format_short_date(to_local_date(loan.starts_at or loan.asked_at)),
@@ -57,15 +59,19 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
             "why": loan.get_why_display(),
             "answer": loan.answer,
         }
-        news = (
+        headline = (
             "书已留好，将由邻居送上门"
             if text is WILL_BE_DELIVERED
             else "预留的书不在架，请先来电"
             if text is NO_LONGER_THERE
             else ""
         )
-        short = ShortMessage(news, title=loan.station.facility.name) if news else None
+        short_message = ShortMessage(headline, title=loan.station.facility.name) if headline else None
         note = private_notices.PersonalNote(
-            loan.person, format_loan_reference(loan), str(text) % facts, short=short, link=reverse("sharing:mine")
+            loan.person,
+            format_loan_reference(loan),
+            str(text) % placeholders,
+            short=short_message,
+            link=reverse("sharing:mine"),
         )
         private_notices.queue_personal_notes([note], by=by, now=now)

@@ -24,13 +24,13 @@ Why = Loan.Why
 
 def _build_expiry_filter(today: date) -> Q:
     unconfirmed = Q(confirm_by__lt=today) | Q(confirm_by__lte=today + CONFIRMATION_NOTICE, reminded=False)
-    to_be_brought = Q(state=State.READY, to_door=True)  # that nobody came is not her fault
-    ended = (
+    to_be_brought = Q(state=State.READY, to_door=True)  # the borrower is not to blame for a missed delivery
+    has_ended = (
         (Q(due_on__lt=today) & ~to_be_brought)
         | Q(person__left_on__isnull=False)
         | Q(item__facility__ends_on__lt=F("due_on"))
     )
-    return Q(state__in=WAITING_STATES) & (ended | (unconfirmed & Q(due_on__gt=F("confirm_by"))))
+    return Q(state__in=WAITING_STATES) & (has_ended | (unconfirmed & Q(due_on__gt=F("confirm_by"))))
 
 
 def expire_loan_requests(*, now: datetime) -> None:
@@ -41,37 +41,43 @@ def expire_loan_requests(*, now: datetime) -> None:
     reminders.move_loans_to_open_days(now, open_days)
     reminders.send_loan_reminders(now, open_days)
     _reopen_room_booking_requests(now)
-    due = Loan.objects.filter(_build_expiry_filter(today))
-    for key in sorted(set(due.values_list("item", flat=True))):
+
+    expiring_loans = Loan.objects.filter(_build_expiry_filter(today))
+    for item_id in sorted(set(expiring_loans.values_list("item", flat=True))):
         with transaction.atomic():
-            item = lock_item(key)
-            told: dict[tuple[object, str | Promise], Loan] = {}
-            for loan in due.filter(item=item).select_related(*JOINS).order_by("due_on"):
+            item = lock_item(item_id)
+            loans_to_notify: dict[tuple[object, str | Promise], Loan] = {}
+            for loan in expiring_loans.filter(item=item).select_related(*JOINS).order_by("due_on"):
                 if text := _advance_waiting_loan_request(loan, today, now):
                     # One message per request, however many of its dates end.
-                    told.setdefault((loan.series, text), loan)
-            for (_series, text), loan in told.items():
+                    loans_to_notify.setdefault((loan.series, text), loan)
+
+            for (_series, text), loan in loans_to_notify.items():
                 if text == response_deadlines.CONFIRM:
                     response_deadlines.notify_of_deadline(loan, now)
                 else:
                     notices.notify_borrower(loan, text, now)
+
             assign_free_copies(item, now)
 
 
 def _reopen_room_booking_requests(now: datetime) -> None:
     """Reopen, in their old order, the requests that ended with a room's closure, once the room is open again."""
     with override("zh-hans"):
-        ended = Loan.objects.filter(state=State.MISSED, why=Why.DECLINED, answer=str(notices.CLOSED))
-    hers = Q(person__isnull=False, person__left_on=None)
-    rows = ended.filter(hers, item__kind=ItemKind.ROOM, item__facility__ends_on=None, starts_at__gt=now)
-    for key in sorted(set(rows.values_list("item", flat=True))):
+        ended_requests = Loan.objects.filter(state=State.MISSED, why=Why.DECLINED, answer=str(notices.CLOSED))
+
+    borrower_is_resident = Q(person__isnull=False, person__left_on=None)
+    reopenable = ended_requests.filter(
+        borrower_is_resident, item__kind=ItemKind.ROOM, item__facility__ends_on=None, starts_at__gt=now
+    )
+    for item_id in sorted(set(reopenable.values_list("item", flat=True))):
         with transaction.atomic():
-            lock_item(key)
-            found = list(rows.filter(item=key).select_related(*JOINS).order_by("pk"))
-            rows.filter(item=key).update(
+            lock_item(item_id)
+            reopened_loans = list(reopenable.filter(item=item_id).select_related(*JOINS).order_by("pk"))
+            reopenable.filter(item=item_id).update(
                 state=State.ASKED, why="", answer="", closed_at=None, confirm_by=None, reminded=False, untold=False
             )
-            for loan in {loan.series: loan for loan in found}.values():
+            for loan in {loan.series: loan for loan in reopened_loans}.values():
                 notices.notify_borrower(loan, notices.REOPENED, now)
 
 
@@ -85,7 +91,7 @@ def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str
         close_loan(loan, State.MISSED, now, Why.DECLINED)
         return notices.MISSED
     elif loan.confirm_by and loan.confirm_by < loan.due_on and not loan.reminded:
-        # after a long time switched off she still gets her days to answer
+        # Even if the server was off for a long time, the borrower gets the full period to answer.
         loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
         loan.reminded = True
         loan.untold = True
@@ -97,7 +103,7 @@ def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str
     elif loan.state == State.ASKED:
         close_loan(loan, State.MISSED, now, Why.LAPSED)
         return notices.MISSED
-    elif loan.item.kind == ItemKind.ROOM:  # it was hers, with or without a key
+    elif loan.item.kind == ItemKind.ROOM:  # the room counts as used, whether or not the key was collected
         loan.out_at = loan.starts_at
         close_loan(loan, State.BACK, now)
     else:
@@ -105,6 +111,7 @@ def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str
         if loan.item.is_book:
             notices.withdraw_loan_notices(loan, now)
             return notices.UNFETCHED
+
     return ""
 
 
@@ -116,11 +123,11 @@ def on_person_left(event: PersonLeft) -> None:
 def on_person_stayed(event: PersonStayed) -> None:
     """Reopen the loan requests cancelled when a resident was wrongly recorded as gone, in their old order."""
     today = to_local_date(event.at)
-    dropped = Loan.objects.filter(person__uuid=event.person, why=Why.LEFT, closed_at__gte=event.left_at)
-    for key in sorted(set(dropped.values_list("item", flat=True))):
-        item = lock_item(key)
-        if item.is_book:  # the days of a copy that was kept for her are not those of waiting for the next
-            dropped.filter(item=item, copy__isnull=False).update(due_on=today + QUEUE_PERIOD)
-        ahead = dropped.filter(item=item, due_on__gte=today)
-        ahead.update(state=State.ASKED, why="", copy=None, closed_at=None, confirm_by=None, reminded=False)
+    dropped_loans = Loan.objects.filter(person__uuid=event.person, why=Why.LEFT, closed_at__gte=event.left_at)
+    for item_id in sorted(set(dropped_loans.values_list("item", flat=True))):
+        item = lock_item(item_id)
+        if item.is_book:  # the time to collect a held copy no longer applies, so the queue period starts again
+            dropped_loans.filter(item=item, copy__isnull=False).update(due_on=today + QUEUE_PERIOD)
+        unexpired_loans = dropped_loans.filter(item=item, due_on__gte=today)
+        unexpired_loans.update(state=State.ASKED, why="", copy=None, closed_at=None, confirm_by=None, reminded=False)
         assign_free_copies(item, event.at)

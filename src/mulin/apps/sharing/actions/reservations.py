@@ -67,13 +67,15 @@ class RequestedPeriod:
         require(self.first >= today, _("该日期已过，请重新选择。"))
         require(max(self.first, self.last) <= today + BOOKING_HORIZON, _("最多可提前一年预约，请核对年份。"))
         require(self.first <= self.last, _("结束时间不能早于开始时间。"))
-        starts = datetime.combine(self.first, self.begins, ZONE) if self.begins else start_of_day(self.first)
-        ends = datetime.combine(self.last, self.ends, ZONE) if self.ends else end_of_day(self.last)
-        require(starts < ends, _("结束时间不能早于开始时间。"))
-        require(ends > now, _("该时间已过，请重新选择。"))
+
+        starts_at = datetime.combine(self.first, self.begins, ZONE) if self.begins else start_of_day(self.first)
+        ends_at = datetime.combine(self.last, self.ends, ZONE) if self.ends else end_of_day(self.last)
+        require(starts_at < ends_at, _("结束时间不能早于开始时间。"))
+        require(ends_at > now, _("该时间已过，请重新选择。"))
+
         require(1 <= self.weeks <= MOST_WEEKS, _("每周预约最多连续 52 周。"))
-        require(self.weeks == 1 or ends - starts < WEEK, _("每周预约的单次时长须少于一周。"))
-        return [(starts + week * WEEK, ends + week * WEEK) for week in range(self.weeks)]
+        require(self.weeks == 1 or ends_at - starts_at < WEEK, _("每周预约的单次时长须少于一周。"))
+        return [(starts_at + week * WEEK, ends_at + week * WEEK) for week in range(self.weeks)]
 
 
 def format_replacement_borrower_key(group: int, item: int) -> str:
@@ -92,11 +94,12 @@ def list_unavailable_reservation_dates(
             for loan in wanted
             if count_spare_copies(stock, live, *get_item_unavailable_period(loan), now) <= 0
         ]
-    times = {bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in wanted}
+
+    loan_by_booking = {bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in wanted}
     with override("zh-hans"):
         return [
-            (times[one], bookings.describe_booking(other)[:200])
-            for one, other in bookings.find_booking_conflicts(list(times)).items()
+            (loan_by_booking[booking], bookings.describe_booking(clashing_booking)[:200])
+            for booking, clashing_booking in bookings.find_booking_conflicts(list(loan_by_booking)).items()
         ]
 
 
@@ -104,17 +107,19 @@ def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, a
     """Set collection to the last open day before the period, and return to the first open day after it."""
     if loan.item.kind == ItemKind.ROOM:
         return
+
     facility = loan.station.facility
-    first = to_local_date(get_requested_loan_period(loan)[0])
-    loan.fetch_on = open_days.find_last_open_day(facility, today, first) or (
-        today if at_counter and first == today else None
+    first_day = to_local_date(get_requested_loan_period(loan)[0])
+    loan.fetch_on = open_days.find_last_open_day(facility, today, first_day) or (
+        today if at_counter and first_day == today else None
     )
     if loan.fetch_on is None:
-        facts = {
+        placeholders = {
             "station": loan.station,
-            "day": format_short_date(open_days.find_next_open_day(facility, first) or first),
+            "day": format_short_date(open_days.find_next_open_day(facility, first_day) or first_day),
         }
-        raise Refusal(_("%(station)s此前不开放，最早可于%(day)s领取，请更改日期。") % facts)
+        raise Refusal(_("%(station)s此前不开放，最早可于%(day)s领取，请更改日期。") % placeholders)
+
     loan.due_on = open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
@@ -137,64 +142,76 @@ def reserve_item(
     station = item.station
     today = to_local_date(now)
     require_may_request_loan(person, station, by, now)
-    keeper = is_station_keeper(by, station, now)
+    is_keeper = is_station_keeper(by, station, now)
     spans = wish.list_spans(now)
     require(
-        group is None or keeper or by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today),
+        group is None or is_keeper or by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today),
         _("只有在该组织任职的人员才能代其借用。"),
     )
+
     with transaction.atomic():
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return list(Loan.objects.filter(series=earlier).order_by("starts_at"))
+        if (earlier_series := idempotency.claim_form_token(key, now=now)) is not None:
+            return list(Loan.objects.filter(series=earlier_series).order_by("starts_at"))
+
         item = lock_item(item.pk)
         require(not item.is_book and loans.count_lendable_copies(item), _("目前暂不可借。"))
-        closes = item.facility.ends_on if item.facility else None
-        require(closes is None or spans[-1][1] <= end_of_day(closes), str(notices.CLOSED))
-        rule = get_lending_terms(item, station, today)
-        live = loans.list_open_loans(item)
-        young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
-        require(not (young and item.kind == ItemKind.VEHICLE), young)
-        hers = {get_requested_loan_period(one) for one in live if one.person_id == person.pk}
-        spans = [one for one in spans if one not in hers]
+        closing_day = item.facility.ends_on if item.facility else None
+        require(closing_day is None or spans[-1][1] <= end_of_day(closing_day), str(notices.CLOSED))
+
+        terms = get_lending_terms(item, station, today)
+        open_loans = loans.list_open_loans(item)
+        age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date)
+        require(not (age_objection and item.kind == ItemKind.VEHICLE), age_objection)
+
+        own_periods = {
+            get_requested_loan_period(open_loan) for open_loan in open_loans if open_loan.person_id == person.pk
+        }
+        spans = [span for span in spans if span not in own_periods]
         require(spans, _("该时段已预约过，请勿重复提交。"))
-        open_ones = (
+
+        open_series = (
             Loan.objects.filter(person=person, item__kind=item.kind, state__in=OPEN_STATES).values("series").distinct()
         )
         reasons = (
-            young,
-            rule.describe_length_objection((wish.last - wish.first).days + 1),
-            rule.describe_quantity_objection(open_ones.count()),
+            age_objection,
+            terms.describe_length_objection((wish.last - wish.first).days + 1),
+            terms.describe_quantity_objection(open_series.count()),
         )
-        against = " ".join(filter(None, reasons))
-        require(not against or (keeper and override), against)
+        objections = " ".join(filter(None, reasons))
+        require(not objections or (is_keeper and override), objections)
+
         series = uuid4()
-        rows = []
+        new_loans = []
         open_days = OpenDays()
-        for starts, ends in spans:
+        for starts_at, ends_at in spans:
             loan = build_loan_request(item, person, station, now)
             loan.series = series
             loan.group = group
             loan.words = collapse_whitespace(words)
-            loan.overruled = bool(against)
-            loan.starts_at = starts
-            loan.ends_at = ends
-            loan.due_on = to_local_date(ends - timedelta(seconds=1))
+            loan.overruled = bool(objections)
+            loan.starts_at = starts_at
+            loan.ends_at = ends_at
+            loan.due_on = to_local_date(ends_at - timedelta(seconds=1))
             loan.to_path = get_community_path(group.place_path) if group else loan.to_path
-            _fit_loan_to_opening_days(loan, open_days, today, at_counter=keeper)
-            rows.append(loan)
-        for loan, said in list_unavailable_reservation_dates(item, rows, live, now):
+            _fit_loan_to_opening_days(loan, open_days, today, at_counter=is_keeper)
+            new_loans.append(loan)
+
+        for loan, clash in list_unavailable_reservation_dates(item, new_loans, open_loans, now):
             loan.state = State.MISSED
             loan.why = Why.TAKEN
-            loan.answer = said
+            loan.answer = clash
             loan.closed_at = now
-        # asking once more for a day that is taken is still one day she did not get
-        again = [loan.starts_at for loan in rows]
-        Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=again).delete()
-        Loan.objects.bulk_create(rows)
+
+        # Asking again for a day that is taken must not count as a second missed day.
+        start_times = [loan.starts_at for loan in new_loans]
+        Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=start_times).delete()
+        Loan.objects.bulk_create(new_loans)
         if group:
             fill_vacancy(format_replacement_borrower_key(group.pk, item.pk))
+
         idempotency.store_form_token_result(key, str(series))
-    return rows
+
+    return new_loans
 
 
 @dataclass(frozen=True)
@@ -211,45 +228,66 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         require(not is_actor_this_person(loan.person, by), _("这是您本人的申请，须由其他管理员或社工审核。"))
+
         item = loan.item
         today = to_local_date(now)
-        live = loans.list_open_loans(loan.item)
-        wanted = [one for one in live if one.series == loan.series and one.state == State.ASKED and not item.is_book]
-        ahead_of_now = [one for one in wanted if get_requested_loan_period(one)[1] > now]
-        require(ahead_of_now or not wanted, _("申请的借用时间已过，不能再同意。"))
-        wanted = ahead_of_now
+        open_loans = loans.list_open_loans(loan.item)
+        requested_dates = [
+            requested
+            for requested in open_loans
+            if requested.series == loan.series and requested.state == State.ASKED and not item.is_book
+        ]
+        future_dates = [requested for requested in requested_dates if get_requested_loan_period(requested)[1] > now]
+        require(future_dates or not requested_dates, _("申请的借用时间已过，不能再同意。"))
+        requested_dates = future_dates
+
         stock = loans.count_lendable_copies(item)
-        had = loans.count_item_uses_per_borrower(item, today.year)
-        done = ApprovalResult([], [], [])
-        for one, said in list_unavailable_reservation_dates(item, wanted, live, now):
-            one.answer = said
-            close_loan(one, State.MISSED, now, Why.TAKEN)
-            done.taken.append(one)
-        weekly = Loan.objects.filter(series=loan.series).count() > 1
-        for one in (one for one in wanted if one.state == State.ASKED):
-            mine = loans.compute_request_priority(one, had)
-            ahead = sum(
-                loans.compute_request_priority(other, had) < mine
-                for other in loans.list_competing_requests(one, live, now)
+        use_counts = loans.count_item_uses_per_borrower(item, today.year)
+        approval = ApprovalResult([], [], [])
+        for requested, clash in list_unavailable_reservation_dates(item, requested_dates, open_loans, now):
+            requested.answer = clash
+            close_loan(requested, State.MISSED, now, Why.TAKEN)
+            approval.taken.append(requested)
+
+        is_weekly = Loan.objects.filter(series=loan.series).count() > 1
+        for requested in (requested for requested in requested_dates if requested.state == State.ASKED):
+            priority = loans.compute_request_priority(requested, use_counts)
+            ahead_count = sum(
+                loans.compute_request_priority(competitor, use_counts) < priority
+                for competitor in loans.list_competing_requests(requested, open_loans, now)
             )
-            if ahead and ahead >= count_spare_copies(stock, live, *get_item_unavailable_period(one), now):
-                done.behind.append(one)
+            if ahead_count and ahead_count >= count_spare_copies(
+                stock, open_loans, *get_item_unavailable_period(requested), now
+            ):
+                approval.behind.append(requested)
             else:
                 # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
-                one.state = State.READY
-                one.confirm_by = today + QUARTER if weekly else None
-                one.save()
-                done.given.append(one)
-        for other in {other for one in done.given for other in loans.list_competing_requests(one, live, now)}:
-            if count_spare_copies(stock, live, *get_item_unavailable_period(other), now) <= 0:
-                close_loan(other, State.MISSED, now, Why.TURN if had[other.taker] > had[loan.taker] else Why.EARLIER)
-                notices.notify_borrower(other, notices.MISSED, now)
-        if done.given:
-            short = done.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
-            notices.notify_borrower(done.given[0], notices.PARTLY if short else notices.AGREED, now)
-        elif done.taken:
-            notices.notify_borrower(done.taken[0], notices.MISSED, now)
-    return done
+                requested.state = State.READY
+                requested.confirm_by = today + QUARTER if is_weekly else None
+                requested.save()
+                approval.given.append(requested)
+
+        for competitor in {
+            competitor
+            for requested in approval.given
+            for competitor in loans.list_competing_requests(requested, open_loans, now)
+        }:
+            if count_spare_copies(stock, open_loans, *get_item_unavailable_period(competitor), now) <= 0:
+                close_loan(
+                    competitor,
+                    State.MISSED,
+                    now,
+                    Why.TURN if use_counts[competitor.taker] > use_counts[loan.taker] else Why.EARLIER,
+                )
+                notices.notify_borrower(competitor, notices.MISSED, now)
+
+        if approval.given:
+            is_partial = approval.behind or Loan.objects.filter(series=loan.series, state=State.MISSED).exists()
+            notices.notify_borrower(approval.given[0], notices.PARTLY if is_partial else notices.AGREED, now)
+        elif approval.taken:
+            notices.notify_borrower(approval.taken[0], notices.MISSED, now)
+
+    return approval
 
 
 def _list_waiting_reservation_dates(loan: Loan) -> QuerySet[Loan]:
@@ -262,24 +300,28 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
         loan = lock_loan(loan, by, now)
         require(collapse_whitespace(answer), _("请填写原因，申请人可以看到。"))
         require(not loan.item.is_book, _("图书预约无需审核。"))
-        rows = list(_list_waiting_reservation_dates(loan).filter(state=loan.state))
-        require_no_competing_request(rows, by, now)
-        for one in rows:
-            one.answer = collapse_whitespace(answer)
-            close_loan(one, State.MISSED, now, Why.DECLINED)
-        if rows:
+
+        declined_dates = list(_list_waiting_reservation_dates(loan).filter(state=loan.state))
+        require_no_competing_request(declined_dates, by, now)
+        for declined in declined_dates:
+            declined.answer = collapse_whitespace(answer)
+            close_loan(declined, State.MISSED, now, Why.DECLINED)
+
+        if declined_dates:
             if not _list_waiting_reservation_dates(loan).exists():
                 notices.withdraw_loan_notices(loan, now)
-            notices.notify_borrower(rows[0], notices.MISSED, now, by=by)
+            notices.notify_borrower(declined_dates[0], notices.MISSED, now, by=by)
 
 
 def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date:
     """Keep a weekly reservation for another quarter; return the day by which it must be confirmed again."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)
-        until = to_local_date(now) + QUARTER
-        weekly = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
-        if weekly.filter(reminded=True).exists():
+        confirm_by = to_local_date(now) + QUARTER
+        weekly_dates = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
+        if weekly_dates.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)
-        require(weekly.update(confirm_by=until, reminded=False, untold=False), _("已没有后续预约，请重新预约。"))
-    return until
+        require(
+            weekly_dates.update(confirm_by=confirm_by, reminded=False, untold=False), _("已没有后续预约，请重新预约。")
+        )
+    return confirm_by

@@ -41,7 +41,7 @@ def open_lending_register_transaction(
 def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
     """Open a lending station run by a group at a facility, or hand an existing station over to that group."""
     require_permission_at(by, LEND_PERMISSION, facility.place_path)
-    with open_lending_register_transaction(facility.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(facility.place_path, by=by, now=now) as entries:
         station = Station.objects.filter(facility=facility).first() or Station(
             uuid=facility.uuid,
             facility=facility,
@@ -51,17 +51,20 @@ def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: d
         if station.group_id != group.pk:
             station.group = group
             station.save(update_fields=["group"] if station.pk else None)
-            acts.add_entry("station_kept", name=facility.name, group=group.name)
+            entries.add_entry("station_kept", name=facility.name, group=group.name)
+
     return station
 
 
 def allocate_barcodes(station: Station, count: int) -> list[str]:
     """Return `count` barcodes that were never issued before; call this inside a transaction."""
-    row = Station.objects.filter(pk=station.pk)
+    this_station = Station.objects.filter(pk=station.pk)
     # The update locks the station's row, so concurrent callers get different numbers.
-    row.update(labels=F("labels") + count)
-    last = row.values_list("labels", flat=True).get()
-    return [codes.format_label_barcode(station.number, serial) for serial in range(last - count + 1, last + 1)]
+    this_station.update(labels=F("labels") + count)
+    last_serial = this_station.values_list("labels", flat=True).get()
+    return [
+        codes.format_label_barcode(station.number, serial) for serial in range(last_serial - count + 1, last_serial + 1)
+    ]
 
 
 def set_lending_rule(
@@ -84,12 +87,14 @@ def set_lending_rule(
     path = station.place_path.partition("/")[0] + "/" if everywhere else station.place_path
     if everywhere:
         require_permission_at(by, "rules.set", path)
+
     require_station_keeper(by, station, now)
     require(not (everywhere and item), _("单件物品的规则只适用于本借用点。"))
     require(starts_on >= to_local_date(now), _("生效日期不能早于今天。"))
     require(collapse_whitespace(source), _("请填写依据（相关规定或决定）。"))
+
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
-    with open_lending_register_transaction(path, by=by, now=now) as acts:
+    with open_lending_register_transaction(path, by=by, now=now) as entries:
         if idempotency.claim_form_token(key, now=now) is None:
             rule = Rule.objects.create(
                 kind=item.kind if item else kind,
@@ -100,4 +105,4 @@ def set_lending_rule(
                 set_by=by.ref,
                 **figures,
             )
-            acts.add_entry("lending_ruled", kind=rule.kind, starts_on=starts_on.isoformat(), **figures)
+            entries.add_entry("lending_ruled", kind=rule.kind, starts_on=starts_on.isoformat(), **figures)

@@ -34,55 +34,60 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
     copies share a barcode or ISBN, each scan counts the next one.
     """
     require_station_keeper(by, station, now)
-    turned_up = []
+    returned_copies = []
     with transaction.atomic():
         stocktake = _lock_running_stocktake(station) or Stocktake.objects.create(station=station, begun_at=now)
         for text in scans:
-            found = scanning.find_copies_by_code(text, station)
+            copies = scanning.find_copies_by_code(text, station)
             code = codes.normalize_code(text)[: codes.LONGEST]
-            seen = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
-            if not found:
+            seen_ids = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
+            if not copies:
                 if (
-                    not seen
+                    not seen_ids
                     and "://" not in text
                     and not scanning.find_card_holder(text)
                     and not scanning.find_box_by_barcode(text)
                 ):
                     Sighting.objects.create(stocktake=stocktake, barcode=code)
                 continue
-            seen |= set(stocktake.sightings.filter(copy__in=found).values_list("copy", flat=True))
-            lent = set(Loan.objects.filter(copy__in=found, state=Loan.State.OUT).values_list("copy", flat=True))
+
+            seen_ids |= set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
+            lent_ids = set(Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).values_list("copy", flat=True))
             # among several alike, one that is lent is not the one on the shelf
-            left = [one for one in found if one.pk not in seen and (len(found) == 1 or one.pk not in lent)]
+            left = [one for one in copies if one.pk not in seen_ids and (len(copies) == 1 or one.pk not in lent_ids)]
             for copy in left[:1]:
                 if (copy.item.is_book or copy.home_id == station.pk) and (
-                    copy.pk in lent or copy.state in ABSENT_STATES
+                    copy.pk in lent_ids or copy.state in ABSENT_STATES
                 ):
-                    turned_up.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
+                    returned_copies.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
                 stocktake.sightings.filter(barcode=code, copy=None).delete()  # it was listed since
                 Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)
-    return turned_up
+
+    return returned_copies
 
 
 def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: bool = False) -> Stocktake:
     """End a stocktake and register its figures; `write_off` marks missing copies as lost until scanned."""
     require_station_keeper(by, station, now)
-    with open_lending_register_transaction(station.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(station.place_path, by=by, now=now) as entries:
         stocktake = _lock_running_stocktake(station)
         if stocktake is None:
             raise Refusal(_("当前没有进行中的盘点。"))
-        missing = stocktaking.list_missing_copies(stocktake).order_by()
+
+        missing_copies = stocktaking.list_missing_copies(stocktake).order_by()
         stocktake.seen = stocktake.sightings.exclude(copy=None).count()
-        stocktake.missing = missing.count()
+        stocktake.missing = missing_copies.count()
         if write_off:
             require(
                 stocktake.missing <= stocktake.seen, _("未盘数量多于已盘数量，盘点可能尚未完成，不能全部登记为遗失。")
             )
-            items = list(missing.values_list("item", flat=True))
-            Copy.objects.filter(pk__in=missing.values("pk")).update(state=Copy.State.LOST, box=None)
-            assign_copies_to_waiting_readers(items, now)
+            item_ids = list(missing_copies.values_list("item", flat=True))
+            Copy.objects.filter(pk__in=missing_copies.values("pk")).update(state=Copy.State.LOST, box=None)
+            assign_copies_to_waiting_readers(item_ids, now)
+
         stocktake.ended_at = now
         stocktake.save()
         stocktake.sightings.all().delete()
-        acts.add_entry("stock_taken", name=station.facility.name, seen=stocktake.seen, missing=stocktake.missing)
+        entries.add_entry("stock_taken", name=station.facility.name, seen=stocktake.seen, missing=stocktake.missing)
+
     return stocktake

@@ -39,10 +39,13 @@ def lock_item(item: int) -> Item:
 def lock_loan(loan: Loan, by: Viewer, now: datetime, *, allow_borrower: bool = False) -> Loan:
     """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, if allowed, the borrower."""
     lock_item(loan.item_id)
-    locked = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
-    if not ((allow_borrower and is_actor_this_person(locked.person, by)) or is_station_keeper(by, locked.station, now)):
+    locked_loan = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
+    if not (
+        (allow_borrower and is_actor_this_person(locked_loan.person, by))
+        or is_station_keeper(by, locked_loan.station, now)
+    ):
         raise Http404
-    return locked
+    return locked_loan
 
 
 def is_actor_this_person(person: Person | None, by: Viewer) -> bool:
@@ -69,12 +72,12 @@ def require_may_request_loan(person: Person, station: Station, by: Viewer, now: 
 
     The actor must be the borrower, a worker of the borrower's place, or a keeper of the station.
     """
-    allowed = (
+    is_allowed = (
         is_actor_this_person(person, by)
         or by.can(LEND_PERMISSION, person.place_path)
         or is_station_keeper(by, station, now)
     )
-    require(allowed, _("代其他社区的居民借用时，只能选择您管理的借用点。"))
+    require(is_allowed, _("代其他社区的居民借用时，只能选择您管理的借用点。"))
     require(person.left_on is None, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
     require(
         not is_permanently_closed(station.facility, to_local_date(now)),
@@ -97,6 +100,7 @@ def request_book(
         item = lock_item(item.pk)
         station_copies = Copy.objects.filter(item=item, station=station).exclude(state__in=GONE_STATES)
         require(item.is_book and station_copies.exists(), _("该借用点没有此书。"))
+
         borrower_loans = list(
             Loan.objects.filter(person=person, item__kind=ItemKind.BOOK, state__in=(State.ASKED, *HOLDING_STATES))
         )
@@ -110,6 +114,7 @@ def request_book(
                 )
             require(not objection, objection)
             loan = build_loan_request(item, person, station, now)
+
         require(loan.state != State.OUT, _("该读者已借阅此书。"))
         if to_door and not loan.to_door:
             loan.to_door = True
@@ -117,6 +122,7 @@ def request_book(
                 loan.untold = False
                 notices.withdraw_loan_notices(loan, now)
                 _request_home_delivery(loan, now)
+
         loan.save()
         assign_free_copies(item, now, by=by)
         return Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
@@ -128,16 +134,17 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
     A reader whose held copy has gone goes back into the queue at the old position, and is told.
     """
     open_loans = loans.list_open_loans(item) if item.is_book else []
-    waiting = [loan for loan in open_loans if loan.state in WAITING_STATES]
-    if not waiting:
+    waiting_loans = [loan for loan in open_loans if loan.state in WAITING_STATES]
+    if not waiting_loans:
         return
-    lendable = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
+
+    lendable_copies = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
     station_by_free_copy = dict(
-        lendable.exclude(pk__in=[other.copy_id for other in open_loans if other.state == State.OUT]).values_list(
+        lendable_copies.exclude(pk__in=[other.copy_id for other in open_loans if other.state == State.OUT]).values_list(
             "pk", "station"
         )
     )
-    holding_a_copy = [loan for loan in waiting if loan.copy_id]
+    holding_a_copy = [loan for loan in waiting_loans if loan.copy_id]
     for loan in holding_a_copy:
         if loan.copy_id and station_by_free_copy.get(loan.copy_id) == loan.station_id:
             del station_by_free_copy[loan.copy_id]
@@ -149,7 +156,8 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
             loan.save()
             notices.withdraw_loan_notices(loan, now)
             _cancel_home_delivery(loan, now)
-    for loan in waiting:
+
+    for loan in waiting_loans:
         copy_id = next(
             (free_copy_id for free_copy_id, station in station_by_free_copy.items() if station == loan.station_id), None
         )
@@ -232,14 +240,17 @@ def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: 
     """
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)
-        waiting = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
-        to_cancel = list(waiting if whole_series else waiting.filter(pk=loan.pk))
+        waiting_dates = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
+        dates_to_cancel = list(waiting_dates if whole_series else waiting_dates.filter(pk=loan.pk))
         if not is_actor_this_person(loan.person, by):
-            require_no_competing_request(to_cancel, by, now)
-        for request in to_cancel:
+            require_no_competing_request(dates_to_cancel, by, now)
+
+        for request in dates_to_cancel:
             close_loan(request, State.DROPPED, now)
-        if to_cancel:
-            if not waiting.all().exists():
+
+        if dates_to_cancel:
+            if not waiting_dates.all().exists():
                 notices.withdraw_loan_notices(loan, now)
             notices.notify_borrower(loan, notices.DROPPED, now, by=by)
+
         assign_free_copies(loan.item, now)

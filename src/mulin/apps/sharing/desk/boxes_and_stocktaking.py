@@ -63,12 +63,12 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
 
-    def build_form(*sent: Any) -> BoxForm:
-        form = BoxForm(*sent)
+    def build_form(*form_args: Any) -> BoxForm:
+        form = BoxForm(*form_args)
         form.set_queryset("target", stations.list_active_stations(to_local_date(now)).exclude(pk=station.pk))
         return form
 
-    new = Action(
+    create_action = Action(
         _("新建书箱"),
         lambda form: reverse(
             "sharing:box", args=[boxes.create_book_box(station=station, by=viewer, now=now, **form.cleaned_data).uuid]
@@ -77,15 +77,15 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
         note=_("装箱后，在“借还登记”扫描箱码即可发出，对方再次扫码即为签收。"),
         icon="plus",
     )
-    rows = gate.filter_visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
-    coming = Q(target=station, sent_at__isnull=False)
-    shown = rows.filter(coming) if request.GET.get("view") == "coming" else rows
+    station_boxes = gate.filter_visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
+    is_coming = Q(target=station, sent_at__isnull=False)
+    shown_boxes = station_boxes.filter(is_coming) if request.GET.get("view") == "coming" else station_boxes
     listing = Listing(
         title=gettext_lazy("流动书箱"),
         parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=shown.select_related(*JOINS).annotate(count=Count("copies")).order_by("-pk"),
-        views=[ListTab(_("全部")), ListTab(_("待签收"), "?view=coming", rows.filter(coming).count())],
+        rows=shown_boxes.select_related(*JOINS).annotate(count=Count("copies")).order_by("-pk"),
+        views=[ListTab(_("全部")), ListTab(_("待签收"), "?view=coming", station_boxes.filter(is_coming).count())],
         columns=[
             Column(
                 gettext_lazy("箱码"),
@@ -99,7 +99,7 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
             Column(gettext_lazy("发出时间"), "sent_at", sort="sent_at"),
         ],
         export=Export(NOBODY),
-        actions={"new": new},
+        actions={"new": create_action},
         primary="new",
         default_post="new",
     )
@@ -107,14 +107,15 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out: bool) -> None:
-    found = {text: scanning.find_copies_by_code(text, box.station) for text in form.cleaned_data["scans"]}
-    copies = [some[0] for some in found.values() if len(some) == 1]
-    left = boxes.pack_book_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
-    if unclear := [text[:40] for text, some in found.items() if len(some) != 1]:
-        messages.warning(request, _("以下条码未登记或对应多件：%(codes)s") % {"codes": _("、").join(unclear)})
-    if left:
-        names = _("、").join(str(copy.item) for copy in left)
-        messages.warning(request, _("以下未装箱（非本借用点在架图书，或已为读者预留）：%(names)s") % {"names": names})
+    matches_by_scan = {text: scanning.find_copies_by_code(text, box.station) for text in form.cleaned_data["scans"]}
+    copies = [matches[0] for matches in matches_by_scan.values() if len(matches) == 1]
+    unpacked_copies = boxes.pack_book_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
+
+    if unclear_scans := [text[:40] for text, matches in matches_by_scan.items() if len(matches) != 1]:
+        messages.warning(request, _("以下条码未登记或对应多件：%(codes)s") % {"codes": _("、").join(unclear_scans)})
+    if unpacked_copies:
+        titles = _("、").join(str(copy.item) for copy in unpacked_copies)
+        messages.warning(request, _("以下未装箱（非本借用点在架图书，或已为读者预留）：%(names)s") % {"names": titles})
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -122,78 +123,81 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     """Show one book box to the keepers of its sending and receiving stations."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
-    ends = [
-        one for one in stations.list_managed_stations(viewer, to_local_date(now)) if one in (row.station, row.target)
+    box = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
+    managed_ends = [
+        one for one in stations.list_managed_stations(viewer, to_local_date(now)) if one in (box.station, box.target)
     ]
-    if not ends:
+    if not managed_ends:
         raise Http404
-    own_end = row.target if row.sent_at else row.station
-    here: Station = own_end if own_end and own_end in ends else ends[0]
-    packs = row.station in ends and not row.sent_at
-    listed = reverse("sharing:boxes", args=[here.uuid])
 
-    def build_box_destination_form(*sent: Any) -> BoxForm:
-        form = BoxForm(*sent)
+    # The target station acts on a box in transit, and the sending station on any other.
+    acting_end = box.target if box.sent_at else box.station
+    station: Station = acting_end if acting_end and acting_end in managed_ends else managed_ends[0]
+    can_pack = box.station in managed_ends and not box.sent_at
+    list_url = reverse("sharing:boxes", args=[station.uuid])
+
+    def build_box_destination_form(*form_args: Any) -> BoxForm:
+        form = BoxForm(*form_args)
         form.set_queryset("target", stations.list_active_stations(to_local_date(now)))
         form.set_queryset("fill", None)
         return form
 
     def dispatch_or_receive_box(_form: object) -> str:
         messages.success(
-            request, describe_box_status(*boxes.send_or_receive_book_box(box=row, station=here, by=viewer, now=now))
+            request, describe_box_status(*boxes.send_or_receive_book_box(box=box, station=station, by=viewer, now=now))
         )
-        return listed
+        return list_url
 
     actions = {
         "move": Action(
-            _("签收书箱") if row.sent_at else _("发出书箱"),
+            _("签收书箱") if box.sent_at else _("发出书箱"),
             dispatch_or_receive_box,
-            offered=own_end in ends and row.target is not None,
+            offered=acting_end in managed_ends and box.target is not None,
             success="",
             icon="send",
             note=_("发出和签收均记入公开台账。运送期间箱内图书不可外借，签收后恢复。"),
         ),
         "pack": Action(
             _("扫码装箱"),
-            lambda form: _pack_scanned_copies(request, row, form, out="out" in request.POST),
+            lambda form: _pack_scanned_copies(request, box, form, out="out" in request.POST),
             BulkScanForm,
-            offered=packs,
+            offered=can_pack,
             success="",
             icon="plus",
             note=_("仅限本借用点在架且无人预约的图书。"),
         ),
         "unpack": Action(
             _("扫码取出"),
-            lambda form: _pack_scanned_copies(request, row, form, out=True),
+            lambda form: _pack_scanned_copies(request, box, form, out=True),
             BulkScanForm,
-            offered=packs,
+            offered=can_pack,
             success="",
             icon="minus",
             note=_("取出的书留在本借用点。"),
         ),
         "target": Action(
             _("更改目的地"),
-            lambda form: boxes.set_box_destination(box=row, target=form.cleaned_data["target"], by=viewer, now=now),
+            lambda form: boxes.set_box_destination(box=box, target=form.cleaned_data["target"], by=viewer, now=now),
             build_box_destination_form,
-            offered=row.station in ends,
+            offered=box.station in managed_ends,
             icon="route",
             note=_("由新的目的地签收。"),
             edits=True,
         ),
     }
-    copies = Copy.objects.filter(box=row).select_related("item").order_by("item__shelf", "pk")
+
+    copies = Copy.objects.filter(box=box).select_related("item").order_by("item__shelf", "pk")
     record = Record(
-        title=_("书箱 %(code)s") % {"code": row.barcode},
+        title=_("书箱 %(code)s") % {"code": box.barcode},
         url=request.path,
-        parent=Link(_("流动书箱"), listed),
+        parent=Link(_("流动书箱"), list_url),
         layout=choose_base_template(viewer),
         template="sharing/box.html",
         facts="sharing/box_facts.html",
-        context=lambda: {"box": row, "copies": list(copies), "state": _build_box_state_cell(row)},
+        context=lambda: {"box": box, "copies": list(copies), "state": _build_box_state_cell(box)},
     )
-    links = [build_station_pdf_link(_("打印标签"), here, "labels", box=row.barcode)]
-    return serve_record(request, record, actions, next_step="move" if row.target else "target", links=links)
+    links = [build_station_pdf_link(_("打印标签"), station, "labels", box=box.barcode)]
+    return serve_record(request, record, actions, next_step="move" if box.target else "target", links=links)
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -203,7 +207,7 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
     if get_requested_action(request) == "finish":
-        finish = Action(
+        finish_action = Action(
             _("结束盘点"),
             lambda form: stocktaking.finish_stocktake(station=station, by=viewer, now=now, **form.cleaned_data),
             FinishStocktakeForm,
@@ -223,7 +227,8 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             if running
             else ()
         )
-        return serve_action(request, subject, add_dependency_check(request, finish, *set(unseen)), "finish")
+        return serve_action(request, subject, add_dependency_check(request, finish_action, *set(unseen)), "finish")
+
     form = BulkScanForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
         with refusal_as_form_error(form):
@@ -233,14 +238,21 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             ):
                 messages.info(request, _("%(thing)s实际在架，已更正记录。") % {"thing": copy.item})
             return redirect("sharing:stocktake", uuid)
-    latest = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
-    running = next((one for one in latest if one.ended_at is None), None)
-    context = {"station": station, "form": form, "running": running, "past": [one for one in latest if one.ended_at]}
+
+    stocktakes = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
+    running = next((stocktake for stocktake in stocktakes if stocktake.ended_at is None), None)
+    context = {
+        "station": station,
+        "form": form,
+        "running": running,
+        "past": [stocktake for stocktake in stocktakes if stocktake.ended_at],
+    }
     if running:
-        missing = stocktaking_queries.list_missing_copies(running)
+        missing_copies = stocktaking_queries.list_missing_copies(running)
         context |= {
             "found": stocktaking_queries.compute_stocktake_findings(running),
-            "missing": missing[:SHOWN],
-            "missing_count": missing.count(),
+            "missing": missing_copies[:SHOWN],
+            "missing_count": missing_copies.count(),
         }
+
     return render(request, "sharing/stocktake.html", context, status=get_form_status_code(request))

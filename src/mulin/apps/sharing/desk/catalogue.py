@@ -59,16 +59,16 @@ HISTORY = 20
 
 def _flash_copy_added_message(request: Request, copy: Copy) -> None:
     count = copy.item.copies.filter(home=copy.home_id).count()
-    facts = {"thing": copy.item, "code": copy.barcode, "count": count}
-    messages.success(request, _("%(thing)s已入库，条码 %(code)s。本借用点现有 %(count)s 件。") % facts)
+    placeholders = {"thing": copy.item, "code": copy.barcode, "count": count}
+    messages.success(request, _("%(thing)s已入库，条码 %(code)s。本借用点现有 %(count)s 件。") % placeholders)
     _warn_of_duplicate_barcode(request, copy.pk)
 
 
-def _warn_of_duplicate_barcode(request: Request, copy: int) -> None:
-    same = Copy.objects.filter(barcode__in=Copy.objects.filter(pk=copy).values("barcode")).exclude(pk=copy)
-    if twin := same.select_related("item").first():
-        said = _("该条码与%(thing)s重复，扫码时会同时列出，建议更换其中一件的条码。")
-        messages.warning(request, said % {"thing": twin.item})
+def _warn_of_duplicate_barcode(request: Request, copy_id: int) -> None:
+    duplicates = Copy.objects.filter(barcode__in=Copy.objects.filter(pk=copy_id).values("barcode")).exclude(pk=copy_id)
+    if duplicate := duplicates.select_related("item").first():
+        message = _("该条码与%(thing)s重复，扫码时会同时列出，建议更换其中一件的条码。")
+        messages.warning(request, message % {"thing": duplicate.item})
 
 
 def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: datetime) -> dict[str, Any] | None:
@@ -76,24 +76,28 @@ def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: d
     scans = form.cleaned_data["scans"]
     text = next((scan for scan in scans if codes.parse_isbn(scan)), scans[0] if scans else "")
     isbn = codes.parse_isbn(text)
-    known = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []
-    if len(known) == 1:
+
+    known_items = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []
+    if len(known_items) == 1:
         key = form.cleaned_data["key"]
         _flash_copy_added_message(
             request,
             cataloguing.add_catalogue_item(
-                facts=get_item_details(known[0]), station=station, by=request.viewer, now=now, key=key
+                facts=get_item_details(known_items[0]), station=station, by=request.viewer, now=now, key=key
             ),
         )
         return None
-    if known:
+
+    if known_items:
         messages.info(request, _("该书号对应多种图书，请填写完整书名。"))
-        return vars(get_item_details(known[0]))
+        return vars(get_item_details(known_items[0]))
+
     if text and not isbn:
         require(not scanning.find_card_holder(text), _("这是邻里卡，借书请到“借还登记”办理。"))
-        if found := scanning.find_copies_by_code(text, station):
-            raise Refusal(_("该条码已登记为%(thing)s。") % {"thing": found[0].item})
+        if copies := scanning.find_copies_by_code(text, station):
+            raise Refusal(_("该条码已登记为%(thing)s。") % {"thing": copies[0].item})
         messages.warning(request, _("“%(text)s”不是有效的书号，请对照图书填写以下信息。") % {"text": text[:40]})
+
     return {"isbn": isbn}
 
 
@@ -102,20 +106,21 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
     """Add a copy by scanning its ISBN, or by the form for a book (`?what=book`) or a thing (`?what=thing`)."""
     viewer = request.viewer
     now = timezone.now()
-    what = request.GET.get("what", "")
+    form_kind = request.GET.get("what", "")
     station = stations.get_managed_station_or_404(viewer, uuid, now)
-    sent = (request.POST or None, request.FILES or None)
+    form_args = (request.POST or None, request.FILES or None)
+
     form: ScanForm | ItemForm
-    if what in ("book", "thing"):
+    if form_kind in ("book", "thing"):
         rooms = (
             None
-            if what == "book"
+            if form_kind == "book"
             else bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=station.place_path)
         )
-        form = ItemForm(*sent, book=what == "book", rooms=rooms, new=True)
+        form = ItemForm(*form_args, book=form_kind == "book", rooms=rooms, new=True)
         if form.is_valid():
             with refusal_as_form_error(form, files="picture"):
-                more = {
+                copy_options = {
                     name: form.cleaned_data[name]
                     for name in ("barcode", "count", "picture", "key")
                     if name in form.fields
@@ -123,13 +128,17 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                 _flash_copy_added_message(
                     request,
                     cataloguing.add_catalogue_item(
-                        facts=ItemDetails(**form.get_catalogue_details()), station=station, by=viewer, now=now, **more
+                        facts=ItemDetails(**form.get_catalogue_details()),
+                        station=station,
+                        by=viewer,
+                        now=now,
+                        **copy_options,
                     ),
                 )
                 return redirect("sharing:add", uuid)
     else:
-        what = ""
-        form = ScanForm(*sent, label=_("扫描封底的书号（ISBN）"))
+        form_kind = ""
+        form = ScanForm(*form_args, label=_("扫描封底的书号（ISBN）"))
         form.fields["key"] = TokenField(required=False)
         if form.is_valid():
             with refusal_as_form_error(form):
@@ -138,39 +147,45 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                     return redirect("sharing:add", uuid)
                 context = {"form": ItemForm(book=True, new=True, initial=initial), "what": "book"}
                 return render(request, "sharing/add.html", {"station": station, "classes": CLASSES, **context})
-    latest = (
+
+    own_copies = (
         gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related("item").order_by("-pk")
     )
-    context = {"form": form, "what": what, "latest": latest[:LATEST], "classes": CLASSES}
+    context = {"form": form, "what": form_kind, "latest": own_copies[:LATEST], "classes": CLASSES}
     context |= {"station": station}
     context["may_import"] = viewer.can(stations.LEND_PERMISSION, station.place_path)
     return render(request, "sharing/add.html", context, status=get_form_status_code(request))
 
 
 def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list[TimelineItem]:
-    items = [TimelineItem(copy.added_at, _("入库"), text=copy.barcode, icon="plus") for copy in copies]
-    lent = gate.filter_visible(item.loans.filter(copy__in=copies, out_at__isnull=False), request.viewer, "desk")
-    for loan in lent.select_related("item", "copy").order_by("-out_at")[:HISTORY]:
+    timeline = [TimelineItem(copy.added_at, _("入库"), text=copy.barcode, icon="plus") for copy in copies]
+    past_loans = gate.filter_visible(item.loans.filter(copy__in=copies, out_at__isnull=False), request.viewer, "desk")
+    for loan in past_loans.select_related("item", "copy").order_by("-out_at")[:HISTORY]:
         href = reverse("sharing:loan", args=[loan.uuid])
-        code = loan.copy.barcode if loan.copy else ""
-        items.append(TimelineItem(loan.out_at, _("借出"), text=code, href=href, icon="log-out"))
+        barcode = loan.copy.barcode if loan.copy else ""
+        timeline.append(TimelineItem(loan.out_at, _("借出"), text=barcode, href=href, icon="log-out"))
         if loan.closed_at:
-            items.append(TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=code, href=href))
-    return sorted(items, key=attrgetter("at"))[::-1][:HISTORY]
+            timeline.append(
+                TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=barcode, href=href)
+            )
+
+    return sorted(timeline, key=attrgetter("at"))[::-1][:HISTORY]
 
 
 def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) -> str:
-    data = form.cleaned_data
+    values = form.cleaned_data
     copy = form.cleaned_data["copy"]
-    barcode = "" if data["relabel"] else data["barcode"] or copy.barcode
+    barcode = "" if values["relabel"] else values["barcode"] or copy.barcode
     cataloguing.update_copy_state_and_barcode(
-        copy=copy, state=data["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
+        copy=copy, state=values["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
     )
     _warn_of_duplicate_barcode(request, copy.pk)
-    unusable = data["state"] not in ("", Copy.State.KEPT) and not item.is_book
-    if unusable and item.loans.filter(state=Loan.State.READY).exists():
+
+    is_unusable = values["state"] not in ("", Copy.State.KEPT) and not item.is_book
+    if is_unusable and item.loans.filter(state=Loan.State.READY).exists():
         messages.warning(request, _("后续仍有预约。如届时无法出借，请选择“不同意借用”并通知借用人。"))
         return f"{reverse('sharing:loans', args=[copy.home.uuid])}?pile=agreed"
+
     return request.path
 
 
@@ -180,24 +195,24 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     item = gate.get_visible_or_404(Item.objects.select_related("facility"), viewer, "read", uuid=uuid)
-    hers = (
+    own_copies = (
         catalogue.list_item_copies([item])
         .filter(home__in=stations.list_managed_stations(viewer, to_local_date(now)).values("pk"))
         .select_related("item", "home__facility")
     )
-    copies = list(hers)
+    copies = list(own_copies)
     if not copies:
         raise Http404
 
     def build_copy_form(data: Any = None, files: Any = None) -> CopyForm:
         form = CopyForm(data, files, initial={"copy": request.GET.get("copy")})
-        form.set_queryset("copy", hers)
+        form.set_queryset("copy", own_copies)
         return form
 
     def change_item(form: ItemForm) -> None:
-        facts = replace(get_item_details(item), **form.get_catalogue_details())
+        details = replace(get_item_details(item), **form.get_catalogue_details())
         cataloguing.update_catalogue_item(
-            item=item, facts=facts, picture=form.cleaned_data["picture"], by=viewer, now=now
+            item=item, facts=details, picture=form.cleaned_data["picture"], by=viewer, now=now
         )
 
     station = copies[0].home
@@ -256,11 +271,13 @@ def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
-    until = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")[:1]
-    rows = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related(
+
+    due_on = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")[:1]
+    copies = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related(
         "item", "station__facility"
     )
-    labels = Action(
+
+    labels_action = Action(
         _("打印标签"),
         lambda form: build_station_pdf_link("", station, "labels", **form.cleaned_data).href,
         partial(LabelsForm, initial={"since": to_local_date(now)}),
@@ -272,7 +289,7 @@ def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
         title=gettext_lazy("馆藏清单"),
         parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=rows.annotate(until=Subquery(until)).order_by("-pk"),
+        rows=copies.annotate(until=Subquery(due_on)).order_by("-pk"),
         filters=[
             SearchFilter(
                 _("名称、作者或条码"), ["item__title", "item__author", "barcode", "item__isbn"], storable=True
@@ -296,7 +313,7 @@ def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
             Column(gettext_lazy("入库日期"), lambda copy: to_local_date(copy.added_at), sort="added_at"),
         ],
         export=Export(NOBODY),
-        actions={"labels": labels},
+        actions={"labels": labels_action},
         links=[build_station_pdf_link(_("新书上架"), station, "new")],
         primary=Link(_("入库登记"), reverse("sharing:add", args=[uuid]), "plus"),
     )

@@ -89,50 +89,58 @@ class LendingCounter:
         if self.reader is None:
             self._return_copy(copy)
             return
+
         by = self.request.viewer
-        params = {"thing": copy.item, "name": self.reader.name}
-        result = lending.lend_copy(
+        placeholders = {"thing": copy.item, "name": self.reader.name}
+        outcome = lending.lend_copy(
             copy=copy, person=self.reader, station=self.station, by=by, now=self.now, override=override
         )
-        if result.was_returned_first:
-            messages.info(self.request, _("%(thing)s仍在上一位读者名下，已自动归还。") % params)
-        if result.cannot_override:
-            raise Refusal(_("%(thing)s未借出：%(why)s") % (params | {"why": " ".join(result.objections)}))
-        if result.loan is None:
+
+        if outcome.was_returned_first:
+            messages.info(self.request, _("%(thing)s仍在上一位读者名下，已自动归还。") % placeholders)
+        if outcome.cannot_override:
+            raise Refusal(_("%(thing)s未借出：%(why)s") % (placeholders | {"why": " ".join(outcome.objections)}))
+
+        if outcome.loan is None:
             self.choices = [copy]
-            self.objections = result.objections
-        elif result.loan.state != Loan.State.OUT:
-            messages.warning(self.request, _("%(thing)s刚被他人借走。已为%(name)s排队预约，归还后自动预留。") % params)
-        elif result.already_borrowed:
+            self.objections = outcome.objections
+        elif outcome.loan.state != Loan.State.OUT:
+            messages.warning(
+                self.request, _("%(thing)s刚被他人借走。已为%(name)s排队预约，归还后自动预留。") % placeholders
+            )
+        elif outcome.already_borrowed:
             message = _("%(thing)s已在%(name)s名下，%(day)s到期。如需归还，请先按回车，再重新扫码。")
-            messages.warning(self.request, message % (params | {"day": format_short_date(result.loan.due_on)}))
+            messages.warning(self.request, message % (placeholders | {"day": format_short_date(outcome.loan.due_on)}))
         else:
             message = _("已借出：%(thing)s，借用人%(name)s，%(day)s前归还。")
-            messages.success(self.request, message % (params | {"day": format_short_date(result.loan.due_on)}))
+            messages.success(self.request, message % (placeholders | {"day": format_short_date(outcome.loan.due_on)}))
 
     def _return_copy(self, copy: Copy) -> None:
-        result = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
-        params = {"thing": copy.item}
-        if result.loan or result.was_lost:
+        outcome = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
+        placeholders = {"thing": copy.item}
+        if outcome.loan or outcome.was_lost:
             messages.success(
-                self.request, (_("已归还：%(thing)s。") if result.loan else _("已找回：%(thing)s。")) % params
+                self.request, (_("已归还：%(thing)s。") if outcome.loan else _("已找回：%(thing)s。")) % placeholders
             )
         else:
-            messages.info(self.request, _("%(thing)s未借出。如需办理借出，请先扫卡。") % params)
-        if result.reserved_for and result.reserved_for.person:
-            message = _("请勿上架：此书已为%(name)s预留。") % {"name": result.reserved_for.person.name}
+            messages.info(self.request, _("%(thing)s未借出。如需办理借出，请先扫卡。") % placeholders)
+
+        if outcome.reserved_for and outcome.reserved_for.person:
+            message = _("请勿上架：此书已为%(name)s预留。") % {"name": outcome.reserved_for.person.name}
             messages.warning(self.request, message)
-        if result.home_station_request:
+
+        if outcome.home_station_request:
             message = _("请勿上架：%(station)s有读者预约了刚归还的这本书，请送回。") % {
-                "station": result.home_station_request.station
+                "station": outcome.home_station_request.station
             }
             messages.warning(self.request, message)
         elif self.station.pk not in (copy.station_id, copy.home_id):
             messages.info(
                 self.request, _("此书属于%(home)s，可暂在本借用点流通，下次随书箱送回。") % {"home": copy.home}
             )
-        if result.loan and copy.item.kind != ItemKind.BOOK:
-            self.loan_to_inspect = result.loan
+
+        if outcome.loan and copy.item.kind != ItemKind.BOOK:
+            self.loan_to_inspect = outcome.loan
 
     def handle_box_scan(self, box: Box) -> None:
         """Send a scanned box off, or receive it."""
@@ -150,35 +158,39 @@ class LendingCounter:
 
     def process_scans(self, scans: list[str]) -> None:
         """Process scans in order until one needs the keeper's answer; an empty submission ends the reader's turn."""
-        data = self.request.POST
+        posted = self.request.POST
         # The keeper picked one of several copies, or confirmed a loan despite the objections.
-        if copy_uuid := parse_uuid(data.get("copy", "")):
+        if copy_uuid := parse_uuid(posted.get("copy", "")):
             copy = Copy.objects.select_related("item").filter(uuid=copy_uuid).first()
             if copy is None:
                 raise Http404
             if self.reader is None and "reader" in self.request.GET:
                 raise Refusal(_("操作已超时，请重新扫卡。"))
-            self.lend_or_return(copy, override="anyway" in data)
+            self.lend_or_return(copy, override="anyway" in posted)
         elif not scans:
             self.reader = None
-        for handled, text in enumerate(scans, 1):
-            unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {"rest": " ".join(scans[handled:])[:200]}
+
+        for handled_count, text in enumerate(scans, 1):
+            unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {
+                "rest": " ".join(scans[handled_count:])[:200]
+            }
             try:
                 self.handle_scan(text)
             except Refusal as refusal:
-                raise Refusal(f"{refusal} {unhandled_message}" if scans[handled:] else str(refusal)) from refusal
+                raise Refusal(f"{refusal} {unhandled_message}" if scans[handled_count:] else str(refusal)) from refusal
+
             if self.choices:
-                if scans[handled:]:
+                if scans[handled_count:]:
                     messages.warning(self.request, unhandled_message)
                 return
 
 
 def describe_box_status(box: Box, count: int) -> str:
     """Return the message that says where a box is after it was scanned."""
-    params = {"count": count, "target": box.target}
+    placeholders = {"count": count, "target": box.target}
     if box.sent_at:
-        return _("书箱已发出，共 %(count)s 册，送往%(target)s。") % params
-    return _("书箱已到站，共 %(count)s 册，均可外借。") % params
+        return _("书箱已发出，共 %(count)s 册，送往%(target)s。") % placeholders
+    return _("书箱已到站，共 %(count)s 册，均可外借。") % placeholders
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -189,6 +201,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
     managed_stations = list(stations.list_managed_stations(viewer, to_local_date(now)))
     if not managed_stations and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")
+
     station = next(
         (
             candidate
@@ -199,6 +212,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
     )
     if station is None:
         raise Http404
+
     counter = LendingCounter(request, station, now, find_scanned_reader(request, READER_TOKEN_LIFETIME))
     errors = []
     if request.method == "POST":
@@ -208,9 +222,11 @@ def show_lending_counter(request: Request) -> HttpResponse:
                 counter.process_scans(form.cleaned_data["scans"])
         except Refusal as refusal:
             errors.append(str(refusal))
+
         errors += [str(error) for field_errors in form.errors.values() for error in field_errors]
         if not errors and not counter.choices:
             return redirect(f"{request.path}?{counter.build_query_string()}")
+
     reader_loans = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES).select_related(
         "item"
     )

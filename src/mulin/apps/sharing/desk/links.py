@@ -17,5 +17,5 @@ def build_lending_counter_link(station: Station) -> Link:
 
 def build_station_pdf_link(label: str, station: Station, what: str, **query: str) -> Link:
     """Build the link to one of a station's PDFs."""
-    address = reverse("sharing:sheet", args=[station.uuid, what])
-    return Link(label, f"{address}?{urlencode(query)}" if query else address, "printer")
+    url = reverse("sharing:sheet", args=[station.uuid, what])
+    return Link(label, f"{url}?{urlencode(query)}" if query else url, "printer")

@@ -76,6 +76,7 @@ def _build_item_cell(row: LoanRow) -> Cell:
     if loan.starts_at:
         span = render_to_string("sharing/span.html", {"loan": loan, "starts": loan.starts_at, "ends": loan.ends_at})
         note = collapse_whitespace(span)
+
     tags = [(_("每周一次，%(times)s 次") % {"times": row.times}, "lake")] if row.times > 1 else []
     tags += [(_("送上门"), "lake")] if loan.to_door else []
     return Cell(loan.item.title, reverse("sharing:loan", args=[loan.uuid]), note, tags=tuple(tags))
@@ -91,13 +92,13 @@ def _build_borrower_cell(row: LoanRow) -> Cell:
 def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
     def renew_selected_loans(_form: object) -> None:
         for loan in (row.loan for row in rows):
-            with catch_refusal() as tried:
-                due = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
+            with catch_refusal() as attempt:
+                due_on = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
                 messages.success(
-                    request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": format_short_date(due)}
+                    request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": format_short_date(due_on)}
                 )
-            if tried.refusal:
-                messages.warning(request, _("%(name)s：%(why)s") % {"name": loan.item, "why": tried.why})
+            if attempt.refusal:
+                messages.warning(request, _("%(name)s：%(why)s") % {"name": loan.item, "why": attempt.why})
 
     return Action(
         _("批量续借"), renew_selected_loans, success="", note=_("将按借用规则逐件续借，不能续借的会提示原因。")
@@ -111,10 +112,12 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
     today = to_local_date(now)
-    piles = loans.build_loan_list_tabs(today)
-    name = request.GET["pile"] if request.GET.get("pile") in piles else "out"
-    rows = gate.filter_visible(Loan.objects.filter(piles[name][1], station=station), viewer, "desk")
-    rows = rows.select_related("item", "copy", "person", "group").order_by("due_on", "asked_at", "pk")
+
+    tabs = loans.build_loan_list_tabs(today)
+    tab = request.GET["pile"] if request.GET.get("pile") in tabs else "out"
+    tab_loans = gate.filter_visible(Loan.objects.filter(tabs[tab][1], station=station), viewer, "desk")
+    tab_loans = tab_loans.select_related("item", "copy", "person", "group").order_by("due_on", "asked_at", "pk")
+
     columns = [
         Column(gettext_lazy("图书或物品"), _build_item_cell, sort="loan__item__title"),
         Column(gettext_lazy("借用人"), _build_borrower_cell, sort="loan__person__name"),
@@ -132,9 +135,9 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
         title=gettext_lazy("借用记录"),
         parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=[LoanRow(*pair) for pair in loans.group_loans_by_request(rows)],
+        rows=[LoanRow(*pair) for pair in loans.group_loans_by_request(tab_loans)],
         views=[
-            ListTab(title, "?" if code == name and "pile" not in request.GET else f"?pile={code}", count)
+            ListTab(title, "?" if code == tab and "pile" not in request.GET else f"?pile={code}", count)
             for code, title, count in loans.count_loans_per_tab(station, today)
         ],
         filters=[
@@ -143,15 +146,15 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
             DateFilter(_("到期日"), "loan__due_on"),
         ],
         columns=columns,
-        key="loan__uuid" if name in {"out", "late"} else "",
+        key="loan__uuid" if tab in {"out", "late"} else "",
         bulk={"renew": BulkAction(_("批量续借"), partial(_build_bulk_renewal_action, request), icon="history")},
         export=Export(
-            lambda found: Disclosure(
-                [row.loan.person.uuid for row in found if row.loan.person], "loans", gettext_noop("导出借用记录")
+            lambda rows: Disclosure(
+                [row.loan.person.uuid for row in rows if row.loan.person], "loans", gettext_noop("导出借用记录")
             )
         )
         if request.viewer.grants  # a volunteer keeper sees who borrowed what, but takes no list of it home
         else None,
-        primary=build_station_pdf_link(_("打印催还名单"), station, "late") if name == "late" else "",
+        primary=build_station_pdf_link(_("打印催还名单"), station, "late") if tab == "late" else "",
     )
     return serve_list(request, listing)

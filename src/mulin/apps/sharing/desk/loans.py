@@ -37,18 +37,22 @@ State = Loan.State
 NEXT_STEPS: dict[str, str] = {State.ASKED: "agree", State.READY: "hand", State.OUT: "look"}
 
 
-def _format_loan_days(rows: list[Loan]) -> dict[str, str]:
-    return {"days": _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in rows)}
+def _format_loan_days(requested_dates: list[Loan]) -> dict[str, str]:
+    return {
+        "days": _("、").join(
+            format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in requested_dates
+        )
+    }
 
 
 def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> None:
-    result = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
-    if result.given:
-        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(result.given))
-    if result.taken:
-        messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(result.taken))
-    if result.behind:
-        messages.warning(request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(result.behind))
+    approval = reservations.approve_reservation(loan=loan, by=request.viewer, now=now)
+    if approval.given:
+        messages.success(request, _("已同意：%(days)s。") % _format_loan_days(approval.given))
+    if approval.taken:
+        messages.warning(request, _("%(days)s已被占用，未能预约。") % _format_loan_days(approval.taken))
+    if approval.behind:
+        messages.warning(request, _("%(days)s有排序在前的申请，请先审核该申请。") % _format_loan_days(approval.behind))
 
 
 def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None:
@@ -56,14 +60,14 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
     action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     with refusal_as_message(request):
         match request.POST.get("do"):
-            case "renew" | "renew_anyway" as do:
-                due_on = lending.renew_loan(override=do == "renew_anyway", **action_kwargs).due_on
+            case "renew" | "renew_anyway" as button:
+                due_on = lending.renew_loan(override=button == "renew_anyway", **action_kwargs).due_on
                 message = _("已续借至%(day)s。") % {"day": format_short_date(due_on)}
             case "fetch":
                 waiting_list.request_book_pickup_from_home(**action_kwargs)
                 message = _("已收到，社区将请邻居上门取书。")
-            case "give_up" | "give_up_all" as do:
-                waiting_list.cancel_loan_request(whole_series=do == "give_up_all", **action_kwargs)
+            case "give_up" | "give_up_all" as button:
+                waiting_list.cancel_loan_request(whole_series=button == "give_up_all", **action_kwargs)
                 message = _("已取消。")
             case "confirm":
                 message = _("已确认。请在%(day)s前再次确认。") % {
@@ -71,6 +75,7 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
                 }
             case _:
                 raise Refusal(_("请选择操作。"))
+
         messages.success(request, message)
 
 
@@ -78,49 +83,57 @@ def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]
     """Return this and competing loan requests by precedence, each with its borrower's uses this year."""
     if loan.state != State.ASKED or loan.item.is_book:
         return []
+
     open_loans = loans.list_open_loans(loan.item)
     own_dates = [request for request in open_loans if request.series == loan.series and request.state == State.ASKED]
-    competing = {
+    competitors_by_series = {
         other.series: other
         for request in reversed(own_dates)
         for other in loans.list_competing_requests(request, open_loans, now)
     }
     turn_counts = (
-        loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year) if competing else loans.TurnCounts()
+        loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year)
+        if competitors_by_series
+        else loans.TurnCounts()
     )
-    ranked = sorted(
-        [loan, *competing.values()], key=lambda request: loans.compute_request_priority(request, turn_counts)
+    ranked_requests = sorted(
+        [loan, *competitors_by_series.values()],
+        key=lambda request: loans.compute_request_priority(request, turn_counts),
     )
-    return [(request, turn_counts[request.taker]) for request in ranked] if competing else []
+    return [(request, turn_counts[request.taker]) for request in ranked_requests] if competitors_by_series else []
 
 
 def _list_reservations_of_unusable_item(loan: Loan) -> list[tuple[Loan, int]]:
     """Return the approved reservations of a thing that this loan left broken or lost."""
     if loan.item.is_book or loan.copy is None or loan.copy.state == Copy.State.KEPT:
         return []
-    return loans.group_loans_by_request(one for one in loans.list_open_loans(loan.item) if one.state == State.READY)
+    return loans.group_loans_by_request(
+        other for other in loans.list_open_loans(loan.item) if other.state == State.READY
+    )
 
 
 def _list_loan_history(loan: Loan) -> list[TimelineItem]:
-    items = []
+    timeline = []
     if loan.asked_at != loan.out_at:
-        items.append(TimelineItem(loan.asked_at, _("提交预约"), quote=loan.words, icon="inbox"))
+        timeline.append(TimelineItem(loan.asked_at, _("提交预约"), quote=loan.words, icon="inbox"))
     if loan.out_at:
-        items.append(TimelineItem(loan.out_at, _("借出"), text=loan.look_out, icon="log-out"))
+        timeline.append(TimelineItem(loan.out_at, _("借出"), text=loan.look_out, icon="log-out"))
+
     if loan.closed_at:
         text = " ".join(filter(None, (loan.get_why_display(), loan.answer, loan.look_back)))
         photos = ((reverse("sharing:photo", args=[loan.uuid]), _("归还时的照片")),) if loan.photo_id else ()
         icon = "check" if loan.state == State.BACK else "circle-x"
-        items.append(
+        timeline.append(
             TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=text, icon=icon, photos=photos)
         )
-    return items[::-1]
+
+    return timeline[::-1]
 
 
 def _build_hand_over_form(loan: Loan, *form_args: Any) -> HandOverForm:
     form = HandOverForm(*form_args)
-    lendable = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
-    form.set_queryset("copy", lendable.filter(pk=loan.copy_id) if loan.copy_id else lendable.filter(~scanning.is_out))
+    copies = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
+    form.set_queryset("copy", copies.filter(pk=loan.copy_id) if loan.copy_id else copies.filter(~scanning.is_out))
     return form
 
 
@@ -132,8 +145,8 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     on_behalf_group = _("代借用人办理")
 
     def hand_over_reserved_item(form: HandOverForm) -> None:
-        data = form.cleaned_data
-        lending.hand_over_reservation(copy=data["copy"], condition_note=data["look"], **action_kwargs)
+        values = form.cleaned_data
+        lending.hand_over_reservation(copy=values["copy"], condition_note=values["look"], **action_kwargs)
 
     def confirm_reservation(_form: object) -> None:
         day = format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))
@@ -202,9 +215,9 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         messages.success(request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": day})
 
     def record_returned_item_condition(form: ReturnConditionForm) -> None:
-        data = form.cleaned_data
+        values = form.cleaned_data
         lending.record_return_condition(
-            condition_note=data["look"], photo=data["photo"], broken=data["broken"], **action_kwargs
+            condition_note=values["look"], photo=values["photo"], broken=values["broken"], **action_kwargs
         )
 
     return {
@@ -257,6 +270,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     if from_borrower:
         _handle_borrower_button(request, loan, now)
         return redirect("sharing:mine")
+
     series = (
         []
         if loan.item.is_book
@@ -266,9 +280,11 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
         request, loan, now
     )
     actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
+
     posted_key = request.POST.get("do", "")
     if posted_key in {"hand", "decline", "look"} and not actions[posted_key].offered:  # submitted twice
         return redirect(request.path)
+
     record = Record(
         title=loan.item.title,
         url=request.path,
@@ -282,7 +298,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
             "state": build_loan_state_cell(loan),
             "due": None if loan.closed_at else build_due_cell(loan.due_on, to_local_date(now)),
             "home": get_community_title(loan.to_path),
-            "series": [(one, build_loan_state_cell(one)) for one in series],
+            "series": [(series_loan, build_loan_state_cell(series_loan)) for series_loan in series],
             "rivals": _rank_competing_requests(loan, now),
             "stranded": _list_reservations_of_unusable_item(loan),
             "history": _list_loan_history(loan),
@@ -296,12 +312,14 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True)
 def download_damage_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Serve the photo taken when an item was returned, to the station's keepers."""
-    file = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid).photo
-    if file is None or (data := storage.read_file(file.path)) is None:
+    photo = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid).photo
+    if photo is None or (content := storage.read_file(photo.path)) is None:
         raise Http404
-    response = HttpResponse(data, content_type=file.content_type)
-    if file.width is None:
-        borrower = iter_column_uuids(Loan.objects.filter(uuid=uuid), "person__uuid")
-        discloses = Disclosure(borrower, "loans", gettext_noop("下载交来的文件"))
-        mark_as_download(response, f"{file.uuid}.pdf", discloses=discloses)
+
+    response = HttpResponse(content, content_type=photo.content_type)
+    if photo.width is None:
+        borrower_uuids = iter_column_uuids(Loan.objects.filter(uuid=uuid), "person__uuid")
+        disclosure = Disclosure(borrower_uuids, "loans", gettext_noop("下载交来的文件"))
+        mark_as_download(response, f"{photo.uuid}.pdf", discloses=disclosure)
+
     return response

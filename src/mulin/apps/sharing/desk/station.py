@@ -55,11 +55,11 @@ def set_up_lending_station(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
 
-    def build_form(*sent: Any) -> StationForm:
-        form = StationForm(*sent)
-        near = viewer.build_scope_filter(stations.LEND_PERMISSION) | Q(place__parent=None)
+    def build_form(*form_args: Any) -> StationForm:
+        form = StationForm(*form_args)
+        in_scope = viewer.build_scope_filter(stations.LEND_PERMISSION) | Q(place__parent=None)
         form.set_queryset("facility", stations.list_eligible_facilities(viewer, to_local_date(now)))
-        form.set_queryset("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
+        form.set_queryset("group", Group.objects.filter(in_scope, ended_on=None).order_by("-place_path", "name"))
         return form
 
     action = Action(
@@ -91,11 +91,11 @@ def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: dateti
         return form
 
     def save_lending_rule(form: LendingRuleForm) -> None:
-        data = dict(form.cleaned_data)
-        code = data.pop("barcode")
-        items = {copy.item for copy in scanning.find_copies_by_code(code, station)}
-        require(not code or len(items) == 1, _("以下条码未登记或对应多件：%(codes)s") % {"codes": code})
-        stations_actions.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **data)
+        values = dict(form.cleaned_data)
+        barcode = values.pop("barcode")
+        items = {copy.item for copy in scanning.find_copies_by_code(barcode, station)}
+        require(not barcode or len(items) == 1, _("以下条码未登记或对应多件：%(codes)s") % {"codes": barcode})
+        stations_actions.set_lending_rule(station=station, item=next(iter(items), None), by=viewer, now=now, **values)
 
     note = _("规则将记入公开台账，自生效日期起适用。")
     return Action(_("新增借用规则"), save_lending_rule, build_form, note=note, icon="plus")
@@ -140,27 +140,30 @@ def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
             "keepers": list_office_holders(station.group, today),
         },
     )
+
     links = [Link(_("安排值班"), f"{reverse('culture:new')}?kind=shift&group={station.group.uuid}", "calendar-days")]
     if viewer.can("places.edit", station.group.place_path):
         links.append(Link(_("任命管理员"), reverse("offices", args=[station.group.uuid]), "users-round"))
     if viewer.can(stations.LEND_PERMISSION, station.place_path):
         links.append(Link(_("开设借用点"), reverse("sharing:open"), "plus"))
+
     actions = {"rule": _build_set_lending_rule_action(viewer, station, now)}
     return serve_record(request, record, actions, next_step="rule", links=links)
 
 
 def _serve_labels_pdf(request: Request, station: Station) -> HttpResponse:
     """Serve the labels of a box, of one item's copies, or of a batch of copies added since a day."""
-    rows = Copy.objects.filter(home=station).exclude(state__in=GONE_STATES).select_related("item").order_by("pk")
+    copies = Copy.objects.filter(home=station).exclude(state__in=GONE_STATES).select_related("item").order_by("pk")
     if box := scanning.find_box_by_barcode(request.GET.get("box", "")):
         return paper.render_box_labels(box, station)
-    if found := scanning.find_copies_by_code(request.GET.get("like", ""), station):
-        return paper.render_copy_labels(list(rows.filter(item=found[0].item)[:LABELS_PER_BATCH]), station)
+    if scanned_copies := scanning.find_copies_by_code(request.GET.get("like", ""), station):
+        return paper.render_copy_labels(list(copies.filter(item=scanned_copies[0].item)[:LABELS_PER_BATCH]), station)
+
     form = LabelsForm(request.GET)
     require(form.is_valid(), _("请填写入库起始日期和批次。"))
     start = (form.cleaned_data["part"] - 1) * LABELS_PER_BATCH
     return paper.render_copy_labels(
-        list(rows.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + LABELS_PER_BATCH]),
+        list(copies.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + LABELS_PER_BATCH]),
         station,
     )
 
@@ -171,6 +174,7 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
     viewer = request.viewer
     now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
+
     with refusal_as_message(request, messages.WARNING):
         if what == "late":
             return paper.render_overdue_list(station, viewer, now)
@@ -178,13 +182,18 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
             return paper.render_new_books_poster(station, request.build_absolute_uri(reverse("sharing:catalogue")), now)
         if what == "labels":
             return _serve_labels_pdf(request, station)
-        if what == "missing" and (running := stocktaking.find_running_stocktake(station)):
-            return paper.render_missing_copies(running, now)
+        if what == "missing" and (stocktake := stocktaking.find_running_stocktake(station)):
+            return paper.render_missing_copies(stocktake, now)
+
         if what == "slip":
             reader = find_scanned_reader(request, timedelta(minutes=30))
             if reader is None:
                 raise Refusal(_("操作已超时，请重新扫卡。"))
-            hers = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
-            return paper.render_loan_receipt(reader, list(hers.select_related(*JOINS).order_by("due_on", "pk")), now)
+            reader_loans = gate.filter_visible(Loan.objects.filter(person=reader, station=station), viewer, "desk")
+            return paper.render_loan_receipt(
+                reader, list(reader_loans.select_related(*JOINS).order_by("due_on", "pk")), now
+            )
+
         raise Http404
+
     return redirect(f"{reverse('sharing:line')}?at={station.uuid}")

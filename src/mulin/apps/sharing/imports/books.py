@@ -52,7 +52,8 @@ class BooksImport:
             stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
         )
         self._lines: list[NewCopy] = []
-        self._labelled: dict[tuple[int, str], tuple[str, int]] = {}  # title, and line of the list (0: listed before)
+        self._labelled: dict[tuple[int, str], tuple[str, int]] = {}
+        # Catalogued copies that no row has matched yet, by station and item key.
         self._there = Counter[tuple[int, str]]()
         self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
         self._changing: list[tuple[Copy, str]] = []
@@ -61,50 +62,77 @@ class BooksImport:
         """Validate every row and return the import plan, with all problems found."""
         copies = Copy.objects.filter(home__in=self._stations)
         self._lines = []
-        listed = copies.values_list("home", "barcode", "item__title")
-        self._labelled = {(home, code): (title, 0) for home, code, title in listed}
-        counts = copies.values_list("home", "item__key").annotate(Count("pk"))
-        self._there = Counter({(home, key): count for home, key, count in counts})
-        ended = copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
-        self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
+        stored_labels = copies.values_list("home", "barcode", "item__title")
+        self._labelled = {(station_id, barcode): (title, 0) for station_id, barcode, title in stored_labels}
+
+        copy_counts = copies.values_list("home", "item__key").annotate(Count("pk"))
+        self._there = Counter({(station_id, item_key): count for station_id, item_key, count in copy_counts})
+        ended_counts = (
+            copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
+        )
+        self._ended = Counter(
+            {(station_id, item_key, state): count for station_id, item_key, state, count in ended_counts}
+        )
+
         self._listed_before = set(self._there)
         self._changing = []
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
+
         plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row_import, progress)
         if self._row_numbers:
-            said = _("“%(column)s”为表格序号，未作为条码导入。将为这些图书生成新条码，导入后请打印标签。")
-            plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
+            message = _("“%(column)s”为表格序号，未作为条码导入。将为这些图书生成新条码，导入后请打印标签。")
+            plan.notes.append(message % {"column": sheet.head[mapped["barcode"]]})
+
         return plan
 
     def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
         """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
         lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
         cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
-        titles = {code.text: build_name_key(codes.normalize_book_title(title.text)) for code, title in cells}
-        numbers = {number for number in find_row_numbers(titles) if number.isdecimal()}
+        titles_by_number = {code.text: build_name_key(codes.normalize_book_title(title.text)) for code, title in cells}
+        numbers = {number for number in find_row_numbers(titles_by_number) if number.isdecimal()}
         if 1 not in map(int, numbers):
             return set()
-        homes = {one.pk for one in self._stations if not self._community or one.place_path == self._community.path}
+
+        station_ids = {
+            station.pk
+            for station in self._stations
+            if not self._community or station.place_path == self._community.path
+        }
         known = self._labelled.items()
         stored = {
-            code: build_name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes
+            code: build_name_key(title)
+            for (home, code), (title, _line) in known
+            if code in numbers and home in station_ids
         }
-        return numbers if {"1", "2"} <= numbers or compare_names_by_number(titles, stored).is_another_list else set()
+        return (
+            numbers
+            if {"1", "2"} <= numbers or compare_names_by_number(titles_by_number, stored).is_another_list
+            else set()
+        )
 
     def _get_lending_station(self, text: str) -> Station:
         if text:
-            found = [one for one in self._stations if build_name_key(one.facility.name) == build_name_key(text)]
+            matches = [
+                station for station in self._stations if build_name_key(station.facility.name) == build_name_key(text)
+            ]
         else:
-            found = [one for one in self._stations if not self._community or one.place_path == self._community.path]
-            found = [one for one in found if one.facility.need == stations.LIBRARY] or found
-        if len(found) != 1:
+            matches = [
+                station
+                for station in self._stations
+                if not self._community or station.place_path == self._community.path
+            ]
+            matches = [station for station in matches if station.facility.need == stations.LIBRARY] or matches
+
+        if len(matches) != 1:
             names = _("、").join(map(str, self._stations))
-            said = _("请填写所属借用点：%(names)s。") if names else _("请先在“借还登记”中开设借用点。")
-            raise Wrong("station", said % {"names": names})
-        return found[0]
+            message = _("请填写所属借用点：%(names)s。") if names else _("请先在“借还登记”中开设借用点。")
+            raise Wrong("station", message % {"names": names})
+
+        return matches[0]
 
     def _plan_book_row_import(self, row: ImportRow) -> str:
-        facts = ItemDetails(
+        details = ItemDetails(
             title=row.parse_field("title", "", _parse_book_title, row.text("title")),
             author=row.parse_field("author", "", _clean_text_with_max_length, row.text("author"), 120),
             publisher=row.parse_field("publisher", "", _clean_text_with_max_length, row.text("publisher"), 120),
@@ -112,65 +140,78 @@ class BooksImport:
             isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
             call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
         )
-        label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
-        code = row.parse_field("barcode", "", codes.parse_barcode, label)
+
+        barcode_text = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
+        barcode = row.parse_field("barcode", "", codes.parse_barcode, barcode_text)
         count = row.parse_field("count", 1, _parse_copy_count, row.text("count"))
         station = row.parse_field("station", None, self._get_lending_station, collapse_whitespace(row.text("station")))
         if row.faults or station is None:
             return ""
-        if code and code != facts.isbn:  # some lists call the ISBN the barcode
+
+        if barcode and barcode != details.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能对应一件。登记多件时，请将条码留空。"))
             return self._plan_barcoded_book_import(
-                NewCopy(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row
+                NewCopy(details, station, barcode, row.text(ENDED) or Copy.State.KEPT), row
             )
-        if row.text(ENDED):
-            return self._plan_lost_or_withdrawn_copies(NewCopy(facts, station, state=row.text(ENDED)), count, row)
-        known = (station.pk, facts.compute_key(station))
-        new = max(0, count - self._there[known])
-        self._there[known] -= count - new
-        self._lines += [NewCopy(facts, station)] * new
-        return "new" if new else "same"
 
-    def _plan_lost_or_withdrawn_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
+        if row.text(ENDED):
+            return self._plan_lost_or_withdrawn_copies(NewCopy(details, station, state=row.text(ENDED)), count, row)
+
+        stock_key = (station.pk, details.compute_key(station))
+        new_count = max(0, count - self._there[stock_key])
+        self._there[stock_key] -= count - new_count
+        self._lines += [NewCopy(details, station)] * new_count
+        return "new" if new_count else "same"
+
+    def _plan_lost_or_withdrawn_copies(self, new_copy: NewCopy, count: int, row: ImportRow) -> str:
         """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken."""
         if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
-            said = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
-            raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})
-        known = (line.station.pk, line.facts.compute_key(line.station))
-        if known not in self._listed_before:
-            self._lines += [line] * count
+            message = _("“%(text)s”仅涉及部分册数，请将这几册另列一行。")
+            raise Wrong("count", message % {"text": row.text(ENDED_WORDS)[:20]})
+
+        stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
+        if stock_key not in self._listed_before:
+            self._lines += [new_copy] * count
             return "new"
-        if self._ended[*known, line.state] < count:
+        if self._ended[*stock_key, new_copy.state] < count:
             raise Wrong("barcode", _("该书已登记，无法确定是哪一册，请填写条码。"))
-        self._ended[*known, line.state] -= count
-        self._there[known] = max(0, self._there[known] - count)
+
+        self._ended[*stock_key, new_copy.state] -= count
+        self._there[stock_key] = max(0, self._there[stock_key] - count)
         return "same"
 
-    def _plan_copy_state_change(self, line: NewCopy, row: ImportRow) -> str:
+    def _plan_copy_state_change(self, new_copy: NewCopy, row: ImportRow) -> str:
         """Plan the change of an existing copy to lost, withdrawn or broken."""
-        copy = Copy.objects.filter(home=line.station, barcode=line.barcode).select_related("home").earliest("pk")
-        if copy.state == line.state:
+        copy = (
+            Copy.objects.filter(home=new_copy.station, barcode=new_copy.barcode).select_related("home").earliest("pk")
+        )
+        if copy.state == new_copy.state:
             return "same"
         if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=OPEN_STATES).exists():
             raise Wrong("barcode", _("该册已借出、已预留或已装箱，请在“借还登记”中办理。"))
-        row.note_change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
-        self._changing.append((copy, line.state))
+
+        row.note_change(
+            new_copy.facts.title, new_copy.barcode, copy.get_state_display(), Copy.State(new_copy.state).label
+        )
+        self._changing.append((copy, new_copy.state))
         return "changed"
 
-    def _plan_barcoded_book_import(self, line: NewCopy, row: ImportRow) -> str:
-        known = (line.station.pk, line.barcode)
-        title, earlier = self._labelled.get(known, ("", 0))
-        if earlier:
-            raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": earlier})
-        if title and build_name_key(title) != build_name_key(line.facts.title):
-            raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": title})
-        self._labelled[known] = (line.facts.title, row.line)
-        if title:
-            counted = (line.station.pk, line.facts.compute_key(line.station))
-            self._there[counted] = max(0, self._there[counted] - 1)
-            return self._plan_copy_state_change(line, row) if row.text(ENDED) else "same"
-        self._lines.append(line)
+    def _plan_barcoded_book_import(self, new_copy: NewCopy, row: ImportRow) -> str:
+        label_key = (new_copy.station.pk, new_copy.barcode)
+        known_title, earlier_line = self._labelled.get(label_key, ("", 0))
+        if earlier_line:
+            raise Wrong("barcode", _("条码与第 %(line)s 行重复。") % {"line": earlier_line})
+        if known_title and build_name_key(known_title) != build_name_key(new_copy.facts.title):
+            raise Wrong("barcode", _("该条码已用于《%(title)s》。") % {"title": known_title})
+
+        self._labelled[label_key] = (new_copy.facts.title, row.line)
+        if known_title:
+            stock_key = (new_copy.station.pk, new_copy.facts.compute_key(new_copy.station))
+            self._there[stock_key] = max(0, self._there[stock_key] - 1)
+            return self._plan_copy_state_change(new_copy, row) if row.text(ENDED) else "same"
+
+        self._lines.append(new_copy)
         return "new"
 
     def write(self, journal: ImportJournal) -> None:
@@ -178,6 +219,7 @@ class BooksImport:
         journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
         for copy, state in self._changing:
             update_copy_state_and_barcode(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
+
         items, copies = add_copies_to_catalogue(lines=self._lines, by=self._by, now=self._now, imported=True)
         journal.track_created([*items, *copies])
 

@@ -17,9 +17,9 @@ def _remove_imported_book_copies(rows: Sequence[Any], by: Viewer, now: datetime)
     return cataloguing.delete_imported_copies(copies=rows, by=by, now=now)
 
 
-def _revert_book_copy_state(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+def _revert_book_copy_state(copy: Any, old: Values, by: Viewer, now: datetime) -> None:
     cataloguing.update_copy_state_and_barcode(
-        copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now
+        copy=copy, state=old.get("state", copy.state), barcode=copy.barcode, by=by, now=now
     )
 
 

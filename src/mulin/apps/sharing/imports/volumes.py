@@ -31,13 +31,17 @@ def add_volumes_to_titles(draft: ImportDraft) -> None:
 
 def ask_about_lent_books(draft: ImportDraft) -> None:
     """Ask about rows that say that a book is out, as the import records no loan."""
-    columns = [column for column in range(len(draft.sheet.head)) if column not in draft.mapped.values()]
-    lines = [line.number for line in draft.sheet.lines if any(_LENT.search(line.cells[at].text) for at in columns)]
-    if not lines:
+    unmapped_columns = [column for column in range(len(draft.sheet.head)) if column not in draft.mapped.values()]
+    line_numbers = [
+        line.number
+        for line in draft.sheet.lines
+        if any(_LENT.search(line.cells[column].text) for column in unmapped_columns)
+    ]
+    if not line_numbers:
         return
 
     text = _("%(lines)s的图书已借出。导入不含借阅记录，这些书将显示为在架。请选择处理方式。")
     choices = ((KEEP, _("照常导入，之后在“借还登记”中补办借出")), (SKIP, _("暂不导入，归还后再登记")))
-    question = ImportQuestion("lent", text % {"lines": format_line_numbers(lines)}, choices, default=KEEP)
+    question = ImportQuestion("lent", text % {"lines": format_line_numbers(line_numbers)}, choices, default=KEEP)
     if draft.ask_question(question) == SKIP:
-        skip_declined_rows(draft, set(lines))
+        skip_declined_rows(draft, set(line_numbers))

@@ -25,8 +25,8 @@ def build_item_search_text(item: Item) -> search.SearchText:
 
 
 def _list_search_texts(keys: Sequence[int] | None) -> Iterator[search.SearchText]:
-    rows = Item.objects.order_by("pk").only("title", "author", "publisher", "about")
-    return map(build_item_search_text, (rows if keys is None else rows.filter(pk__in=keys)).iterator(chunk_size=2000))
+    items = Item.objects.order_by("pk").only("title", "author", "publisher", "about")
+    return map(build_item_search_text, (items if keys is None else items.filter(pk__in=keys)).iterator(chunk_size=2000))
 
 
 def register_search() -> None:
@@ -37,41 +37,46 @@ def search_catalogue(
     words: str = "", *, kind: str = "", letter: str = "", station: Station | None = None
 ) -> QuerySet[Item]:
     """Return the matching items that still have a copy: newest first, or in shelf order within a class."""
-    there = Copy.objects.filter(item=OuterRef("pk")).exclude(state__in=GONE_STATES)
-    rows = Item.objects.filter(Exists(there.filter(station=station) if station else there))
+    copies = Copy.objects.filter(item=OuterRef("pk")).exclude(state__in=GONE_STATES)
+    items = Item.objects.filter(Exists(copies.filter(station=station) if station else copies))
     if kind:
-        rows = rows.filter(kind=kind)
+        items = items.filter(kind=kind)
+
     if letter:
-        rows = rows.filter(
+        items = items.filter(
             shelf__gte=compute_shelf_sort_key(letter), shelf__lt=compute_shelf_sort_key(chr(ord(letter) + 1))
         )
+
     if isbn := codes.parse_isbn(words):
-        return rows.filter(isbn=isbn).order_by("-pk")
-    return rows.order_by("shelf", "pk") if letter and not words else search.filter_by_search(rows, ITEM, words)
+        return items.filter(isbn=isbn).order_by("-pk")
+
+    return items.order_by("shelf", "pk") if letter and not words else search.filter_by_search(items, ITEM, words)
 
 
 def list_item_copies(items: Iterable[Item]) -> QuerySet[Any]:
     """Return the copies of some items, annotated with `taken` and, for those on loan, the due day `until`."""
-    until = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")
-    rows = Copy.objects.filter(item__in=items).select_related("station__facility", "home__group")
-    return rows.annotate(taken=is_taken, until=Subquery(until[:1])).order_by("station", "pk")
+    due_days = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")
+    copies = Copy.objects.filter(item__in=items).select_related("station__facility", "home__group")
+    return copies.annotate(taken=is_taken, until=Subquery(due_days[:1])).order_by("station", "pk")
 
 
 def pair_items_with_stations(items: Sequence[Item], stations: Sequence[Station]) -> list[tuple[Item, list[Station]]]:
     """Pair each item with those of the given stations at which a copy is available now."""
-    free = set(Copy.objects.filter(~is_taken, item__in=items, state=Copy.State.KEPT).values_list("item", "station"))
-    return [(item, [one for one in stations if (item.pk, one.pk) in free]) for item in items]
+    available = set(
+        Copy.objects.filter(~is_taken, item__in=items, state=Copy.State.KEPT).values_list("item", "station")
+    )
+    return [(item, [station for station in stations if (item.pk, station.pk) in available]) for item in items]
 
 
 def list_shelved_copies(station: Station) -> QuerySet[Copy]:
     """Return the copies that should be on a station's shelves now, in shelf order."""
-    out = Loan.objects.filter(state=Loan.State.OUT, copy__isnull=False).values("copy")
-    rows = Copy.objects.filter(station=station, state=Copy.State.KEPT).exclude(pk__in=out)
-    return rows.exclude(item__kind=ItemKind.ROOM).select_related("item").order_by("item__shelf", "item", "pk")
+    lent_copies = Loan.objects.filter(state=Loan.State.OUT, copy__isnull=False).values("copy")
+    copies = Copy.objects.filter(station=station, state=Copy.State.KEPT).exclude(pk__in=lent_copies)
+    return copies.exclude(item__kind=ItemKind.ROOM).select_related("item").order_by("item__shelf", "item", "pk")
 
 
 def list_new_books(path: str, since: datetime, until: datetime) -> QuerySet[Copy]:
     """Return the books added within a place in a period, latest first, except imported ones, which may be old."""
-    rows = Copy.objects.filter(item__kind=ItemKind.BOOK, state=Copy.State.KEPT, station__place_path__startswith=path)
-    new = rows.filter(added_at__gt=since, added_at__lte=until, imported=False)
-    return new.select_related("item", "station__facility").order_by("-pk")
+    books = Copy.objects.filter(item__kind=ItemKind.BOOK, state=Copy.State.KEPT, station__place_path__startswith=path)
+    new_books = books.filter(added_at__gt=since, added_at__lte=until, imported=False)
+    return new_books.select_related("item", "station__facility").order_by("-pk")

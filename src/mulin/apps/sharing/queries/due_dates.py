@@ -39,6 +39,7 @@ def fit_due_date_around_reservations(
     last_free_day = _find_last_unreserved_day(item, other_loans, compute_due_date(station, last_day, now), now)
     if last_free_day is None:
         return None
+
     due_on = compute_due_date(station, min(last_free_day, last_day), now)
     if due_on > last_free_day + DAY:  # it may be returned on the day on which the next borrower collects it
         due_on = OpenDays().find_last_open_day(station.facility, to_local_date(now), last_free_day) or last_free_day

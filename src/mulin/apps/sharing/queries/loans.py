@@ -40,14 +40,14 @@ def build_overdue_filter(today: date) -> Q:
 
 def build_loan_list_tabs(today: date) -> dict[str, tuple[str, Q]]:
     """Return the title and filter of each tab of a station's loan list, keyed by its name in the URL."""
-    book = Q(item__kind=ItemKind.BOOK)
+    is_book = Q(item__kind=ItemKind.BOOK)
     return {
         "out": (_("借出中"), Q(state=State.OUT)),
         "late": (_("逾期未还"), build_overdue_filter(today)),
-        "asked": (_("待审核"), Q(state=State.ASKED) & ~book),
-        "held": (_("待取书"), Q(state=State.READY) & book),
-        "agreed": (_("已预约"), Q(state=State.READY) & ~book),
-        "waiting": (_("排队中"), Q(state=State.ASKED) & book),
+        "asked": (_("待审核"), Q(state=State.ASKED) & ~is_book),
+        "held": (_("待取书"), Q(state=State.READY) & is_book),
+        "agreed": (_("已预约"), Q(state=State.READY) & ~is_book),
+        "waiting": (_("排队中"), Q(state=State.ASKED) & is_book),
     }
 
 
@@ -62,26 +62,28 @@ def count_loans_per_tab(station: Station, today: date) -> list[tuple[str, str, i
 
 def list_open_loans(item: Item) -> list[Loan]:
     """Return an item's requests and current loans, in the order they were requested."""
-    rows = Loan.objects.filter(item=item, state__in=OPEN_STATES).select_related("person", "group", "station__facility")
-    return list(rows.order_by("asked_at", "pk"))
+    open_loans = Loan.objects.filter(item=item, state__in=OPEN_STATES).select_related(
+        "person", "group", "station__facility"
+    )
+    return list(open_loans.order_by("asked_at", "pk"))
 
 
 def group_loans_by_request(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
     """Return the first loan of each request with its number of loans, split by state and reason."""
-    found: dict[object, list[Loan]] = {}
+    groups: dict[object, list[Loan]] = {}
     for loan in loans:
-        found.setdefault((loan.series, loan.state, loan.why), []).append(loan)
-    return [(rows[0], len(rows)) for rows in found.values()]
+        groups.setdefault((loan.series, loan.state, loan.why), []).append(loan)
+    return [(group[0], len(group)) for group in groups.values()]
 
 
 def compute_queue_positions(books: Collection[int]) -> dict[int, int]:
     """Return the position, from 1, of each loan queueing for these books at its station."""
-    rows = Loan.objects.filter(item__in=books, state=State.ASKED).order_by("asked_at", "pk")
-    lengths = Counter[tuple[int, int]]()
+    queued_loans = Loan.objects.filter(item__in=books, state=State.ASKED).order_by("asked_at", "pk")
+    queue_lengths = Counter[tuple[int, int]]()
     positions = {}
-    for loan_id, item, station in rows.values_list("pk", "item", "station"):
-        lengths[item, station] += 1
-        positions[loan_id] = lengths[item, station]
+    for loan_id, item_id, station_id in queued_loans.values_list("pk", "item", "station"):
+        queue_lengths[item_id, station_id] += 1
+        positions[loan_id] = queue_lengths[item_id, station_id]
     return positions
 
 
@@ -89,8 +91,8 @@ def find_request_at_home_station(copy: Copy) -> Loan | None:
     """Return the oldest request for a book at a copy's home station, if the copy is at another."""
     if copy.station_id == copy.home_id:
         return None
-    rows = Loan.objects.filter(item=copy.item_id, station=copy.home_id, state=State.ASKED)
-    return rows.select_related("station__facility").order_by("asked_at", "pk").first()
+    requests = Loan.objects.filter(item=copy.item_id, station=copy.home_id, state=State.ASKED)
+    return requests.select_related("station__facility").order_by("asked_at", "pk").first()
 
 
 def count_lendable_copies(item: Item) -> int:
@@ -120,7 +122,7 @@ def compute_request_priority(loan: Loan, turn_counts: TurnCounts) -> tuple[int, 
 
 def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datetime) -> list[Booking]:
     """Return the room bookings made by loans; a group is named in them, a resident is not."""
-    rows = Loan.objects.filter(
+    room_loans = Loan.objects.filter(
         item__facility__in=rooms, state__in=HOLDING_STATES, starts_at__lt=last, ends_at__gt=first
     )
     return [
@@ -130,7 +132,7 @@ def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datet
             str(loan.uuid),
             loan.group.title if loan.group else _("居民借用"),
         )
-        for loan in rows.select_related("item", "group")
+        for loan in room_loans.select_related("item", "group")
     ]
 
 

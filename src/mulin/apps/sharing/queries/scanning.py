@@ -30,11 +30,12 @@ is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 
 def read_barcodes_from_photo(photo: bytes) -> list[str]:
     """Return the codes in a photo, cards first; a printed ISBN counts only if no label is visible."""
-    found = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
-    require(found, _("未识别到条码。请靠近后重新拍摄，或输入条码下方的数字。"))
-    isbns = [code for code in found if len(code) >= 13 and codes.parse_isbn(code)]
-    has_label = any(code not in isbns and "://" not in code for code in found)
-    return [code for code in found if not (has_label and code in isbns)]
+    scans = sorted(dict.fromkeys(qr_reading.read_qr_codes(photo, FORMATS)), key=lambda code: "://" not in code)
+    require(scans, _("未识别到条码。请靠近后重新拍摄，或输入条码下方的数字。"))
+
+    isbns = [code for code in scans if len(code) >= 13 and codes.parse_isbn(code)]
+    has_label = any(code not in isbns and "://" not in code for code in scans)
+    return [code for code in scans if not (has_label and code in isbns)]
 
 
 def split_scans(line: str) -> list[str]:
@@ -55,20 +56,22 @@ def find_copies_by_code(text: str, station: Station) -> list[Copy]:
     code = codes.normalize_code(text)
     if not codes.is_barcode(code):
         return []
-    rows = Copy.objects.select_related("item").order_by("pk")
-    found = list(rows.filter(barcode=code))
-    if not found and (isbn := codes.parse_isbn(code)):
+
+    copies = Copy.objects.select_related("item").order_by("pk")
+    matches = list(copies.filter(barcode=code))
+    if not matches and (isbn := codes.parse_isbn(code)):
         at_station = Q(station=station, item__in=Item.objects.filter(isbn=isbn))
-        found = list(rows.filter(at_station).exclude(state=Copy.State.WITHDRAWN))
-    if len(found) < 2:
-        return found
+        matches = list(copies.filter(at_station).exclude(state=Copy.State.WITHDRAWN))
+    if len(matches) < 2:
+        return matches
+
     duplicates = list(
-        rows.filter(pk__in=[copy.pk for copy in found]).select_related("station__facility").annotate(out=is_out)
+        copies.filter(pk__in=[copy.pk for copy in matches]).select_related("station__facility").annotate(out=is_out)
     )
-    plausible = [
+    plausible_copies = [
         copy for copy in duplicates if copy.station_id == station.pk or copy.out or copy.state != Copy.State.KEPT
     ]
-    return [*(plausible or duplicates)]
+    return [*(plausible_copies or duplicates)]
 
 
 def find_box_by_barcode(text: str) -> Box | None:
@@ -82,8 +85,8 @@ def find_card_holder(text: str) -> Person | None:
     with suppress(ValueError):  # the text is not a valid URL
         if card := find_scanned_or_typed_card(text):
             return card.person
-    holder = search.find_card_holder(text)
-    return Person.objects.filter(pk=holder).first() if holder else None
+    holder_id = search.find_card_holder(text)
+    return Person.objects.filter(pk=holder_id).first() if holder_id else None
 
 
 def identify_reader(text: str, viewer: Viewer) -> Person:
@@ -93,26 +96,31 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
     """
     if holder := find_card_holder(text):
         return holder
-    params = {"text": text[:60]}
+
+    placeholders = {"text": text[:60]}
     require("://" not in text, _("无法识别该卡。请扫描邻里卡，或输入姓名和门牌。"))
     if codes.parse_isbn(text):
-        raise Refusal(_("书号为 %(text)s 的图书尚未入库。") % params)
+        raise Refusal(_("书号为 %(text)s 的图书尚未入库。") % placeholders)
     if codes.is_barcode(codes.normalize_code(text)):
-        raise Refusal(_("未找到条码或卡号“%(text)s”，请重新扫描。") % params)
+        raise Refusal(_("未找到条码或卡号“%(text)s”，请重新扫描。") % placeholders)
+
     # Readers come from any community, so search the whole sub-district. This reveals nothing: without a full
     # name and address, only residents whom the viewer may see are kept.
-    root = find_subdistrict()
-    name, found = people.find_people_by_typed_name(
-        text, Viewer(grants=(Grant("people.read", root.path),) if root else ())
+    subdistrict = find_subdistrict()
+    name, matches = people.find_people_by_typed_name(
+        text, Viewer(grants=(Grant("people.read", subdistrict.path),) if subdistrict else ())
     )
     has_address = build_name_key(name) != build_name_key(text)
-    if not has_address or len(found) > 1:
-        visible = gate.filter_visible(Person.objects.filter(pk__in=[person.pk for person in found]), viewer, "search")
-        found = list(visible.filter(viewer.build_scope_filter("people.read"))) or (found if has_address else [])
-    if len(found) > 1 and has_address:
-        raise Refusal(_("“%(text)s”对应多位居民，请补充小区或村名。") % params)
-    if len(found) != 1:
+    if not has_address or len(matches) > 1:
+        visible = gate.filter_visible(Person.objects.filter(pk__in=[person.pk for person in matches]), viewer, "search")
+        matches = list(visible.filter(viewer.build_scope_filter("people.read"))) or (matches if has_address else [])
+
+    if len(matches) > 1 and has_address:
+        raise Refusal(_("“%(text)s”对应多位居民，请补充小区或村名。") % placeholders)
+
+    if len(matches) != 1:
         raise Refusal(
-            _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201；尚未建档的，请先由社工登记。") % params
+            _("未找到居民“%(text)s”。请输入全名和门牌，如 王桂芳 3-201；尚未建档的，请先由社工登记。") % placeholders
         )
-    return found[0]
+
+    return matches[0]

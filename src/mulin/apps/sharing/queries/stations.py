@@ -69,20 +69,20 @@ def require_station_keeper(by: Viewer, station: Station, now: datetime) -> None:
 
 def list_eligible_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities at which a worker could open a lending station."""
-    rows = Facility.objects.filter(
+    facilities = Facility.objects.filter(
         viewer.build_scope_filter(LEND_PERMISSION),
         build_in_force_filter(today),
         need__in=(LIBRARY, "service", "activity"),
     )
-    return rows.order_by("place_path", "name")
+    return facilities.order_by("place_path", "name")
 
 
 def is_station_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
     hours = parse_opening_hours(station.facility.hours)
-    local = now.astimezone(ZONE)
-    holiday = local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
-    return hours.is_open_at(local, holiday=holiday) if hours else None
+    local_now = now.astimezone(ZONE)
+    is_holiday = local_now.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local_now.date())
+    return hours.is_open_at(local_now, holiday=is_holiday) if hours else None
 
 
 def get_station_phone(station: Station) -> str:
@@ -108,5 +108,5 @@ def get_lending_terms(item: Item, station: Station, today: date) -> LendingTerms
 
 def get_terms_by_kind(station: Station, today: date) -> dict[ItemKind, LendingTerms]:
     """Return a station's lending terms for each kind of item, ignoring the rules of single items."""
-    rows = list(list_station_rules(station).filter(item=None, starts_on__lte=today))
-    return {kind: select_lending_terms([rule for rule in rows if rule.kind == kind], kind) for kind in ItemKind}
+    rules = list(list_station_rules(station).filter(item=None, starts_on__lte=today))
+    return {kind: select_lending_terms([rule for rule in rules if rule.kind == kind], kind) for kind in ItemKind}

@@ -48,11 +48,11 @@ def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
     """Compute a year's lending totals, with communities in the order of their codes, not ranked."""
     places = list(list_communities().order_by("path"))
     villages = {place.path for place in places if place.kind == PlaceKind.VILLAGE}
-    rows = Loan.objects.filter(
+    loans = Loan.objects.filter(
         Q(state__in=LENT_STATES, out_at__year=year) | Q(state=Loan.State.MISSED, closed_at__year=year)
     )
     sums = Counter[tuple[str, str]]()
-    for source, target, kind, state, count in rows.values_list("from_path", "to_path", "item__kind", "state").annotate(
+    for source, target, kind, state, count in loans.values_list("from_path", "to_path", "item__kind", "state").annotate(
         Count("pk")
     ):
         if state == Loan.State.MISSED:
@@ -63,6 +63,7 @@ def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
             sums[key] += count
         if (source in villages) != (target in villages):
             sums[kind, "to city" if source in villages else "to village"] += count
+
     columns = ("own", "lent", "borrowed", "missed")
     return AnnualLendingTotals(
         [(place.title, [suppress_small_count(sums[place.path, column]) for column in columns]) for place in places],

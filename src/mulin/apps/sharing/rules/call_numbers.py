@@ -61,18 +61,22 @@ def parse_call_number(text: str) -> str:
     >>> parse_call_number("I 文学")
     'I'
     """
-    written = normalize_input(text).upper()
-    if not written:
+    call_number = normalize_input(text).upper()
+    if not call_number:
         return ""
-    if not _CALL_NUMBER.fullmatch(written) and (
-        letter := _map_library_classes_to_letters(get_language()).get(written.removesuffix("类").strip())
+
+    if not _CALL_NUMBER.fullmatch(call_number) and (
+        letter := _map_library_classes_to_letters(get_language()).get(call_number.removesuffix("类").strip())
     ):
         return letter
-    written = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", written, count=1).replace(" ", "")
-    if len(written) > LONGEST or written[0] not in CLASSES or not _CALL_NUMBER.fullmatch(written):
-        said = gettext("无法识别分类“%(text)s”。请填写中图法类号或索书号，如 I 或 I247.5/12，也可留空。")
-        raise Refusal(said % {"text": text[:LONGEST]})
-    return written
+
+    # The first space after a digit separates the class from the book number.
+    call_number = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", call_number, count=1).replace(" ", "")
+    if len(call_number) > LONGEST or call_number[0] not in CLASSES or not _CALL_NUMBER.fullmatch(call_number):
+        message = gettext("无法识别分类“%(text)s”。请填写中图法类号或索书号，如 I 或 I247.5/12，也可留空。")
+        raise Refusal(message % {"text": text[:LONGEST]})
+
+    return call_number
 
 
 def compute_shelf_sort_key(call: str) -> str:
@@ -83,6 +87,8 @@ def compute_shelf_sort_key(call: str) -> str:
     >>> sorted(["I25", "I247.5/12", "I247.5/9", "I247.57", "I-49", "I"], key=compute_shelf_sort_key)
     ['I', 'I-49', 'I247.5/9', 'I247.5/12', 'I247.57', 'I25']
     """
-    number, _slash, book = call.partition("/")
-    book = re.sub(r"\d+", lambda digits: digits[0].zfill(5), book)
-    return "".join(f"{ord(sign) - 32:02}" for sign in f"{number.replace('.', '')} {book}".strip())[:160]
+    class_number, _slash, book_number = call.partition("/")
+    book_number = re.sub(r"\d+", lambda digits: digits[0].zfill(5), book_number)
+    return "".join(
+        f"{ord(character) - 32:02}" for character in f"{class_number.replace('.', '')} {book_number}".strip()
+    )[:160]

@@ -61,20 +61,24 @@ def parse_isbn(text: str) -> str:
     >>> parse_isbn("ISBN 7-02-000220-X/I·221"), parse_isbn("978-7-02-000220-7"), parse_isbn("9787020002208")
     ('9787020002207', '9787020002207', '')
     """
-    found = _ISBN.fullmatch(normalize_code(text))
-    digits = found[1] if found else ""
+    match = _ISBN.fullmatch(normalize_code(text))
+    digits = match[1] if match else ""
+
     if len(digits) == 10:
-        total = sum((10 - at) * (10 if sign == "X" else int(sign)) for at, sign in enumerate(digits))
+        total = sum(
+            (10 - position) * (10 if character == "X" else int(character)) for position, character in enumerate(digits)
+        )
         return "" if total % 11 else f"978{digits[:9]}{_compute_check_digit('978' + digits[:9])}"
+
     return digits if digits and digits[-1] == _compute_check_digit(digits[:-1]) else ""
 
 
 def require_valid_isbn(text: str) -> str:
     """Return an optional field's ISBN or refuse it; book numbers from before 1987 (10019·1985) count as none."""
-    found = parse_isbn(text)
+    isbn = parse_isbn(text)
     code = normalize_code(text)
-    if found or not code or re.fullmatch(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}", code):
-        return found
+    if isbn or not code or re.fullmatch(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}", code):
+        return isbn
     if re.fullmatch(r"\d\.\d+E\+?\d+", code):
         raise Refusal(_("书号被表格软件转换成了“%(text)s”。请将该列设为“文本”格式后重新填写。") % {"text": code})
     raise Refusal(_("书号“%(text)s”的位数或校验位有误。请对照图书核对，也可留空。") % {"text": text[:40]})
@@ -86,8 +90,8 @@ def normalize_book_title(text: str) -> str:
     >>> normalize_book_title("《红楼梦》"), normalize_book_title("《茶经》译注")
     ('红楼梦', '《茶经》译注')
     """
-    kept = collapse_whitespace(text)
-    return kept[1:-1] if len(kept) > 2 and kept[0] + kept[-1] == "《》" and kept.count("《") == 1 else kept
+    title = collapse_whitespace(text)
+    return title[1:-1] if len(title) > 2 and title[0] + title[-1] == "《》" and title.count("《") == 1 else title
 
 
 @lru_cache(maxsize=512)  # a long list has few different years
@@ -105,7 +109,7 @@ def parse_publication_year(text: str) -> int | None:
     >>> parse_publication_year("") is None
     True
     """
-    written = convert_chinese_numerals(normalize_input(text))
-    found = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", written, re.ASCII)
-    require(found or not written, _("无法识别年份“%(text)s”，请填写四位年份，如 2019。") % {"text": text[:40]})
-    return int(found[1]) if found else None
+    normalized_text = convert_chinese_numerals(normalize_input(text))
+    match = re.fullmatch(r"[\[(c]?(1[89]\d\d|20\d\d)(?:\d\d|\d{4}|\D.*)?", normalized_text, re.ASCII)
+    require(match or not normalized_text, _("无法识别年份“%(text)s”，请填写四位年份，如 2019。") % {"text": text[:40]})
+    return int(match[1]) if match else None

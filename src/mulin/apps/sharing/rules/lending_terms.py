@@ -58,8 +58,8 @@ class LendingTerms:
 
     def describe_length_objection(self, days: int) -> str:
         """Return why a loan of this many days is too long, or an empty string."""
-        params = {"days": self.days, "why": self.source_label}
-        return _("每次最多借 %(days)s 天（%(why)s）。") % params if days > self.days else ""
+        placeholders = {"days": self.days, "why": self.source_label}
+        return _("每次最多借 %(days)s 天（%(why)s）。") % placeholders if days > self.days else ""
 
     def compute_last_day(self, today: date) -> date:
         """Return the last day of a loan that starts today, counting today as its first."""
@@ -75,6 +75,7 @@ def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     )
     if rule is None:
         return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], source_label=_("默认规则"))
+
     scope = _("单件物品规则") if rule.item_id else _("本借用点规则") if rule.station_id else _("通用规则")
     source_label = _("%(whose)s：%(source)s") % {"whose": scope, "source": rule.source}
     return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, source_label)
@@ -87,27 +88,28 @@ def get_requested_loan_period(loan: Loan) -> tuple[datetime, datetime]:
 
 def get_item_unavailable_period(loan: Loan) -> tuple[datetime, datetime]:
     """Return the period in which a loan blocks its item, including adjacent days when the station is shut."""
-    first, last = get_requested_loan_period(loan)
+    starts_at, ends_at = get_requested_loan_period(loan)
     if loan.fetch_on is None:
-        return first, last
-    return min(first, end_of_day(loan.fetch_on)), max(last, start_of_day(loan.due_on))
+        return starts_at, ends_at
+    return min(starts_at, end_of_day(loan.fetch_on)), max(ends_at, start_of_day(loan.due_on))
 
 
 def is_loan_overlapping_period(loan: Loan, starts: datetime, ends: datetime, now: datetime) -> bool:
     """Return whether a loan blocks its item during a period; an overdue loan blocks it at least today."""
-    first, last = get_item_unavailable_period(loan)
+    blocked_from, blocked_until = get_item_unavailable_period(loan)
     if loan.state == Loan.State.OUT and loan.due_on < to_local_date(now):
-        last = end_of_day(to_local_date(now))
-    return first < ends and starts < last
+        blocked_until = end_of_day(to_local_date(now))
+    return blocked_from < ends and starts < blocked_until
 
 
 def count_spare_copies(stock: int, loans: Iterable[Loan], starts: datetime, ends: datetime, now: datetime) -> int:
     """Return how many copies of a thing are free at the busiest moment of a period."""
-    blocking = [
+    blocking_loans = [
         loan for loan in loans if loan.state in HOLDING_STATES and is_loan_overlapping_period(loan, starts, ends, now)
     ]
-    moments = {max(starts, get_item_unavailable_period(loan)[0]) for loan in blocking}
+    moments = {max(starts, get_item_unavailable_period(loan)[0]) for loan in blocking_loans}
     instant = timedelta(microseconds=1)
     return stock - max(
-        (sum(is_loan_overlapping_period(loan, at, at + instant, now) for loan in blocking) for at in moments), default=0
+        (sum(is_loan_overlapping_period(loan, at, at + instant, now) for loan in blocking_loans) for at in moments),
+        default=0,
     )

@@ -35,13 +35,13 @@ def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
     require(opened.layout, _("一人一表的表格无法汇总，不能下发。"))
     if opened.setup.mode == RowMode.COUNTS:
         counter = count_tables.ResidentCounter(opened)
-        numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
-        areas = [
+        grid_slots = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
+        area_keys_by_slot = [
             {area.key for area in count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))}
-            for slot in numbered
+            for slot in grid_slots
         ]
-        said = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
-        require(all("community" in keys for keys in areas), said)
+        message = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
+        require(all("community" in area_keys for area_keys in area_keys_by_slot), message)
 
 
 def send_form_to_communities(
@@ -59,22 +59,27 @@ def send_form_to_communities(
     gate.require_permission(by, "change", fill)
     if fill.place.kind != Kind.STREET or not by.can(COLLECT_PERMISSION, fill.place_path):
         raise Http404
+
     require(communities, _("请至少选择一个社区。"))
     require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
+
     plan = compute_form_fill_values(opened)
     _require_mergeable_form(fill, opened)
     opened = replace(opened, setup=confirm_proposed_setup(opened.setup, plan))
+
     # What the office typed holds for all communities.
-    typed = {name: one for name, one in opened.setup.slots.items() if one.source == TYPED}
+    typed_slots = {name: assignment for name, assignment in opened.setup.slots.items() if assignment.source == TYPED}
     setup = replace(
         opened.setup,
-        slots={**opened.setup.strip_local_values().slots, **typed},
+        slots={**opened.setup.strip_local_values().slots, **typed_slots},
         first_day=str(get_form_period_start(opened)),
         others={},
     )
+
     with transaction.atomic():
-        if done := idempotency.claim_form_token(key, now=now):
-            return Collection.objects.get(uuid=done)
+        if earlier_uuid := idempotency.claim_form_token(key, now=now):
+            return Collection.objects.get(uuid=earlier_uuid)
+
         collection = Collection.objects.create(
             form=remember_form_setup(fill=fill, opened=opened, by=by, now=now),
             place_path=fill.place_path,
@@ -88,8 +93,11 @@ def send_form_to_communities(
             sent_by=by.ref,
             sent_at=now,
         )
-        Answer.objects.bulk_create(Answer(collection=collection, place=one, place_path=one.path) for one in communities)
+        Answer.objects.bulk_create(
+            Answer(collection=collection, place=community, place_path=community.path) for community in communities
+        )
         idempotency.store_form_token_result(key, str(collection.uuid))
+
     return collection
 
 
@@ -98,9 +106,11 @@ def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -
     gate.require_permission(by, "answer", answer)
     collection = answer.collection
     require(collection.closed_at is None, _("街道已结束收表。"))
-    before = Fill.objects.filter(collection=collection, place=answer.place, done_at__isnull=False)
-    setups = before.order_by("-done_at", "-pk").values_list("setup", flat=True)
-    last = next((setup for setup in setups if not FormSetup.from_json(setup).is_submission), None)
+
+    completed_fills = Fill.objects.filter(collection=collection, place=answer.place, done_at__isnull=False)
+    setups = completed_fills.order_by("-done_at", "-pk").values_list("setup", flat=True)
+    last_setup = next((setup for setup in setups if not FormSetup.from_json(setup).is_submission), None)
+
     return Fill.objects.create(
         form=collection.form,
         collection=collection,
@@ -109,7 +119,7 @@ def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -
         title=collection.title,
         file_name=collection.file_name,
         file=bytes(collection.blank),
-        setup=last or collection.setup,
+        setup=last_setup or collection.setup,
         day=collection.day,
         made_by=by.ref,
         made_at=now,

@@ -52,8 +52,8 @@ def update_form_fill(
     """Store the setup of a form being filled in, or of a further sheet, and optionally its date, place or answers."""
     gate.require_permission(by, "change", fill)
     if other_sheet:
-        first = FormSetup.from_json(fill.setup)
-        setup = replace(first, others={**first.others, other_sheet: setup})
+        main_setup = FormSetup.from_json(fill.setup)
+        setup = replace(main_setup, others={**main_setup.others, other_sheet: setup})
         answers = {build_answer_prefix(other_sheet) + key: answer for key, answer in (answers or {}).items()}
 
     if place is not None:
@@ -61,6 +61,7 @@ def update_form_fill(
             raise Http404
         fill.place = place
         fill.place_path = place.path
+
     fill.setup = setup.to_json()
     fill.day = day or fill.day
     fill.answers = json.dumps({**json.loads(fill.answers or "{}"), **(answers or {})}, ensure_ascii=False)
@@ -75,41 +76,45 @@ def keep_fill_for_round(*, fill: Fill, opened: OpenForm, plan: FillPlan, until: 
         fill.kept_until = until
         fill.save(update_fields=["file", "kept_until"])
 
-        # The file may name them, and has to go when one of them is erased.
-        named = {line.item.person for line in plan.lines if line.item.person} if fill.sealed else set()
-        Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in named], ignore_conflicts=True)
+        # The file may name these residents, and must be deleted when one of them is erased.
+        named_people = {line.item.person for line in plan.lines if line.item.person} if fill.sealed else set()
+        Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in named_people], ignore_conflicts=True)
 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
     """Return the form's file without any personal data, or empty bytes if that cannot be ensured."""
-    data = opened.data
+    content = opened.data
     form = opened.form
-    if fill.sealed and opened.setup.kind == "counts":  # what names its rows may be people after all
+    if fill.sealed and opened.setup.kind == "counts":  # its row labels may still be people's names
         return b""
     if fill.sealed and opened.layout is None:
         return b""
+
     if opened.layout and opened.came_filled and (opened.setup.replace_rows or opened.layout.kind == "counts"):
-        if not (data := empty_form(data, opened.layout) or b""):
+        if not (content := empty_form(content, opened.layout) or b""):
             return b""
-        form = parse_form_file(data, replace(opened.setup, kind=""), opened.viewer)
-    return b"" if may_contain_personal_data(data, form) else data
+        form = parse_form_file(content, replace(opened.setup, kind=""), opened.viewer)
+
+    return b"" if may_contain_personal_data(content, form) else content
 
 
 def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> RememberedForm:
     """Save a form's setup for reuse across the sub-district, with its file if that is blank."""
     gate.require_permission(by, "change", fill)
-    kept = {
+    setup_fields = {
         "title": fill.title,
         "setup": opened.setup.strip_local_values().to_json(),
         "one_person": opened.setup.mode == RowMode.ONE,
     }
+
     blank = _extract_blank_form(fill, opened)
     # An uploaded file may be named after a resident.
-    file = {"blank": blank, "file_name": f"{fill.title[:110]}.{opened.form.extension}"} if blank else {}
-    fill.form, _new = RememberedForm.objects.update_or_create(
+    file_fields = {"blank": blank, "file_name": f"{fill.title[:110]}.{opened.form.extension}"} if blank else {}
+
+    fill.form, _created = RememberedForm.objects.update_or_create(
         headings_key=hash_form_headings(list_fillable_form_fields(opened.form)),
         title_key=strip_dates_from_title(fill.title),
-        defaults={**kept, **file, "saved_by": by.ref, "saved_at": now},
+        defaults={**setup_fields, **file_fields, "saved_by": by.ref, "saved_at": now},
     )
     fill.save(update_fields=["form"])
     return fill.form
@@ -118,19 +123,22 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
 def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
     """Return the setup marked as checked, with the guesses and codes that the worker was shown in the preview."""
     slots = {key: replace(assignment, guessed=False) for key, assignment in setup.slots.items()}
-    for (key, word), spelt in plan.new_codes.items():
-        code = spelt.value[0] if isinstance(spelt.value, list) else str(spelt.value)
+    for (key, word), spelling in plan.new_codes.items():
+        code = spelling.value[0] if isinstance(spelling.value, list) else str(spelling.value)
         slots[key] = replace(slots[key], codes={**slots[key].codes, word: code})
     return replace(setup, slots=slots, checked=True)
 
 
 def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose: str) -> None:
     """Log, for each person in a filled form, that their data was handed over, and in which columns."""
-    used = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
-    used -= list_withheld_form_fields(opened)
-    columns = [slot.label for slot in opened.slots if slot.key in used]
+    used_keys = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
+    used_keys -= list_withheld_form_fields(opened)
+    columns = [slot.label for slot in opened.slots if slot.key in used_keys]
+
     people = [
-        one for some in split_into_batches(plan.people) for one in Person.objects.filter(uuid__in=some).only("pk")
+        person
+        for batch in split_into_batches(plan.people)
+        for person in Person.objects.filter(uuid__in=batch).only("pk")
     ]
     if people:
         log_data_handover(
@@ -145,9 +153,12 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     fill.rows = len(plan.lines)
     fill.title = mask_identity_numbers_in_text(opened.setup.title) or fill.title
     fill.save(update_fields=["setup", "done_at", "rows", "title"])
-    listed = {line.item.person for line in plan.lines if line.item.person} if opened.setup.mode in LISTS else set()
+
+    listed_people = (
+        {line.item.person for line in plan.lines if line.item.person} if opened.setup.mode in LISTS else set()
+    )
     fill.listed.all().delete()
-    Listed.objects.bulk_create(Listed(fill=fill, person=one) for one in listed)
+    Listed.objects.bulk_create(Listed(fill=fill, person=person) for person in listed_people)
 
 
 def hand_over_filled_form(
@@ -164,22 +175,25 @@ def hand_over_filled_form(
     gate.require_permission(by, "change", fill)
     plan = compute_form_fill_values(opened, log=True)
     require(not plan.refusal, plan.refusal)
-    others = plan_other_sheets(opened, log=True)
+    other_sheets = plan_other_sheets(opened, log=True)
 
     is_copy_for_each = opened.layout is None and opened.setup.mode != RowMode.COUNTS
     download = files.build_file_download(
         opened,
-        files.write_filled_file(opened, plan, others),
+        files.write_filled_file(opened, plan, other_sheets),
         follow_title(fill.file_name, opened.setup.title, opened.day),
         labels=[line.item.label for line in plan.lines] if is_copy_for_each else (),
         in_old_format=in_old_format,
     )
 
-    confirmed = {sheet.opened.setup.sheet: confirm_proposed_setup(sheet.opened.setup, sheet.plan) for sheet in others}
+    confirmed_setups = {
+        sheet.opened.setup.sheet: confirm_proposed_setup(sheet.opened.setup, sheet.plan) for sheet in other_sheets
+    }
     setup = confirm_proposed_setup(opened.setup, plan)
-    setup = replace(setup, recipient=recipient, purpose=purpose, returns_old=in_old_format, others=confirmed)
+    setup = replace(setup, recipient=recipient, purpose=purpose, returns_old=in_old_format, others=confirmed_setups)
     opened = replace(opened, setup=setup)
-    sheets = [PlannedSheet(opened, plan), *(sheet for sheet in others if not sheet.plan.refusal)]
+    sheets = [PlannedSheet(opened, plan), *(sheet for sheet in other_sheets if not sheet.plan.refusal)]
+
     with transaction.atomic():
         Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()  # two presses write one list
         for sheet in sheets:

@@ -44,8 +44,12 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     rows = submissions.list_submitted_rows(blank, opened, plan)
     _write_joined_file(blank, rows)  # so that the community hears of a value that the office's file cannot take
 
-    top = find_subdistrict()
-    setup = replace(confirm_proposed_setup(opened.setup, plan), recipient=top.name if top else "", purpose=fill.title)
+    subdistrict = find_subdistrict()
+    setup = replace(
+        confirm_proposed_setup(opened.setup, plan),
+        recipient=subdistrict.name if subdistrict else "",
+        purpose=fill.title,
+    )
     is_counts = setup.mode == RowMode.COUNTS
     gaps = submissions.summarize_gaps(fill, opened, plan, rows)
     with transaction.atomic():
@@ -110,36 +114,36 @@ def merge_submitted_community_forms(
         else:
             rows += _continue_household_numbers(blank, rows, _load_community_rows(blank, fill))
 
-    name = f"{only.place.name}-{collection.file_name}" if only else collection.file_name
-    download = files.build_file_download(blank, _write_joined_file(blank, rows), name, in_old_format=in_old_format)
-    joined = FillPlan(rows)
-    log_form_handover(blank, joined, recipient, purpose)
-    return download, joined.people
+    file_name = f"{only.place.name}-{collection.file_name}" if only else collection.file_name
+    download = files.build_file_download(blank, _write_joined_file(blank, rows), file_name, in_old_format=in_old_format)
+    joined_plan = FillPlan(rows)
+    log_form_handover(blank, joined_plan, recipient, purpose)
+    return download, joined_plan.people
 
 
 def _write_joined_file(blank: OpenForm, rows: list[PlannedRow]) -> Filled:
     """Write rows into the blank form; refuse rather than lose a value that it does not take."""
-    joined = FillPlan(rows)
-    joined.blanks = CellFormatter(blank, joined).get_blank_values()
-    filled = files.write_filled_file(blank, joined)
+    joined_plan = FillPlan(rows)
+    joined_plan.blanks = CellFormatter(blank, joined_plan).get_blank_values()
+    filled = files.write_filled_file(blank, joined_plan)
 
-    lost = [problem for problem in filled.problems if problem.reason == "too-long"]
-    if lost:
-        refusal = _("汇总表 %(cell)s 的内容有 %(length)s 个字，超出表格限制，请精简后重新报送。")
-        raise Refusal(refusal % {"cell": lost[0].cell, "length": len(str(lost[0].wanted))})
+    too_long_values = [problem for problem in filled.problems if problem.reason == "too-long"]
+    if too_long_values:
+        message = _("汇总表 %(cell)s 的内容有 %(length)s 个字，超出表格限制，请精简后重新报送。")
+        raise Refusal(message % {"cell": too_long_values[0].cell, "length": len(str(too_long_values[0].wanted))})
     return filled
 
 
-def _add_figures(joined: list[PlannedRow], rows: Sequence[PlannedRow]) -> None:
+def _add_figures(joined_rows: list[PlannedRow], rows: Sequence[PlannedRow]) -> None:
     """Add a community's counts to the merged table; a cell is unknown if any community's value is unknown."""
-    by_number = {row.row: row for row in joined if row.row}
+    rows_by_number = {row.row: row for row in joined_rows if row.row}
     for row in rows:
-        if row.row not in by_number:
-            joined.append(row)
-            by_number |= {row.row: row} if row.row else {}  # a table in two halves reports a row twice
+        if row.row not in rows_by_number:
+            joined_rows.append(row)
+            rows_by_number |= {row.row: row} if row.row else {}  # a table in two halves reports a row twice
             continue
 
-        cells = by_number[row.row].cells
+        cells = rows_by_number[row.row].cells
         for key, value in row.cells.items():
             cells[key] = _add_values(key, cells[key], value) if key in cells else value
 
@@ -154,8 +158,10 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
     """Return the rows of a community's own file, or else those whom it reported, with the roll's present values."""
     setup = FormSetup.from_json(fill.setup)
     if not setup.is_submission:
-        theirs = replace(blank, setup=setup, place=fill.place)
-        plan = compute_form_fill_values(theirs, log=True, reported=list_people_in_filled_form(fill, blank.viewer))
+        community_form = replace(blank, setup=setup, place=fill.place)
+        plan = compute_form_fill_values(
+            community_form, log=True, reported=list_people_in_filled_form(fill, blank.viewer)
+        )
         require(not plan.refusal, plan.refusal)
         return plan.lines
 
@@ -167,13 +173,13 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
 
 
 def _continue_household_numbers(
-    blank: OpenForm, earlier: Sequence[PlannedRow], rows: list[PlannedRow]
+    blank: OpenForm, earlier_rows: Sequence[PlannedRow], rows: list[PlannedRow]
 ) -> list[PlannedRow]:
     slot = blank.find_column_by_source(HOUSEHOLD_SERIAL)
     if slot is None:
         return rows
 
-    last = max((number for row in earlier if isinstance(number := row.cells.get(slot.key), int)), default=0)
+    last = max((number for row in earlier_rows if isinstance(number := row.cells.get(slot.key), int)), default=0)
     for row in rows:
         if isinstance(number := row.cells.get(slot.key), int):
             row.cells[slot.key] = last + number

@@ -93,7 +93,7 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
         proposal = upload_setup.propose_uploaded_form(opened, fill.title, is_stored_blank=upload.is_stored_blank)
 
     opened = proposal.opened
-    # Her own copy of a converted form may go back in the format in which the blank one came.
+    # A community's copy of a converted form may go back in the format in which the blank one came.
     old_format = upload.old_format or opened.setup.old_format
     is_convertible = libreoffice.NEW_FORMATS.get(old_format) == opened.form.extension
     setup = replace(opened.setup, old_format=old_format if is_convertible else "")
@@ -110,8 +110,8 @@ def _read_upload(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
 
 def _queue_conversion(fill: Fill, upload: Upload, by: Viewer, now: datetime) -> None:
     # The job needs the browser's key to seal the result, so both wait under the server's key until it has run.
-    waiting = asdict(upload) | {"data": base64.b64encode(upload.data).decode()}
-    fill.unconverted = encrypt_file(json.dumps(waiting).encode())
+    upload_fields = asdict(upload) | {"data": base64.b64encode(upload.data).decode()}
+    fill.unconverted = encrypt_file(json.dumps(upload_fields).encode())
     with transaction.atomic():
         fill.save()
         jobs.enqueue_job(CONVERSION, by=by, now=now, key=f"{CONVERSION}:{fill.uuid}", facts={"fill": str(fill.uuid)})
@@ -122,14 +122,15 @@ def _convert_upload(work: JobRun) -> None:
     if fill is None:
         raise Refusal(_("上传的文件已删除，请重新上传。"))
 
-    waiting = json.loads(decrypt_file(bytes(fill.unconverted)))
-    upload = Upload(**{**waiting, "data": base64.b64decode(waiting["data"])})
+    upload_fields = json.loads(decrypt_file(bytes(fill.unconverted)))
+    upload = Upload(**{**upload_fields, "data": base64.b64decode(upload_fields["data"])})
     old_format = find_old_format(upload.data)
+
     fill.unconverted = b""
     try:
-        data = libreoffice.convert_office_file(upload.data, old_format, libreoffice.NEW_FORMATS[old_format])
+        converted_data = libreoffice.convert_office_file(upload.data, old_format, libreoffice.NEW_FORMATS[old_format])
         by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
-        _read_upload(fill, replace(upload, data=data, old_format=old_format), by, work.now())
+        _read_upload(fill, replace(upload, data=converted_data, old_format=old_format), by, work.now())
     finally:  # a file that is refused does not stay either
         with work.step():
             fill.save()

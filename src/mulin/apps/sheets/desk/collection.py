@@ -37,8 +37,8 @@ from mulin.engines.workbook import Filled
 
 
 def _build_deadline_cell(collection: Collection, *, done: bool = False) -> Cell:
-    over = done or collection.closed_at is not None
-    return Cell(collection.due_on) if over else build_due_cell(collection.due_on, to_local_date(timezone.now()))
+    is_over = done or collection.closed_at is not None
+    return Cell(collection.due_on) if is_over else build_due_cell(collection.due_on, to_local_date(timezone.now()))
 
 
 def _build_submission_state_cell(answer: Answer) -> Cell:
@@ -51,27 +51,33 @@ def _build_submission_state_cell(answer: Answer) -> Cell:
 
 def _build_office_form_collections_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     counts = {"asked": Count("answers"), "answered": Count("answers", filter=Q(answers__fill__isnull=False))}
-    rows = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
-    return gate.filter_visible(rows, viewer, "list"), [
-        Column(gettext_lazy("表格"), lambda one: Cell(one.title, href=reverse("sheets:collection", args=[one.uuid]))),
-        Column(gettext_lazy("已报送"), lambda one: f"{one.answered} / {one.asked}", numeric=True),
+    form_collections = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
+    return gate.filter_visible(form_collections, viewer, "list"), [
+        Column(
+            gettext_lazy("表格"),
+            lambda collection: Cell(collection.title, href=reverse("sheets:collection", args=[collection.uuid])),
+        ),
+        Column(gettext_lazy("已报送"), lambda collection: f"{collection.answered} / {collection.asked}", numeric=True),
         Column(
             gettext_lazy("截止日期"),
-            lambda one: _build_deadline_cell(one, done=one.answered == one.asked),
+            lambda collection: _build_deadline_cell(collection, done=collection.answered == collection.asked),
             sort="due_on",
         ),
-        Column(gettext_lazy("状态"), lambda one: _("已结束") if one.closed_at else _("收表中")),
+        Column(gettext_lazy("状态"), lambda collection: _("已结束") if collection.closed_at else _("收表中")),
     ]
 
 
 def _build_community_requested_forms_table(viewer: Viewer) -> tuple[Any, list[Column]]:
-    rows = Answer.objects.select_related("collection", "place").defer("collection__blank")
-    return gate.filter_visible(rows.order_by("-collection__sent_at", "pk"), viewer, "list"), [
+    answers = Answer.objects.select_related("collection", "place").defer("collection__blank")
+    return gate.filter_visible(answers.order_by("-collection__sent_at", "pk"), viewer, "list"), [
         Column(
-            gettext_lazy("表格"), lambda one: Cell(one.collection.title, href=reverse("sheets:answer", args=[one.uuid]))
+            gettext_lazy("表格"),
+            lambda answer: Cell(answer.collection.title, href=reverse("sheets:answer", args=[answer.uuid])),
         ),
         Column(gettext_lazy("社区"), "place__title"),
-        Column(gettext_lazy("截止日期"), lambda one: _build_deadline_cell(one.collection, done=bool(one.fill_id))),
+        Column(
+            gettext_lazy("截止日期"), lambda answer: _build_deadline_cell(answer.collection, done=bool(answer.fill_id))
+        ),
         Column(gettext_lazy("状态"), _build_submission_state_cell),
     ]
 
@@ -80,8 +86,8 @@ def _build_community_requested_forms_table(viewer: Viewer) -> tuple[Any, list[Co
 def list_form_collections(request: Request) -> HttpResponse:
     """List the form collections that the office runs, or those a community must answer."""
     viewer = request.viewer
-    collects = viewer.can_somewhere(COLLECT_PERMISSION)
-    rows, columns = (_build_office_form_collections_table if collects else _build_community_requested_forms_table)(
+    is_office = viewer.can_somewhere(COLLECT_PERMISSION)
+    rows, columns = (_build_office_form_collections_table if is_office else _build_community_requested_forms_table)(
         viewer
     )
     listing = Listing(
@@ -91,27 +97,27 @@ def list_form_collections(request: Request) -> HttpResponse:
         views=list_form_tabs(viewer),
         links=[Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")],
         export=None,
-        empty=_("暂无下发的表格。上传空白表并核对后，选择“下发给社区”。") if collects else _("暂无街道下发的表格。"),
+        empty=_("暂无下发的表格。上传空白表并核对后，选择“下发给社区”。") if is_office else _("暂无街道下发的表格。"),
     )
     return serve_list(request, listing)
 
 
 def _build_community_submission_rows(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
-    rows = (
+    all_answers = (
         collection.answers.select_related("place", "fill")
         .defer("fill__file", "fill__submitted_rows")
         .order_by("place__kind", "place_path")
     )
-    answers = list(gate.filter_visible(rows, viewer, "list"))
-    called = get_public_actor_names(one.fill.made_by for one in answers if one.fill)
+    answers = list(gate.filter_visible(all_answers, viewer, "list"))
+    actor_names = get_public_actor_names(answer.fill.made_by for answer in answers if answer.fill)
     return [
         {
-            "answer": one,
-            "state": _build_submission_state_cell(one),
-            "by": called.get(one.fill.made_by, "") if one.fill else "",
-            "gaps": SubmissionGaps.from_json(one.fill.gaps if one.fill else ""),
+            "answer": answer,
+            "state": _build_submission_state_cell(answer),
+            "by": actor_names.get(answer.fill.made_by, "") if answer.fill else "",
+            "gaps": SubmissionGaps.from_json(answer.fill.gaps if answer.fill else ""),
         }
-        for one in answers
+        for answer in answers
     ]
 
 
@@ -121,14 +127,14 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
-    answers = _build_community_submission_rows(collection, viewer)
+    answer_rows = _build_community_submission_rows(collection, viewer)
     setup = FormSetup.from_json(collection.setup)
-    waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
+    waiting_names = [row["answer"].place.title for row in answer_rows if not row["answer"].fill_id]
     is_open = collection.closed_at is None
 
     def get_chosen_answer() -> Answer:
-        chosen = parse_uuid(request.GET.get("row", ""))
-        return gate.get_visible_or_404(collection.answers.all(), viewer, "read", uuid=chosen)
+        answer_uuid = parse_uuid(request.GET.get("row", ""))
+        return gate.get_visible_or_404(collection.answers.all(), viewer, "read", uuid=answer_uuid)
 
     def download_merged_file(form: FileRecipientForm, only: Answer | None = None) -> HttpResponse:
         download, people = submissions.merge_submitted_community_forms(
@@ -148,15 +154,19 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
 
     names_people = setup.mode != RowMode.COUNTS
     initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
-    top = find_subdistrict()
-    for_checking = {"recipient": top.name if top else "", "purpose": collection.title}
-    lacking = _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting)} if waiting else ""
+    subdistrict = find_subdistrict()
+    office_initial = {"recipient": subdistrict.name if subdistrict else "", "purpose": collection.title}
+    lacking = (
+        _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting_names)}
+        if waiting_names
+        else ""
+    )
     actions = {
         "join": Action(
             _("下载汇总表"),
             download_merged_file,
             partial(FileRecipientForm, initial=initial, names_people=names_people, old_format=setup.old_format),
-            offered=len(waiting) < len(answers),
+            offered=len(waiting_names) < len(answer_rows),
             success="",
             note=lacking
             + (_("已上传填好表格的社区以其表格为准，其余社区的内容取自当前居民档案。") if names_people else ""),
@@ -165,8 +175,8 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
         "one": Action(
             _("下载该社区的报表"),
             lambda form: download_merged_file(form, get_chosen_answer()),
-            partial(FileRecipientForm, initial=for_checking, names_people=names_people),
-            offered=len(waiting) < len(answers),
+            partial(FileRecipientForm, initial=office_initial, names_people=names_people),
+            offered=len(waiting_names) < len(answer_rows),
             in_menu=False,
             success="",
         ),
@@ -195,14 +205,19 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             success=_("已退回。"),
         ),
     }
-    context = {"collection": collection, "answers": answers, "due": _build_deadline_cell(collection, done=not waiting)}
+
+    context = {
+        "collection": collection,
+        "answers": answer_rows,
+        "due": _build_deadline_cell(collection, done=not waiting_names),
+    }
     record = Record(
         title=collection.title,
         url=request.path,
         parent=Link(_("街道下发"), reverse("sheets:collections")),
         template="sheets/collection.html",
         facts="sheets/collection_facts.html",
-        context=lambda: {**context, "answered": len(answers) - len(waiting)},
+        context=lambda: {**context, "answered": len(answer_rows) - len(waiting_names)},
     )
     return serve_record(request, record, actions, next_step="join")
 

@@ -67,8 +67,8 @@ class SheetCorrections:
         if not starts_update and not (setup.title and day != self.opened.day):
             return setup
 
-        last = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
-        return replace(setup, title=propose_title(self.opened.form.title, day, last, is_update=setup.update_rows))
+        last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
+        return replace(setup, title=propose_title(self.opened.form.title, day, last_fill, is_update=setup.update_rows))
 
     def start_update(self, _form: object) -> None:
         """Bring the list that the file came with up to date."""
@@ -91,18 +91,25 @@ class SheetCorrections:
         """Re-read the worksheet with the chosen layout; unchanged columns keep their data unless row type changes."""
         setup = form.build_setup()
         opened = replace(self.opened, setup=setup, form=parse_form_file(self.opened.data, setup, self.viewer))
-        moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
+        has_moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
+
         title = self.fill.title
         if "sheet" in form.changed_data:  # another sheet lists other people
             title = opened.form.title or title
             opened = replace(opened, setup=replace(setup, query=None))
-        setup = propose_form_setup(opened, title, mode="" if moved else form.cleaned_data["mode"])
-        lists = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
-        if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= lists:
-            kept = {key: one for key, one in self.setup.slots.items() if key in setup.slots or key.startswith("blank:")}
-            setup = replace(setup, slots={**setup.slots, **kept})
-        stale = dict.fromkeys(self.opened.answers, "") if moved else {}
-        self.change(setup=setup, answers=stale)
+
+        setup = propose_form_setup(opened, title, mode="" if has_moved else form.cleaned_data["mode"])
+        list_modes = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
+        if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= list_modes:
+            kept_slots = {
+                key: assignment
+                for key, assignment in self.setup.slots.items()
+                if key in setup.slots or key.startswith("blank:")
+            }
+            setup = replace(setup, slots={**setup.slots, **kept_slots})
+
+        cleared_answers = dict.fromkeys(self.opened.answers, "") if has_moved else {}
+        self.change(setup=setup, answers=cleared_answers)
 
     def save_row_answers(self, form: RowsForm) -> str:
         """Store the worker's answers to questions on the form's rows; return the next batch's URL, if any."""
@@ -112,16 +119,16 @@ class SheetCorrections:
     def build_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
         opened = self.opened
-        collected = self.fill.collection_id is not None
-        listing = self.setup.mode in LISTS
+        is_collected = self.fill.collection_id is not None
+        is_list = self.setup.mode in LISTS
         selection_label = _("批量填写") if self.setup.mode == RowMode.ONE else _("范围和日期")
         actions = {
             "who": Action(
-                _("人员和日期") if listing else selection_label,
+                _("人员和日期") if is_list else selection_label,
                 self.save_selection,
-                partial(ResidentSelectionForm, opened=opened, fixed_place=collected),
+                partial(ResidentSelectionForm, opened=opened, fixed_place=is_collected),
                 button=_("保存"),
-                note=_("不选条件则包含全部居民。") if listing and not opened.has_rows else "",
+                note=_("不选条件则包含全部居民。") if is_list and not opened.has_rows else "",
                 icon="funnel",
                 frequent=self.setup.mode == RowMode.ONE,
                 edits=True,
@@ -156,14 +163,17 @@ class SheetCorrections:
                 button=_("保存"),
                 icon="search",
             )
+
         if opened.has_rows:
             actions |= self._build_row_actions()
-        if opened.layout and (not collected or self.setup.is_submission):
-            layout = partial(LayoutForm, opened=opened)
+
+        if opened.layout and (not is_collected or self.setup.is_submission):
+            layout_form = partial(LayoutForm, opened=opened)
             actions["layout"] = Action(
-                _("调整表头"), self.save_layout, layout, button=_("保存"), icon="layers", edits=True
+                _("调整表头"), self.save_layout, layout_form, button=_("保存"), icon="layers", edits=True
             )
-        if list_other_sheet_names(opened) and not (collected or opened.is_other_sheet):
+
+        if list_other_sheet_names(opened) and not (is_collected or opened.is_other_sheet):
             actions["sheets"] = Action(
                 _("选择工作表"),
                 lambda form: self.change(setup=replace(self.setup, others=form.cleaned_data["sheets"])),
@@ -171,6 +181,7 @@ class SheetCorrections:
                 button=_("保存"),
                 icon="layers",
             )
+
         return actions
 
     def _build_row_actions(self) -> dict[str, Action]:
@@ -212,4 +223,5 @@ class SheetCorrections:
                 success="",
                 icon="undo-2",
             )
+
         return actions

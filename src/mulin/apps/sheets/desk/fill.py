@@ -50,8 +50,8 @@ from mulin.core.workbench import Action, Link, Record, render_record, serve_reco
 
 def serve_filled_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
     """Return a filled file as a download, declaring the people it names for the access log."""
-    discloses = Disclosure(people, field, gettext_noop("填写上级的表格")) if people else NOBODY
-    return mark_as_download(HttpResponse(download.data, download.content_type), download.name, discloses=discloses)
+    disclosure = Disclosure(people, field, gettext_noop("填写上级的表格")) if people else NOBODY
+    return mark_as_download(HttpResponse(download.data, download.content_type), download.name, discloses=disclosure)
 
 
 class FillPage:
@@ -82,8 +82,8 @@ class FillPage:
     @cached_property
     def questions(self) -> list[Question]:
         """Return what is unsure, or makes no sense, in any sheet."""
-        of_others = (question for sheet in self.others for question in list_other_sheet_questions(sheet))
-        return [*list_questions(self.opened, self.plan), *of_others]
+        other_sheet_questions = (question for sheet in self.others for question in list_other_sheet_questions(sheet))
+        return [*list_questions(self.opened, self.plan), *other_sheet_questions]
 
     @property
     def asks(self) -> bool:
@@ -157,11 +157,11 @@ class FillPage:
 
     def send(self, form: SendToCommunitiesForm) -> str:
         """Send the form to the chosen communities and return the new collection's URL."""
-        given = {**form.cleaned_data, "communities": list(form.cleaned_data["communities"])}
-        sent = collections.send_form_to_communities(
-            fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now, **given
+        values = {**form.cleaned_data, "communities": list(form.cleaned_data["communities"])}
+        collection = collections.send_form_to_communities(
+            fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now, **values
         )
-        return reverse("sheets:collection", args=[sent.uuid])
+        return reverse("sheets:collection", args=[collection.uuid])
 
     def submit_to_office(self, _form: FileRecipientForm) -> None:
         """Submit the filled form to the sub-district office as the community's answer."""
@@ -172,7 +172,7 @@ class FillPage:
     def build_actions(self) -> dict[str, Action]:
         """Return all actions that the viewer may take on the form being filled in."""
         setup = self.setup
-        ready = not self.plan.refusal
+        is_ready = not self.plan.refusal
         initial = {
             "recipient": setup.recipient or (_("社区公示栏") if setup.wall else ""),
             "purpose": self.purpose,
@@ -182,13 +182,13 @@ class FillPage:
         if self.opened.is_other_sheet:
             return actions
 
-        if asking := get_gap_filler().build_action(self.request, self.build_gapped_form):
+        if round_action := get_gap_filler().build_action(self.request, self.build_gapped_form):
             is_being_asked = any(gap_round.is_running for gap_round in self.rounds)
-            actions["round"] = replace(asking, offered=bool(self.gaps) and not is_being_asked)
+            actions["round"] = replace(round_action, offered=bool(self.gaps) and not is_being_asked)
 
-        one_press = not self.find_next_step()
+        is_one_click = not self.find_next_step()
         actions["download"] = Action(
-            _("更换单位或用途后下载") if one_press else self.download_label,
+            _("更换单位或用途后下载") if is_one_click else self.download_label,
             self.download_filled_form,
             partial(
                 FileRecipientForm,
@@ -197,7 +197,7 @@ class FillPage:
                 asks=self.asks,
                 old_format=setup.old_format,
             ),
-            offered=ready,
+            offered=is_ready,
             success="",
             note=_("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
             if self.names_people
@@ -205,14 +205,15 @@ class FillPage:
             intro="sheets/confirm.html",
             icon="download",
             button=self.download_label,
-            in_menu=self.names_people or bool(setup.old_format) or not one_press,
+            in_menu=self.names_people or bool(setup.old_format) or not is_one_click,
         )
+
         if self.fill.collection_id is not None:
             actions["submit"] = Action(
                 _("报送街道"),
                 self.submit_to_office,
                 partial(FileRecipientForm, names_people=False, asks=self.asks),
-                offered=ready,
+                offered=is_ready,
                 success=_("已报送。"),
                 note=_("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
                 if setup.is_submission
@@ -244,8 +245,9 @@ class FillPage:
             return ""
         if self.fill.collection_id is not None:
             return "submit"
-        known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
-        return "" if known and not self.asks else "download"
+
+        is_handover_known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
+        return "" if is_handover_known and not self.asks else "download"
 
     def _find_remedy(self) -> str:
         """Return the action that lets a form be filled which cannot be yet."""
@@ -253,9 +255,11 @@ class FillPage:
             is_for_each = self.opened.answers.get(FOR_EACH)
             return "record" if self.setup.mode == RowMode.SOURCE else "who" if is_for_each else "person"
 
-        reads = self.setup.mode == RowMode.COUNTS or any(one.fact for one in self.setup.slots.values())
+        reads_roll = self.setup.mode == RowMode.COUNTS or any(
+            assignment.fact for assignment in self.setup.slots.values()
+        )
         needs_selection = not self.opened.has_rows or (self.setup.update_rows and self.setup.query is None)
-        return "who" if reads and needs_selection else "columns"
+        return "who" if reads_roll and needs_selection else "columns"
 
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
@@ -277,6 +281,7 @@ class FillPage:
         if self.request.method != "POST" and "do" not in self.request.GET:
             context["changes"] = compare_with_previous_list(self.fill, opened, self.plan)
             context["preview"].log_previewed_people()  # type: ignore[attr-defined]
+
         return context
 
 
@@ -286,6 +291,7 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
     links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
     if answer:
         links = [Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))]
+
     context = {
         "fill": fill,
         "setup": FormSetup.from_json(fill.setup),
@@ -294,8 +300,8 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
     context["reported"] = answer is not None and answer.fill_id == fill.pk
     context["job"] = find_conversion_job(fill, request.viewer)
     template = "sheets/fill_converting.html" if context["job"] else "sheets/fill_closed.html"
-    closed = replace(record, template=template, facts="", context=lambda: context)
-    return render_record(request, closed, next_step=links[0])
+    closed_record = replace(record, template=template, facts="", context=lambda: context)
+    return render_record(request, closed_record, next_step=links[0])
 
 
 def _open_fill(request: Request, uuid: UUID) -> tuple[Fill, OpenForm | None, Record]:
@@ -326,11 +332,11 @@ def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=FILL_PERMISSION, post=True)
 def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
     """Show the preview of a further sheet, counted from 2, or serve one of its corrections."""
-    fill, first, record = _open_fill(request, uuid)
-    if first is None:
+    fill, first_sheet, record = _open_fill(request, uuid)
+    if first_sheet is None:
         return _show_unavailable_form_fill(request, fill, record)
 
-    opened = dict(enumerate(open_other_sheets(first), 2)).get(number)
+    opened = dict(enumerate(open_other_sheets(first_sheet), 2)).get(number)
     if opened is None:
         raise Http404
 

@@ -49,10 +49,10 @@ from mulin.core.workbench import (
 
 def list_form_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the form-filling lists."""
-    owed = list_unsubmitted_community_forms(viewer, timezone.now()).count()
+    owed_count = list_unsubmitted_community_forms(viewer, timezone.now()).count()
     return [
         ListTab(_("已存表格"), reverse("sheets:forms")),
-        ListTab(_("街道下发"), reverse("sheets:collections"), owed or None),
+        ListTab(_("街道下发"), reverse("sheets:collections"), owed_count or None),
         ListTab(_("填表记录"), reverse("sheets:fills")),
     ]
 
@@ -83,13 +83,15 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
 
 
 def _list_remembered_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
-    mine = (
+    own_fills = (
         Fill.objects.filter(viewer.build_scope_filter(FILL_PERMISSION), form=OuterRef("pk"))
         .values("form")
         .annotate(at=Max("done_at"))
     )
-    rows = RememberedForm.objects.defer("blank").annotate(size=Length("blank"), filled_at=Subquery(mine.values("at")))
-    return gate.filter_visible(rows.order_by("-saved_at", "-pk"), viewer, "list")
+    remembered_forms = RememberedForm.objects.defer("blank").annotate(
+        size=Length("blank"), filled_at=Subquery(own_fills.values("at"))
+    )
+    return gate.filter_visible(remembered_forms.order_by("-saved_at", "-pk"), viewer, "list")
 
 
 def _describe_form_row_meaning(form: RememberedForm) -> str:
@@ -106,10 +108,11 @@ def _build_fill_again_button_cell(form: RememberedForm, query: dict[str, str] | 
 def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
     def delete_ticked_forms(_form: object) -> None:
         require(
-            all(gate.has_permission(viewer, "forget", one) for one in ticked), _("只有街道办和最后保存者可以删除。")
+            all(gate.has_permission(viewer, "forget", ticked_form) for ticked_form in ticked),
+            _("只有街道办和最后保存者可以删除。"),
         )
-        for one in ticked:
-            delete_remembered_form(form=one, by=viewer)
+        for ticked_form in ticked:
+            delete_remembered_form(form=ticked_form, by=viewer)
 
     return Action(
         _("删除"),
@@ -179,6 +182,7 @@ def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Pe
     )
     if found := place or places.first():
         return found
+
     raise Refusal(_("填表需要整个社区的权限，请联系管理员开通。"))
 
 
@@ -186,11 +190,12 @@ def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Pe
 def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
     """Start filling in a blank form that was saved for reuse."""
     viewer = request.viewer
-    asked = request.GET.get("person")
+    person_param = request.GET.get("person")
     form = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
-    if asked and not parse_uuid(asked):
+    if person_param and not parse_uuid(person_param):
         raise Http404
-    person = get_person_or_404(viewer, parse_uuid(asked), FILL_PERMISSION) if asked else None
+
+    person = get_person_or_404(viewer, parse_uuid(person_param), FILL_PERMISSION) if person_param else None
     with refusal_as_message(request, messages.WARNING):
         require(form.blank, _("该表格上次含有名单，文件未保存。请重新上传，原填写设置仍可沿用。"))
         secret = encryption.get_browser_secret(request)
@@ -202,6 +207,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
             now=timezone.now(),
         )
         return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
+
     return redirect("sheets:forms")
 
 
@@ -209,12 +215,12 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
 def list_form_fills(request: Request) -> HttpResponse:
     """List the forms that were filled in at the viewer's places, and the viewer's own drafts."""
     viewer = request.viewer
-    rows = (
+    all_fills = (
         Fill.objects.select_related("place").defer("file", "unconverted", "submitted_rows").order_by("-made_at", "-pk")
     )
     listing = Listing(
         title=gettext_lazy("填表"),
-        rows=gate.filter_visible(rows, viewer, "list"),
+        rows=gate.filter_visible(all_fills, viewer, "list"),
         views=list_form_tabs(viewer),
         filters=[SearchFilter(_("表格名称"), ["title"])],
         columns=[

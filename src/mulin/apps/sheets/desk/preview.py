@@ -42,7 +42,7 @@ PROBLEMS = {
 def format_cell_value(slot: Slot, value: Any) -> str:
     """Return a value as it will appear in the filled file."""
     if isinstance(value, list):
-        return " ".join(f"☑{one}" for one in value)
+        return " ".join(f"☑{option}" for option in value)
     value = format_value_for_column(slot.column, value) if slot.column else value
     if isinstance(value, date):
         return f"{value.year}年{value.month}月{value.day}日"
@@ -67,11 +67,11 @@ class FillPreview:
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
         """Return the filled file and "", or None and the reason why it cannot be written."""
-        with catch_refusal() as tried:
+        with catch_refusal() as attempt:
             require(not self.plan.refusal, self.plan.refusal)
             plan = self.plan if self.opened.layout else replace(self.plan, lines=self.plan.lines[:1])
             return write_filled_file(self.opened, plan), ""
-        return None, tried.why
+        return None, attempt.why
 
     @property
     def filled(self) -> Filled | None:
@@ -86,21 +86,24 @@ class FillPreview:
     def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values the preview shows."""
         opened = self.opened
-        seen = [line.item for line in (*self.shown, *(one.line for one in (*self.differences, *self.aged)))]
+        shown_items = [line.item for line in (*self.shown, *(one.line for one in (*self.differences, *self.aged)))]
         if source := opened.source:
-            subjects = {one for item in seen for one in item.people}
+            subjects = {person_uuid for item in shown_items for person_uuid in item.people}
             log_person_access(
                 subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
-        elif people := list({item.person: None for item in seen if item.person}):
+        elif people := list({item.person: None for item in shown_items if item.person}):
             row_subjects.load_person_or_household_rows(opened, people, log=True, whole=True)
 
         if opened.setup.mode == RowMode.ONE and self.shown:
             members = Person.objects.filter(uuid__in=self.shown[0].item.people)
             row_subjects.load_member_rows(opened, list(members), log=True)
         if self.plan.update:
-            listed = [*self.plan.update.added, *(match.person for match in self.plan.update.removed if match.person)]
-            uuids = [person.uuid for person in listed]
+            listed_people = [
+                *self.plan.update.added,
+                *(match.person for match in self.plan.update.removed if match.person),
+            ]
+            uuids = [person.uuid for person in listed_people]
             log_person_access(uuids, field="name", purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now)
 
     @property
@@ -121,20 +124,25 @@ class FillPreview:
 
         column = slot.column
         layout = self.opened.layout
-        theirs = next((row for row in layout.rows if row.number == line.row), None) if layout and line.row else None
+        uploaded_row = (
+            next((row for row in layout.rows if row.number == line.row), None) if layout and line.row else None
+        )
         is_renumbered = self.plan.update and column and column.serial
-        if column and theirs and theirs.values.get(column.number) is not None and not is_renumbered:
-            text = self.speller.mask_for_preview(slot, format_cell_value(slot, theirs.values[column.number]))
+        if column and uploaded_row and uploaded_row.values.get(column.number) is not None and not is_renumbered:
+            text = self.speller.mask_for_preview(slot, format_cell_value(slot, uploaded_row.values[column.number]))
             return Cell(text, style="soft")
 
-        totals = {row.number: row.open for row in layout.total_rows} if layout else {}
-        if column and (column.formula or (line.row in totals and not totals[line.row])):
+        open_columns_by_total_row = {row.number: row.open for row in layout.total_rows} if layout else {}
+        if column and (
+            column.formula or (line.row in open_columns_by_total_row and not open_columns_by_total_row[line.row])
+        ):
             return Cell(_("公式"), style="soft")
         if self.opened.setup.get(slot).source == SERIAL or (column and column.serial and column.locked):
             return Cell(str(number))
+
         text = self.speller.mask_for_preview(slot, format_cell_value(slot, line.cells.get(slot.key)))
-        names = self.opened.setup.get(slot).fact in {"name", self.opened.source and self.opened.source.key}
-        return Cell(text, href=line.item.url if names and text else "")
+        is_name_column = self.opened.setup.get(slot).fact in {"name", self.opened.source and self.opened.source.key}
+        return Cell(text, href=line.item.url if is_name_column and text else "")
 
     @property
     def rows(self) -> list[tuple[str, str, list[Cell]]]:
@@ -161,19 +169,24 @@ class FillPreview:
     @property
     def blanks(self) -> list[tuple[str, object]]:
         """Return the label and value of each blank outside the table that gets filled."""
-        filled = ((self.slots[key], value) for key, value in self.plan.blanks.items() if value is not None)
+        filled_blanks = ((self.slots[key], value) for key, value in self.plan.blanks.items() if value is not None)
         return [
             (format_form_field_label(slot), self.speller.mask_for_preview(slot, format_cell_value(slot, value)))
-            for slot, value in filled
+            for slot, value in filled_blanks
         ]
 
     @property
     def missing(self) -> list[dict[str, Any]]:
         """Return, for each field of the form, the residents whose value is missing from the resident roll."""
         return [
-            {"slot": slot, "count": len(some), "items": some[:SHOWN_NAMES], "required": _is_required_column(slot)}
+            {
+                "slot": slot,
+                "count": len(subjects),
+                "items": subjects[:SHOWN_NAMES],
+                "required": _is_required_column(slot),
+            }
             for slot in self.slots.values()
-            if (some := self.plan.missing.get(slot.key))
+            if (subjects := self.plan.missing.get(slot.key))
         ]
 
     def _is_answered(self, slot: Slot) -> bool:
@@ -219,7 +232,9 @@ class FillPreview:
     def unknown_codes(self) -> list[tuple[str, str]]:
         """Return the resident data values that have no entry yet in their column's list of allowed codes."""
         codes = self.plan.codes.items()
-        return [(self.slots[key].label, word) for (key, word), spelt in codes if spelt.asks and spelt.value is None]
+        return [
+            (self.slots[key].label, word) for (key, word), spelling in codes if spelling.asks and spelling.value is None
+        ]
 
     @property
     def new_codes(self) -> list[tuple[str, str, str]]:
@@ -257,9 +272,9 @@ class FillPreview:
     @property
     def unmatched(self) -> list[Any]:
         """Return the sheet's existing rows that match no current resident."""
-        removed = {match.row.number for match in self.plan.update.removed} if self.plan.update else set()
-        unmatched = (match for match in self.plan.matches if match.person is None or match.reason == "left")
-        return [match for match in unmatched if match.row.number not in removed][:SHOWN_NAMES]
+        removed_rows = {match.row.number for match in self.plan.update.removed} if self.plan.update else set()
+        unmatched_rows = (match for match in self.plan.matches if match.person is None or match.reason == "left")
+        return [match for match in unmatched_rows if match.row.number not in removed_rows][:SHOWN_NAMES]
 
     @property
     def remarks(self) -> list[str]:
@@ -267,62 +282,79 @@ class FillPreview:
         return [*self._explain_empty_counts(), *self._list_value_warnings(), *self._list_file_warnings()]
 
     def _explain_empty_counts(self) -> Iterator[str]:
-        reasons: dict[str, list[tuple[str, str]]] = {}
+        cells_by_reason: dict[str, list[tuple[str, str]]] = {}
         for line in self.plan.lines:
             for key, figure in line.figures.items():
                 if figure.count is None:
-                    reasons.setdefault(figure.why, []).append((line.item.label, key))
-        for why, cells in reasons.items():
-            found = set(cells)
-            rows = [
-                one.item.label
-                for one in self.plan.lines
-                if one.figures and all((one.item.label, key) in found for key in one.figures)
+                    cells_by_reason.setdefault(figure.why, []).append((line.item.label, key))
+
+        for reason, cells in cells_by_reason.items():
+            empty_cells = set(cells)
+            # A wholly empty row is named by its own label, and any other empty cell by its column's.
+            row_labels = [
+                line.item.label
+                for line in self.plan.lines
+                if line.figures and all((line.item.label, key) in empty_cells for key in line.figures)
             ]
-            rest = dict.fromkeys(self.slots[key].label for label, key in cells if label not in rows)
-            yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {"labels": _("、").join((*rows, *rest)), "why": why}
+            column_labels = dict.fromkeys(self.slots[key].label for label, key in cells if label not in row_labels)
+            yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {
+                "labels": _("、").join((*row_labels, *column_labels)),
+                "why": reason,
+            }
 
     def _list_value_warnings(self) -> Iterator[str]:
         opened = self.opened
         plan = self.plan
-        for key, number in plan.unrecorded.items():
-            if number:
-                said = _("%(column)s：%(n)s 行未登记，已留空。如确认均不属于此类，可在“调整各列”中改为填“否”。")
-                yield said % {"column": self.slots[key].label, "n": number}
-        if withheld := [self.slots[key].label for key in self.slots if key in self.speller.withheld]:
-            said = (
+        for key, row_count in plan.unrecorded.items():
+            if row_count:
+                message = _("%(column)s：%(n)s 行未登记，已留空。如确认均不属于此类，可在“调整各列”中改为填“否”。")
+                yield message % {"column": self.slots[key].label, "n": row_count}
+
+        if withheld_labels := [self.slots[key].label for key in self.slots if key in self.speller.withheld]:
+            message = (
                 _("%(columns)s：公示名单不填写此类信息。")
                 if opened.setup.wall
                 else _("%(columns)s：您没有权限或本地未设此项，已留空。")
             )
-            yield said % {"columns": _("、").join(withheld)}
+            yield message % {"columns": _("、").join(withheld_labels)}
+
         if opened.setup.wall and opened.has_rows:
             yield _("表中原有内容不会修改或隐去，张贴前请自行检查。")
-        numbers = opened.find_column_by_source(FACT + "id_number") or any(
-            one.fact == "id_number" for one in opened.setup.slots.values()
+
+        has_id_numbers = opened.find_column_by_source(FACT + "id_number") or any(
+            assignment.fact == "id_number" for assignment in opened.setup.slots.values()
         )
-        if numbers and list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists():
+        if (
+            has_id_numbers
+            and list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists()
+        ):
             yield _("加密密钥丢失，部分身份证号无法读取，已留空。请联系管理员。")
         if plan.unplaced:
             names = _("、").join(item.label for item in plan.unplaced[:SHOWN_NAMES])
             yield _("%(n)s 人不属于表中任何部分，未填入：%(names)s") % {"n": len(plan.unplaced), "names": names}
+
         for row, key in plan.not_found[:SHOWN_NAMES]:
             yield _("第 %(row)s 行 %(key)s：未找到记录，未填写。") % {"row": row, "key": key}
-        asked = {slot.key for slot in self.slots.values() if opened.setup.get(slot).source == BY_ROW}
-        if waiting := sum(key in asked and value is None for line in plan.lines for key, value in line.cells.items()):
-            yield _("还有 %(n)s 个单元格需在“逐行核对”中选择。") % {"n": waiting}
+
+        asked_keys = {slot.key for slot in self.slots.values() if opened.setup.get(slot).source == BY_ROW}
+        if waiting_count := sum(
+            key in asked_keys and value is None for line in plan.lines for key, value in line.cells.items()
+        ):
+            yield _("还有 %(n)s 个单元格需在“逐行核对”中选择。") % {"n": waiting_count}
 
     def _list_file_warnings(self) -> Iterator[str]:
         if self.filled is None:
             return
+
         yield from map(_explain_cell_problem, self.filled.problems[:SHOWN_NAMES])
         update = self.plan.update
-        totals = self.opened.layout.total_rows if self.opened.layout else ()
-        has_typed_total = any(not isinstance(value, str) for row in totals for value in row.values.values())
+        total_rows = self.opened.layout.total_rows if self.opened.layout else ()
+        has_typed_total = any(not isinstance(value, str) for row in total_rows for value in row.values.values())
         if update and (update.added or update.removed) and has_typed_total:
             yield _("合计为手工填写的数字，未自动更新，请下载后重新计算。")
         if len(self.filled.files) > 1:
             yield _("表格受保护，无法增加行，已分为 %(n)s 份打包下载。") % {"n": len(self.filled.files)}
+
         if self.filled.uncomputed:
             yield _("有 %(n)s 个公式须打开文件后才会计算。上报前请用 Excel 或 WPS 打开并保存一次。") % {
                 "n": len(self.filled.uncomputed)
@@ -332,30 +364,32 @@ class FillPreview:
     def assignments(self) -> list[tuple[str, str]]:
         """Return each form field's label with a description of where its data comes from."""
         opened = self.opened
-        of_facts = sources.list_data_source_choices(self.opened) if not self.is_counts else []
-        found = []
+        fact_choices = sources.list_data_source_choices(self.opened) if not self.is_counts else []
+        descriptions = []
         for slot in self.slots.values():
-            one = opened.setup.get(slot)
+            assignment = opened.setup.get(slot)
             if not slot.writable:
-                words = _("不修改")
-            elif one.source.startswith((AS_LABELLED, COUNT)):
-                words = self.plan.readings.get(slot.key) or _("留空")
+                description = _("不修改")
+            elif assignment.source.startswith((AS_LABELLED, COUNT)):
+                description = self.plan.readings.get(slot.key) or _("留空")
             elif self._is_answered(slot):
-                words = _("上门采集的信息")
+                description = _("上门采集的信息")
             elif self._keeps_typed_values(slot):
-                words = _("保留表中内容")
-            elif self.is_counts and one.fact in opened.catalogue:
-                words = str(opened.catalogue[one.fact].label)
+                description = _("保留表中内容")
+            elif self.is_counts and assignment.fact in opened.catalogue:
+                description = str(opened.catalogue[assignment.fact].label)
             else:
-                words = (
-                    f"“{one.text}”"
-                    if one.text
-                    else dict(sources.list_field_data_source_choices(opened, slot, of_facts))[one.source]
+                description = (
+                    f"“{assignment.text}”"
+                    if assignment.text
+                    else dict(sources.list_field_data_source_choices(opened, slot, fact_choices))[assignment.source]
                 )
+
             is_repeated_line = slot.blank and slot.blank.line > 1
-            if (one.source or not slot.blank or not opened.layout) and not is_repeated_line:
-                found.append((format_form_field_label(slot), words))
-        return found
+            if (assignment.source or not slot.blank or not opened.layout) and not is_repeated_line:
+                descriptions.append((format_form_field_label(slot), description))
+
+        return descriptions
 
 
 def _is_required_column(slot: Slot) -> bool:

@@ -54,21 +54,21 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
         return
 
     sheets = [layout.sheet, *opened.setup.others]
-    facts = {"sheet": _("、").join(sheets), "first": layout.head_rows[0], "last": layout.head_rows[1]}
+    placeholders = {"sheet": _("、").join(sheets), "first": layout.head_rows[0], "last": layout.head_rows[1]}
     for doubt in opened.doubts:
         if doubt != "sheet":
-            yield Question(str(DOUBTS[doubt]) % facts, "layout")
+            yield Question(str(DOUBTS[doubt]) % placeholders, "layout")
         elif not set(layout.tables) <= set(sheets):
-            yield Question(str(DOUBTS[doubt]) % facts, "sheets")
+            yield Question(str(DOUBTS[doubt]) % placeholders, "sheets")
 
 
 def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
-    guessed = [slot for slot in opened.slots if opened.setup.get(slot).guessed and opened.setup.get(slot).source]
-    if not guessed or opened.setup.mode == RowMode.COUNTS:  # a count says in words whom it counts
+    guessed_slots = [slot for slot in opened.slots if opened.setup.get(slot).guessed and opened.setup.get(slot).source]
+    if not guessed_slots or opened.setup.mode == RowMode.COUNTS:  # a count says in words whom it counts
         return
 
     labels = dict(sources.list_data_source_choices(opened))
-    pairs = (f"{slot.label} → {labels.get(opened.setup.get(slot).source, '')}" for slot in guessed)
+    pairs = (f"{slot.label} → {labels.get(opened.setup.get(slot).source, '')}" for slot in guessed_slots)
     yield Question(
         _("以下栏目无法确定归属，暂按居民本人填写：%(fields)s。") % {"fields": _("；").join(pairs)}, "columns"
     )

@@ -45,12 +45,12 @@ class PlaceField(forms.ModelChoiceField):  # type: ignore[type-arg]
 def _add_place_field(form: forms.Form, viewer: Viewer) -> Place | None:
     """Add a place field if the viewer works for several places; return the viewer's first place."""
     places = list_permitted_places(viewer, FILL_PERMISSION)
-    found = list(places[:2])
-    if len(found) > 1:
+    first_places = list(places[:2])
+    if len(first_places) > 1:
         form.fields["place"] = PlaceField(
             places, label=_("填报范围"), to_field_name="path", empty_label=None, required=False
         )
-    return next(iter(found), None)
+    return next(iter(first_places), None)
 
 
 class FileForm(forms.Form):
@@ -132,86 +132,107 @@ class ResidentSelectionForm(forms.Form):
         self.initial |= {"first_day": row_subjects.get_form_period_start(opened), "place": opened.place.path}
         self.initial |= {"update_rows": setup.update_rows, "title": setup.title or opened.form.title}
         self.initial["for_each"] = bool(opened.answers.get(FOR_EACH))
-        wanted = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
-        wanted |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
-        wanted |= {"replace_rows"} if opened.came_filled else set()
-        wanted |= {"update_rows"} if opened.came_filled and setup.mode in LISTS else set()
-        wanted |= {"for_each"} if setup.mode == RowMode.ONE else set()
-        wanted |= {"title"} if opened.layout and find_title_month(opened.form.title, opened.day) else set()
+        shown_fields = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
+        shown_fields |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
+        shown_fields |= {"replace_rows"} if opened.came_filled else set()
+        shown_fields |= {"update_rows"} if opened.came_filled and setup.mode in LISTS else set()
+        shown_fields |= {"for_each"} if setup.mode == RowMode.ONE else set()
+        shown_fields |= {"title"} if opened.layout and find_title_month(opened.form.title, opened.day) else set()
         if setup.mode != RowMode.SOURCE:
-            wanted |= self._set_up_condition_fields()
-        self.fields = {name: field for name, field in self.fields.items() if name in wanted}
+            shown_fields |= self._set_up_condition_fields()
+
+        self.fields = {name: field for name, field in self.fields.items() if name in shown_fields}
         if not fixed_place:
             _add_place_field(self, opened.viewer)
 
     def _set_up_condition_fields(self) -> set[str]:
         opened = self.opened
-        nothing = [("", _("不限"))]
+        no_limit = [("", _("不限"))]
         flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
-        here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
-        saved = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
+        local_grids = [
+            grid for grid in grids.list_grids(opened.viewer) if grid.place_path.startswith(opened.place.path)
+        ]
+        saved_lists = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
         choices: dict[str, Sequence[tuple[str, Any]]] = {
-            "saved": [("", _("不使用")), *saved] if saved else [],
-            "sex": [*nothing, *((one.code, one.label) for one in opened.catalogue["sex"].choices)],
+            "saved": [("", _("不使用")), *saved_lists] if saved_lists else [],
+            "sex": [*no_limit, *((choice.code, choice.label) for choice in opened.catalogue["sex"].choices)],
             "marks": list(flags.items()),
-            "grid": [*nothing, *grids.build_grid_choices(here)] if here else [],
+            "grid": [*no_limit, *grids.build_grid_choices(local_grids)] if local_grids else [],
         }
-        for name, offered in choices.items():
-            self.fields[name].choices = offered  # type: ignore[attr-defined]
+        for name, field_choices in choices.items():
+            self.fields[name].choices = field_choices  # type: ignore[attr-defined]
+
         self.others = [
-            one
-            for one in Selection.from_query(opened.setup.query or "").conditions
-            if not self._prefill_condition(one, choices)
+            condition
+            for condition in Selection.from_query(opened.setup.query or "").conditions
+            if not self._prefill_condition(condition, choices)
         ]
         with catch_refusal():
-            words = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
-            self.fields["keep"].label = _("保留条件：%(words)s") % {"words": words}
+            description = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
+            self.fields["keep"].label = _("保留条件：%(words)s") % {"words": description}
             self.initial["keep"] = True
+
         extra = ["keep"] if self.others and self.initial.get("keep") else []
-        return {"age_from", "age_to", "any_mark", *extra, *(name for name, offered in choices.items() if offered)}
+        return {
+            "age_from",
+            "age_to",
+            "any_mark",
+            *extra,
+            *(name for name, field_choices in choices.items() if field_choices),
+        }
 
     def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
         key = condition.key
-        (value, *more) = condition.values
+        (value, *more_values) = condition.values
         marks = [f"mark.{code}" for code in condition.values] if key == "mark" else [key] if value == "yes" else []
-        if key == "age" and not more and (span := parse_number_range(value)) and "age_from" not in self.initial:
-            self.initial["age_from"], self.initial["age_to"] = span
-        elif key in {"sex", "grid"} and not more and value in dict(choices[key]):
+        if (
+            key == "age"
+            and not more_values
+            and (age_range := parse_number_range(value))
+            and "age_from" not in self.initial
+        ):
+            self.initial["age_from"], self.initial["age_to"] = age_range
+        elif key in {"sex", "grid"} and not more_values and value in dict(choices[key]):
             self.initial[key] = value
         elif marks and set(marks) <= dict(choices["marks"]).keys() and not self.initial.get("any_mark"):
-            if key == "mark" and more and "marks" in self.initial:
+            if key == "mark" and more_values and "marks" in self.initial:
                 return False
             self.initial["marks"] = [*self.initial.get("marks", ()), *marks]
-            self.initial["any_mark"] = key == "mark" and bool(more)
+            self.initial["any_mark"] = key == "mark" and bool(more_values)
         else:
             return False
+
         return True
 
     def clean(self) -> None:
         """Check that age and date ranges ascend, and that "any of" combines only resident tags (marks)."""
-        given = self.cleaned_data
-        if None not in (low := given.get("age_from"), high := given.get("age_to")) and low > high:  # type: ignore[operator]
+        values = self.cleaned_data
+        if None not in (low := values.get("age_from"), high := values.get("age_to")) and low > high:  # type: ignore[operator]
             self.add_error("age_to", _("不能小于最小年龄。"))
-        if given.get("first_day") and given.get("day") and given["first_day"] > given["day"]:
+        if values.get("first_day") and values.get("day") and values["first_day"] > values["day"]:
             self.add_error("day", _("不能早于开始日期。"))
-        marks = given.get("marks", ())
-        if given.get("any_mark") and len(marks) > 1 and not all(key.startswith("mark.") for key in marks):
+
+        marks = values.get("marks", ())
+        if values.get("any_mark") and len(marks) > 1 and not all(key.startswith("mark.") for key in marks):
             self.add_error("any_mark", _("党员、流动人口不是标签，不能与标签按“任一”方式组合，请分别填表。"))
 
     def _build_query(self) -> str:
-        given = self.cleaned_data
-        if given.get("saved"):
-            return "" if given["saved"] == EVERYBODY else str(given["saved"])
-        conditions = list(self.others) if given.get("keep") else []
-        if (given["age_from"], given["age_to"]) != (None, None):
-            conditions.append(Condition.between("age", given["age_from"], given["age_to"]))
-        conditions += [Condition(key, (given[key],)) for key in ("sex", "grid") if given.get(key)]
-        marks = given.get("marks", ())
-        if given["any_mark"] and len(marks) > 1:
+        values = self.cleaned_data
+        if values.get("saved"):
+            return "" if values["saved"] == EVERYBODY else str(values["saved"])
+
+        conditions = list(self.others) if values.get("keep") else []
+        if (values["age_from"], values["age_to"]) != (None, None):
+            conditions.append(Condition.between("age", values["age_from"], values["age_to"]))
+
+        conditions += [Condition(key, (values[key],)) for key in ("sex", "grid") if values.get(key)]
+        marks = values.get("marks", ())
+        if values["any_mark"] and len(marks) > 1:
             conditions.append(Condition("mark", tuple(key.removeprefix("mark.") for key in marks)))
         else:
             conditions += [Condition(key, ("yes",)) for key in marks]
+
         return Selection(tuple(conditions)).to_query().urlencode()
 
     @property
@@ -232,20 +253,20 @@ class ResidentSelectionForm(forms.Form):
 
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""
-        given = self.cleaned_data
-        chosen = {name: given[name] for name in ("wall", "replace_rows") if name in given}
-        chosen |= {"first_day": given["first_day"].isoformat()} if "first_day" in given else {}
-        if "update_rows" in given:
-            chosen["update_rows"] = self._is_switched_on("update_rows") and not given["replace_rows"]
+        values = self.cleaned_data
+        changes = {name: values[name] for name in ("wall", "replace_rows") if name in values}
+        changes |= {"first_day": values["first_day"].isoformat()} if "first_day" in values else {}
+        if "update_rows" in values:
+            changes["update_rows"] = self._is_switched_on("update_rows") and not values["replace_rows"]
         if "title" in self.changed_data:
-            chosen["title"] = "" if given["title"] == self.opened.form.title else collapse_whitespace(given["title"])
+            changes["title"] = "" if values["title"] == self.opened.form.title else collapse_whitespace(values["title"])
 
-        if "age_from" in given:
+        if "age_from" in values:
             query = self._build_query()
             # A sheet that has rows needs no selection, and an untouched form must not make one of everybody.
-            lists_anew = given.get("saved") or given.get("replace_rows") or given.get("update_rows")
-            chosen["query"] = None if self.opened.has_rows and not query and not lists_anew else query
-        return replace(self.opened.setup, **chosen)
+            lists_anew = values.get("saved") or values.get("replace_rows") or values.get("update_rows")
+            changes["query"] = None if self.opened.has_rows and not query and not lists_anew else query
+        return replace(self.opened.setup, **changes)
 
 
 class RecordKeyForm(forms.Form):
@@ -278,8 +299,8 @@ class FileRecipientForm(forms.Form):
             del self.fields[name]
 
         if old_format and find_libreoffice():
-            names = {"old": old_format, "new": NEW_FORMATS[old_format]}
-            self.fields["old_format"].label = _("转回原 .%(old)s 格式（不勾选则为 .%(new)s）") % names
+            extensions = {"old": old_format, "new": NEW_FORMATS[old_format]}
+            self.fields["old_format"].label = _("转回原 .%(old)s 格式（不勾选则为 .%(new)s）") % extensions
         else:
             del self.fields["old_format"]
 

@@ -19,18 +19,18 @@ from mulin.engines.workbook import Row
 
 def describe_match_candidate(person: Person) -> str:
     """Return a resident's name, address and birth year, to tell namesakes apart."""
-    born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
-    left = _("已迁出或去世") if person.left_on else ""
-    return " · ".join(filter(None, (person.name, person.place.title, born, left)))
+    birth_text = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
+    left_text = _("已迁出或去世") if person.left_on else ""
+    return " · ".join(filter(None, (person.name, person.place.title, birth_text, left_text)))
 
 
 def _list_undecided_rows(plan: FillPlan) -> dict[int, str]:
-    """Return the rows of an update on which the worker has the last word, each with what happens otherwise."""
+    """Return the rows of an update that the worker may keep or remove, each with its default."""
     if plan.update is None:
         return {}
 
-    absent = {match.row.number: KEEP for match in plan.matches if match.reason == "absent"}
-    return absent | dict.fromkeys(plan.update.outdated, REMOVE)
+    absent_rows = {match.row.number: KEEP for match in plan.matches if match.reason == "absent"}
+    return absent_rows | dict.fromkeys(plan.update.outdated, REMOVE)
 
 
 class RowsForm(forms.Form):
@@ -38,28 +38,28 @@ class RowsForm(forms.Form):
 
     def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, start: int = 0, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        asked = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
+        asked_slots = [slot for slot in opened.slots if slot.column and opened.setup.get(slot).source == BY_ROW]
         matches = {match.row.number: match for match in plan.matches}
         rows = {row.number: row for row in (opened.layout.rows if opened.layout else ())}
         labels = {line.row: line.item.label for line in plan.lines if line.row}
-        undecided = _list_undecided_rows(plan)
-        numbers = [
+        undecided_rows = _list_undecided_rows(plan)
+        row_numbers = [
             number
             for number in rows
-            if number in undecided
-            or (number in labels and (asked or (number in matches and matches[number].candidates)))
+            if number in undecided_rows
+            or (number in labels and (asked_slots or (number in matches and matches[number].candidates)))
         ]
-        self.next_start = start + ROWS_AT_ONCE if len(numbers) > start + ROWS_AT_ONCE else 0
+        self.next_start = start + ROWS_AT_ONCE if len(row_numbers) > start + ROWS_AT_ONCE else 0
 
-        for number in numbers[start : start + ROWS_AT_ONCE]:
+        for number in row_numbers[start : start + ROWS_AT_ONCE]:
             match = matches.get(number)
             label = _("第 %(row)s 行 %(name)s") % {"row": number, "name": match.name if match else labels[number]}
             if match and match.candidates:
                 self._add_person_field(match, label)
-            if match and number in undecided:
-                self._add_fate_field(match, label, default=undecided[number])
+            if match and number in undecided_rows:
+                self._add_fate_field(match, label, default=undecided_rows[number])
             if number in labels:
-                self._add_cell_fields(rows[number], match, label, asked)
+                self._add_cell_fields(rows[number], match, label, asked_slots)
 
         self.initial = {name: opened.answers.get(name.replace("_", ":"), "") for name in self.fields}
 
@@ -83,13 +83,13 @@ class RowsForm(forms.Form):
             required=False,
         )
 
-    def _add_cell_fields(self, row: Row, match: RowMatch | None, label: str, asked: list[Slot]) -> None:
-        for slot in asked:
+    def _add_cell_fields(self, row: Row, match: RowMatch | None, label: str, asked_slots: list[Slot]) -> None:
+        for slot in asked_slots:
             if slot.column and slot.column.number in row.open:
                 self.fields[f"cell_{row.number}_{slot.column.number}"] = forms.ChoiceField(
                     label=f"{label}：{slot.label}",
                     help_text=(match.why or _("已有档案")) if match and not match.candidates else "",
-                    choices=[("", _("留空")), *((one, one) for one in slot.choices)],
+                    choices=[("", _("留空")), *((choice, choice) for choice in slot.choices)],
                     required=False,
                 )
 

@@ -52,14 +52,18 @@ class LayoutForm(forms.Form):
         assert layout is not None  # noqa: S101 - offered for sheets only
         first, last = (max(1, row) for row in layout.head_rows)
         initial = {"sheet": layout.sheet, "first": first, "last": last, "mode": str(opened.setup.mode)}
+
         super().__init__(*args, **kwargs)
         self.initial = {**initial, "examples": ",".join(map(str, layout.example_rows))}
         self.opened = opened
-        others = [(RowMode.SOURCE.value, one.title) for one in row_sources.list_row_sources(opened.viewer)[:1]]
+
+        source_modes = [
+            (RowMode.SOURCE.value, source.title) for source in row_sources.list_row_sources(opened.viewer)[:1]
+        ]
         sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
         self.fields["sheet"].choices = [(name, name) for name in sheets]  # type: ignore[attr-defined]
         modes = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
-        self.fields["mode"].choices = [*modes, *others]  # type: ignore[attr-defined]
+        self.fields["mode"].choices = [*modes, *source_modes]  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:
         """Parse the example row numbers."""
@@ -75,19 +79,23 @@ class LayoutForm(forms.Form):
 
     def build_setup(self) -> FormSetup:
         """Return the setup with the layout changes; choosing another worksheet resets the other overrides."""
-        given = self.cleaned_data
+        values = self.cleaned_data
         setup = self.opened.setup
-        changed = set(self.changed_data)
-        if "sheet" in changed:
-            others = {name: other for name, other in setup.others.items() if name != given["sheet"]}
-            setup = replace(setup, sheet=given["sheet"], head_rows=None, example_rows=None, kind="", others=others)
+        changed_fields = set(self.changed_data)
+        if "sheet" in changed_fields:
+            other_sheets = {name: other for name, other in setup.others.items() if name != values["sheet"]}
+            setup = replace(
+                setup, sheet=values["sheet"], head_rows=None, example_rows=None, kind="", others=other_sheets
+            )
             setup = replace(setup, update_rows=False, title="")
-        if changed & {"first", "last"}:
-            setup = replace(setup, head_rows=(given["first"], given["last"]), example_rows=None)
-        if "examples" in changed:
-            setup = replace(setup, example_rows=given["examples"])
-        if "mode" in changed and self.opened.layout and self.opened.layout.kind != "blank":
-            setup = replace(setup, kind="counts" if given["mode"] == RowMode.COUNTS else "rows")
+
+        if changed_fields & {"first", "last"}:
+            setup = replace(setup, head_rows=(values["first"], values["last"]), example_rows=None)
+        if "examples" in changed_fields:
+            setup = replace(setup, example_rows=values["examples"])
+        if "mode" in changed_fields and self.opened.layout and self.opened.layout.kind != "blank":
+            setup = replace(setup, kind="counts" if values["mode"] == RowMode.COUNTS else "rows")
+
         return replace(setup, checked=True)
 
 
@@ -110,10 +118,11 @@ class OtherSheetsForm(forms.Form):
         for name in self.cleaned_data["sheets"]:
             if name in self.opened.setup.others:
                 setups[name] = self.opened.setup.others[name]
-            elif other := propose_other_sheet(self.opened, name):
-                setups[name] = other.setup
+            elif other_sheet := propose_other_sheet(self.opened, name):
+                setups[name] = other_sheet.setup
             else:
                 raise forms.ValidationError(_("“%(sheet)s”中没有可填写的表格。") % {"sheet": name})
+
         return setups
 
 
@@ -123,18 +132,18 @@ class ColumnsForm(forms.Form):
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.opened = opened
-        of_facts = sources.list_data_source_choices(opened)
+        fact_choices = sources.list_data_source_choices(opened)
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
         for index, slot in self.slots.items():
-            now = opened.setup.get(slot)
+            assignment = opened.setup.get(slot)
             label = format_form_field_label(slot)
-            choices = sources.list_field_data_source_choices(opened, slot, of_facts)
+            choices = sources.list_field_data_source_choices(opened, slot, fact_choices)
             self.fields[f"source_{index}"] = forms.ChoiceField(
-                label=label, choices=choices, initial=now.source, required=False
+                label=label, choices=choices, initial=assignment.source, required=False
             )
             self.fields[f"text_{index}"] = forms.CharField(
                 label=_("%(column)s：统一填写的内容") % {"column": label},
-                initial=now.text,
+                initial=assignment.text,
                 max_length=100,
                 required=False,
             )
@@ -148,23 +157,26 @@ class ColumnsForm(forms.Form):
         """Assign each column its data; typed text fills an empty column but is an error beside resident data."""
         self.assignments = dict(self.opened.setup.slots)
         for index, slot in self.slots.items():
-            before = self.opened.setup.get(slot)
+            old_assignment = self.opened.setup.get(slot)
             name = f"text_{index}"
             source = self.cleaned_data.get(f"source_{index}", EMPTY)
             text = collapse_whitespace(self.cleaned_data.get(name, ""))
-            if text and text != before.text and source != TYPED:
-                if source != EMPTY and not (source == before.source and not before.fact):
+            if text and text != old_assignment.text and source != TYPED:
+                if source != EMPTY and not (source == old_assignment.source and not old_assignment.fact):
                     self.add_error(name, _("如需统一填写此列，请在左侧选择“统一填写”。"))
                 source = TYPED
+
             text = self._validate_fixed_text(name, slot, text) if source == TYPED else ""
-            self.assignments[slot.key] = SlotAssignment(source, text, before.codes if source == before.source else {})
+            self.assignments[slot.key] = SlotAssignment(
+                source, text, old_assignment.codes if source == old_assignment.source else {}
+            )
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
             self.add_error(name, _("身份证号不能统一填写，请在居民档案中登记。"))
         elif text and slot.choices and text not in slot.choices:
-            if found := find_matching_choice(Word(text), slot.choices):
-                return found
+            if matching_choice := find_matching_choice(Word(text), slot.choices):
+                return matching_choice
             self.add_error(name, _("此列只能填写：%(choices)s") % {"choices": _("、").join(slot.choices[:20])})
         return text
 
@@ -190,11 +202,13 @@ class CodesForm(forms.Form):
         for key, word in self.words:
             slot = slots[key]
             value = plan.codes[key, word].value
-            given: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
-            given["initial"] = value[0] if isinstance(value, list) else value
-            choices = [("", _("留空")), *((one, one) for one in slot.choices)]
+            field_options: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
+            field_options["initial"] = value[0] if isinstance(value, list) else value
+            choices = [("", _("留空")), *((choice, choice) for choice in slot.choices)]
             field = (
-                forms.ChoiceField(choices=choices, **given) if slot.choices else forms.CharField(max_length=40, **given)
+                forms.ChoiceField(choices=choices, **field_options)
+                if slot.choices
+                else forms.CharField(max_length=40, **field_options)
             )
             self.fields[self._build_field_name(key, word)] = field
 

@@ -37,36 +37,42 @@ def plan_count_table(speller: CellFormatter) -> None:
         slot for slot in list_writable_columns(opened) if opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
     ]
     rows = [slot for slot in opened.slots if slot.row]
-    across = counter.parse_axis_measures(columns)
-    down = counter.parse_axis_measures(rows)
-    _ask_about_title(speller, depends_on_title=counter.depends_on_title(across, down))
-    measures = dict(zip((slot.key for slot in columns + rows), across + down, strict=True))
+
+    column_measures = counter.parse_axis_measures(columns)
+    row_measures = counter.parse_axis_measures(rows)
+    _ask_about_title(speller, depends_on_title=counter.depends_on_title(column_measures, row_measures))
+
+    measures = dict(zip((slot.key for slot in columns + rows), column_measures + row_measures, strict=True))
     plan.questions += _list_label_questions(counter, columns + rows, measures)
     plan.elsewhere = {key for key, measure in measures.items() if counter.is_elsewhere(measure)}
 
-    title = counter.get_title_measure([*across, *down])
-    plan.who = counter.describe_measure(title)
+    title_measure = counter.get_title_measure([*column_measures, *row_measures])
+    plan.who = counter.describe_measure(title_measure)
     plan.readings = {key: counter.describe_measure(measure) for key, measure in measures.items()}
 
     def fill_row_counts(line: PlannedRow, measure: Measure | None, label: str, row: Row | None = None) -> PlannedRow:
-        for slot, other in zip(columns, across, strict=True):
-            number = slot.column.number if slot.column else 0
-            theirs = row.values.get(number) if row else None
-            if row and number not in row.open and not isinstance(theirs, int | Decimal):
+        for slot, column_measure in zip(columns, column_measures, strict=True):
+            column_number = slot.column.number if slot.column else 0
+            printed_value = row.values.get(column_number) if row else None
+            if row and column_number not in row.open and not isinstance(printed_value, int | Decimal):
                 continue
+
             # A cell labelled as the whole population is not narrowed by the title's conditions.
-            added = Measure() if count_tables.EVERYBODY.search(label + slot.label) else title
-            figure = counter.count_cell(count_tables.build_cell_counting_criteria(added, measure, other))
-            if row is None or number in row.open or opened.setup.replace_rows:
+            base_measure = Measure() if count_tables.EVERYBODY.search(label + slot.label) else title_measure
+            figure = counter.count_cell(
+                count_tables.build_cell_counting_criteria(base_measure, measure, column_measure)
+            )
+            if row is None or column_number in row.open or opened.setup.replace_rows:
                 line.figures[slot.key] = figure
                 line.cells[slot.key] = figure.count.number if figure.count else None
-            elif figure.count and figure.count.number != theirs:
-                linked = PlannedRow(RowSubject(line.item.label, figure.count.url), row=line.row)
-                plan.differences.append(CellDifference(linked, slot, theirs, figure.count.number))
+            elif figure.count and figure.count.number != printed_value:
+                linked_row = PlannedRow(RowSubject(line.item.label, figure.count.url), row=line.row)
+                plan.differences.append(CellDifference(linked_row, slot, printed_value, figure.count.number))
+
         return line
 
     if rows and opened.layout:
-        for slot, measure, row in zip(rows, down, list_count_table_rows(opened.layout), strict=True):
+        for slot, measure, row in zip(rows, row_measures, list_count_table_rows(opened.layout), strict=True):
             line = fill_row_counts(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
             _add_manually_entered_counts(speller, line, slot, row)
             plan.lines.append(line)
@@ -119,29 +125,30 @@ def _list_label_questions(
     counter: ResidentCounter, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
 ) -> list[str]:
     """Ask about labels that name people whom the roll knows, and narrow them in a way that is not understood."""
-    unclear = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
-    unclear_keys = {slot.key for slot in unclear}
-    wholes = {whole.slot.key for whole in counter.wholes.values()}
-    names = []
-    for slot in unclear:
+    unclear_slots = [slot for slot in slots if measures[slot.key] is None and counter.opened.setup.get(slot).guessed]
+    unclear_keys = {slot.key for slot in unclear_slots}
+    whole_keys = {whole.slot.key for whole in counter.wholes.values()}
+
+    unclear_labels = []
+    for slot in unclear_slots:
         whole = counter.wholes.get(slot.key)
         if whole and whole.slot.key in unclear_keys:  # the answer about its whole may settle it
             continue
-        if whole or labels.mentions_known_group(slot.printed, counter.vocabulary) or slot.key in wholes:
-            names.append(slot.printed.strip())
+        if whole or labels.mentions_known_group(slot.printed, counter.vocabulary) or slot.key in whole_keys:
+            unclear_labels.append(slot.printed.strip())
 
     question = _("无法识别以下栏目的统计对象，已留空：%(labels)s。请在“调整各列”中选择，或直接填写数字。")
-    return [question % {"labels": _("、").join(dict.fromkeys(names))}] if names else []
+    return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}] if unclear_labels else []
 
 
 def _add_manually_entered_counts(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
     """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
-    elsewhere = any(figure.elsewhere for figure in line.figures.values())
+    is_elsewhere = any(figure.elsewhere for figure in line.figures.values())
     is_typed = speller.opened.setup.get(slot).source == TYPED
     for column in list_writable_columns(speller.opened):
-        number = column.column.number if column.column else 0
-        if (number in row.open or column.key in line.figures) and (is_typed or not elsewhere):
-            typed = speller.get_constant_value(slot if is_typed else column)
-            if typed is not None and (is_typed or any(figure.count for figure in line.figures.values())):
-                line.cells[column.key] = typed
+        column_number = column.column.number if column.column else 0
+        if (column_number in row.open or column.key in line.figures) and (is_typed or not is_elsewhere):
+            typed_value = speller.get_constant_value(slot if is_typed else column)
+            if typed_value is not None and (is_typed or any(figure.count for figure in line.figures.values())):
+                line.cells[column.key] = typed_value
                 line.figures.pop(column.key, None)

@@ -46,7 +46,7 @@ class CountCell:
 
 def list_community_and_grid_conditions(measure: Measure | None) -> list[Condition]:
     """Return those conditions of a table label that restrict residents to a community or grid."""
-    return [one for one in measure.conditions if one.key in AREAS] if measure else []
+    return [condition for condition in measure.conditions if condition.key in AREAS] if measure else []
 
 
 def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
@@ -63,6 +63,7 @@ def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None
         total = Measure((Condition("age", tuple(dict.fromkeys(one.values[0] for one in conditions))),))
     elif not others or keys & {"sex", "age"}:
         total = Measure()
+
     return [total if totalled else one for one, totalled in zip(measures, is_total, strict=True)]
 
 
@@ -97,18 +98,22 @@ class ResidentCounter:
         return {get_community_path(path) for path in paths.order_by().distinct()}
 
     def _parse_area_label(self, text: str, within: str) -> Condition | None:
-        names = {one.name: one.path for one in self.communities}
-        if name := find_matching_choice(Word(text), list(names)):
-            return Condition("community", (names[name],))
-        homes = {one.path: one.name_key for one in self.communities if one.path.startswith(within)}
-        found = [
-            one
-            for one in self.grids
-            if one.place_path in homes
-            and ("网格" in text or text == one.name)
-            and one.name_key == grids.normalize_grid_name(build_name_key(text).removeprefix(homes[one.place_path]))
+        path_by_name = {community.name: community.path for community in self.communities}
+        if name := find_matching_choice(Word(text), list(path_by_name)):
+            return Condition("community", (path_by_name[name],))
+
+        name_key_by_path = {
+            community.path: community.name_key for community in self.communities if community.path.startswith(within)
+        }
+        matching_grids = [
+            grid
+            for grid in self.grids
+            if grid.place_path in name_key_by_path
+            and ("网格" in text or text == grid.name)
+            and grid.name_key
+            == grids.normalize_grid_name(build_name_key(text).removeprefix(name_key_by_path[grid.place_path]))
         ]
-        return Condition("grid", (str(found[0].uuid),)) if len(found) == 1 else None
+        return Condition("grid", (str(matching_grids[0].uuid),)) if len(matching_grids) == 1 else None
 
     @cached_property
     def wholes(self) -> dict[str, Whole]:
@@ -142,23 +147,24 @@ class ResidentCounter:
         whole = self.wholes.get(slot.key)
         hint_unit = re.fullmatch(r"[(（]?(?:单位[:：])?(.{1,2}?)[)）]?", slot.hint)
         unit = slot.unit or (hint_unit[1] if hint_unit and not re.search(r"\d|必填", hint_unit[1]) else "")
+
         if not slot.heads or unit not in _UNITS or (whole and not whole.is_certain):
             return None
 
         measure = self._parse_whole(whole.slot) if whole else Measure()
-        within = self.opened.place.path
+        community_path = self.opened.place.path
         for text in self._list_label_texts(slot, whole.shared if whole else 0):
-            if area := self._parse_area_label(text, within):
-                part: Measure | None = Measure((area,))
-                within = area.values[0] if area.key == "community" else within
+            if area := self._parse_area_label(text, community_path):
+                part_measure: Measure | None = Measure((area,))
+                community_path = area.values[0] if area.key == "community" else community_path
             elif labels.TOTAL.fullmatch(text):
-                part = Measure()
+                part_measure = Measure()
             else:
-                part = labels.parse_count_table_label(text, self.vocabulary)
+                part_measure = labels.parse_count_table_label(text, self.vocabulary)
 
-            if part is None or measure is None:
+            if part_measure is None or measure is None:
                 return None
-            measure = measure.combine_with(part)
+            measure = measure.combine_with(part_measure)
         return measure and measure.combine_with(Measure((), _UNITS[unit]))
 
     def _list_label_texts(self, slot: Slot, shared: int) -> list[str]:
@@ -184,13 +190,14 @@ class ResidentCounter:
         areas = [found[-1] for measure in measures if (found := list_community_and_grid_conditions(measure))]
         if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
             return _interpret_total_labels(slots, measures)
-        totals = [one for one in measures if one == Measure()]
-        own = tuple(
+
+        totals = [measure for measure in measures if measure == Measure()]
+        own_areas = tuple(
             dict.fromkeys(value for area in areas for value in area.values if self.is_within_place(area.key, value))
         )
-        known = len(totals) == 1 and len({area.key for area in areas}) == 1 and own
-        total = Measure((Condition(areas[0].key, own),)) if known else None
-        return [total if one == Measure() and areas else one for one in measures]
+        is_total_known = len(totals) == 1 and len({area.key for area in areas}) == 1 and own_areas
+        total = Measure((Condition(areas[0].key, own_areas),)) if is_total_known else None
+        return [total if measure == Measure() and areas else measure for measure in measures]
 
     def is_within_place(self, key: str, value: str) -> bool:
         """Return whether a community or grid lies in the place that the form is filled for."""
@@ -211,9 +218,13 @@ class ResidentCounter:
                 if path in homes and grid == grids.NO_GRID and not door
             )
             return met, set(vague)
+
         with catch_refusal():
-            result = self.opened.select_residents(condition).run(self.opened.viewer, self.opened.now)
-            return set(result.people.values_list("pk", flat=True)), set(result.uncounted.values_list("pk", flat=True))
+            selected = self.opened.select_residents(condition).run(self.opened.viewer, self.opened.now)
+            return set(selected.people.values_list("pk", flat=True)), set(
+                selected.uncounted.values_list("pk", flat=True)
+            )
+
         return None
 
     def _get_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
@@ -225,16 +236,24 @@ class ResidentCounter:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
         if measure is None:
             return CountCell(why=_("无法识别统计内容，或档案中没有此项"))
+
         areas = list_community_and_grid_conditions(measure)
         if self.is_elsewhere(measure):
             return CountCell(why=_("不在本次填报范围内"), elsewhere=True)
-        sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
-        if len(sets) < len(measure.conditions):
+
+        matches_by_condition = {
+            condition: matches
+            for condition in measure.conditions
+            if (matches := self._get_matching_residents(condition))
+        }
+        if len(matches_by_condition) < len(measure.conditions):
             return CountCell(why=_("没有权限，或此项已停用"))
-        there = set(self.residents).intersection(*(sets[area][0] for area in areas))
-        if not there:
+
+        area_ids = set(self.residents).intersection(*(matches_by_condition[area][0] for area in areas))
+        if not area_ids:
             return CountCell(why=_("档案中没有该区域的居民"))
-        return self._count_within_area(measure, there, sets)
+
+        return self._count_within_area(measure, area_ids, matches_by_condition)
 
     def _count_within_area(
         self, measure: Measure, there: set[int], sets: dict[Condition, tuple[set[int], set[int]]]
@@ -246,6 +265,7 @@ class ResidentCounter:
             return CountCell(why=_("档案中尚未登记此项"))
         if any(one.key.startswith("mark") for one in sets) and not homes & self.homes_with_marks:
             return CountCell(why=_("档案中尚未登记此项"))
+
         met = there.intersection(*(found[0] for found in sets.values()))
         possible = neighbours.intersection(*(found[0] | found[1] for found in sets.values()))
         number = len(met)
@@ -256,6 +276,7 @@ class ResidentCounter:
             uncounted = uncounted + keys.count(None)
             if keys and not number:
                 return CountCell(why=_("档案中尚未登记门牌"))
+
         selection = self.opened.select_residents(*measure.conditions)
         return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
 
@@ -279,10 +300,13 @@ class ResidentCounter:
         """
 
         def has_generic_label(measures: Sequence[Measure | None]) -> bool:
-            return any(one and all(part.key in {*AREAS, "sex", "age"} for part in one.conditions) for one in measures)
+            return any(
+                measure and all(condition.key in {*AREAS, "sex", "age"} for condition in measure.conditions)
+                for measure in measures
+            )
 
-        general = any(map(EVERYBODY.search, self._labels))
-        return not general and has_generic_label(across) and (not down or has_generic_label(down))
+        counts_everybody = any(map(EVERYBODY.search, self._labels))
+        return not counts_everybody and has_generic_label(across) and (not down or has_generic_label(down))
 
     def parse_section_label(self, label: str) -> Measure | None:
         """Parse the label of a list's section into the residents that it denotes; None if not understood."""
@@ -297,19 +321,26 @@ class ResidentCounter:
 
     def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
         """Return counting criteria, community name and grid name for each area, for a table without row labels."""
-        here = {one.path: one.name for one in self.communities if one.path.startswith(self.opened.place.path)}
+        name_by_path = {
+            community.path: community.name
+            for community in self.communities
+            if community.path.startswith(self.opened.place.path)
+        }
         if not by_grid:
-            return [(Measure((Condition("community", (path,)),)), name, "") for path, name in here.items()]
-        found = (one for one in self.grids if one.place_path in here)
-        return [(Measure((Condition("grid", (str(one.uuid),)),)), here[one.place_path], one.name) for one in found]
+            return [(Measure((Condition("community", (path,)),)), name, "") for path, name in name_by_path.items()]
+        found = (community for community in self.grids if community.place_path in name_by_path)
+        return [
+            (Measure((Condition("grid", (str(community.uuid),)),)), name_by_path[community.place_path], community.name)
+            for community in found
+        ]
 
     def describe_measure(self, measure: Measure | None) -> str:
         """Describe in words the residents that a label was interpreted as."""
         if measure is None:
             return ""
         with catch_refusal():
-            words = Selection(measure.conditions).run(self.opened.viewer, self.opened.now).describe()
-            return _("%(who)s（按户统计）") % {"who": words} if measure.households else words
+            description = Selection(measure.conditions).run(self.opened.viewer, self.opened.now).describe()
+            return _("%(who)s（按户统计）") % {"who": description} if measure.households else description
         return _("不在本次填报范围内")
 
 

@@ -56,9 +56,9 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
     """Return the filled file, with its further sheets; raise `Refusal` if it cannot be written or read back."""
     try:
         filled = _fill_sheet(opened, plan, opened.data) if opened.layout else _fill_copies(opened, plan)
-        for other in others:
-            if not other.plan.refusal:
-                filled = _add_filled_sheet(filled, _fill_sheet(other.opened, other.plan, filled.files[0]))
+        for sheet in others:
+            if not sheet.plan.refusal:
+                filled = _add_filled_sheet(filled, _fill_sheet(sheet.opened, sheet.plan, filled.files[0]))
     except ReadBackError as error:
         raise Refusal(_("填写后的文件校验未通过，无法下载。请用 Excel 或 WPS 另存后重新上传。")) from error
     except CellRefusedError as error:
@@ -68,6 +68,7 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
         raise Refusal(message % {"cell": error.cell}) from error
     except BadWorkbookError as error:
         raise Refusal(str(REFUSALS[error.reason])) from error
+
     return filled
 
 
@@ -91,22 +92,30 @@ def _fill_copies(opened: OpenForm, plan: FillPlan) -> Filled:
 
 def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     layout = cast("Layout", opened.layout)
-    numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
-    counted = {numbers[slot.key] for slot in opened.slots if slot.column and opened.setup.get(slot).source == SERIAL}
-    layout = replace(layout, columns=tuple(replace(one, serial=one.number in counted) for one in layout.columns))
+    column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
+    serial_columns = {
+        column_numbers[slot.key] for slot in opened.slots if slot.column and opened.setup.get(slot).source == SERIAL
+    }
+    layout = replace(
+        layout, columns=tuple(replace(column, serial=column.number in serial_columns) for column in layout.columns)
+    )
 
     rows: list[dict[int, Any]] = []
     cells: dict[tuple[int, int], Any] = {}
-    changed: dict[tuple[int, int], Any] = {}
+    changed_cells: dict[tuple[int, int], Any] = {}
     for line in plan.lines:
-        values = {numbers[key]: value for key, value in line.cells.items() if value is not None and key in numbers}
+        values = {
+            column_numbers[key]: value
+            for key, value in line.cells.items()
+            if value is not None and key in column_numbers
+        }
         if line.row:
             cells |= {(line.row, number): value for number, value in values.items()}
-            changed |= {(line.row, numbers[key]): value for key, value in line.changed.items()}
+            changed_cells |= {(line.row, column_numbers[key]): value for key, value in line.changed.items()}
         else:
             rows.append(values)
 
-    removed = [*plan.update.removed, *plan.update.moved] if plan.update else []
+    removed_rows = [*plan.update.removed, *plan.update.moved] if plan.update else []
     return fill_sheet(
         data,
         layout,
@@ -115,7 +124,7 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
         cells=cells,
         blanks=_map_values_to_blanks(opened, plan.blanks),
         replace=opened.setup.replace_rows and opened.came_filled,
-        update=ListUpdate(frozenset(match.row.number for match in removed), changed, opened.setup.title),
+        update=ListUpdate(frozenset(match.row.number for match in removed_rows), changed_cells, opened.setup.title),
     )
 
 
@@ -124,27 +133,27 @@ def build_file_download(
 ) -> Download:
     """Wrap a filled file as a download. Several files go into one ZIP archive, each with its label if it has one."""
     files = filled.files
-    ending = f".{opened.form.extension}"
+    extension = f".{opened.form.extension}"
     if in_old_format and opened.setup.old_format:
         files = _convert_to_old_format(opened, files)
-        ending = f".{opened.setup.old_format}"
+        extension = f".{opened.setup.old_format}"
 
     stem = PurePosixPath(file_name).stem or "form"
     suffixes = [f"-{_UNSAFE_IN_NAMES.sub(' ', label)}" for label in labels] or [""] * len(files)
     if len(files) == 1:
-        return Download(stem + suffixes[0] + ending, TYPES[ending], files[0])
+        return Download(stem + suffixes[0] + extension, TYPES[extension], files[0])
 
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w") as archive:
-        for number, (data, suffix) in enumerate(zip(files, suffixes, strict=True), 1):
-            archive.writestr(f"{stem}-{number}{suffix}{ending}", data)
-    return Download(f"{stem}.zip", TYPES[".zip"], out.getvalue())
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as archive:
+        for number, (content, suffix) in enumerate(zip(files, suffixes, strict=True), 1):
+            archive.writestr(f"{stem}-{number}{suffix}{extension}", content)
+    return Download(f"{stem}.zip", TYPES[".zip"], buffer.getvalue())
 
 
 def _convert_to_old_format(opened: OpenForm, files: Sequence[bytes]) -> list[bytes]:
     """Convert files while the worker waits, and not in a job, as a filled file is never stored."""
     require(len(files) <= MOST_CONVERTED, _("份数过多，无法一次转为旧格式，请选择新格式下载。"))
     if opened.form.extension == "xlsx":
-        rows = max(sheet.extent.bottom for data in files for sheet in Workbook(data).sheets)
-        require(rows <= OLD_LAST_ROW, _("行数超出旧格式的上限，请选择新格式下载。"))
+        last_row = max(sheet.extent.bottom for data in files for sheet in Workbook(data).sheets)
+        require(last_row <= OLD_LAST_ROW, _("行数超出旧格式的上限，请选择新格式下载。"))
     return [convert_office_file(data, opened.form.extension, opened.setup.old_format) for data in files]

@@ -84,29 +84,37 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
     """Return the residents added to and removed from a list; None if there is nothing to compare with."""
     if opened.setup.mode not in LISTS or plan.refusal or plan.update:
         return None
-    now = {line.item.person: None for line in plan.lines if line.item.person}
+
+    listed_people = {line.item.person: None for line in plan.lines if line.item.person}
     if opened.has_rows:
         with catch_refusal():
             if selection := opened.selection:
-                chosen = dict.fromkeys(sort_in_roll_order(selection.run(opened.viewer, opened.now).people))
-                asked = {one for match in plan.matches if match.is_open for one in match.candidates}
-                new = [one for one in chosen if one not in now and one not in asked]
-                return ListChanges(new, [one for one in now if one not in chosen])
+                selected_people = dict.fromkeys(sort_in_roll_order(selection.run(opened.viewer, opened.now).people))
+                candidates = {person for match in plan.matches if match.is_open for person in match.candidates}
+                new_people = [
+                    person for person in selected_people if person not in listed_people and person not in candidates
+                ]
+                return ListChanges(new_people, [person for person in listed_people if person not in selected_people])
         return None
+
     if opened.is_other_sheet:  # only the first sheet's people are remembered
         return None
 
-    earlier = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk)
-    if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can tell a mark
-        earlier = earlier.filter(made_by=opened.viewer.ref)
+    earlier_fills = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk)
+    if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can reveal a resident's tag
+        earlier_fills = earlier_fills.filter(made_by=opened.viewer.ref)
+
     # A second try on the same day is compared with what the first try was compared with.
-    last = (
-        earlier.filter(~Q(day=fill.day) | Q(done_at__lt=start_of_day(to_local_date(opened.now)))).first()
-        or earlier.first()
+    last_fill = (
+        earlier_fills.filter(~Q(day=fill.day) | Q(done_at__lt=start_of_day(to_local_date(opened.now)))).first()
+        or earlier_fills.first()
     )
-    if last is None:
+    if last_fill is None:
         return None
-    before = dict.fromkeys(list_people_in_filled_form(last, opened.viewer))
-    gone = [one for one in before if one not in now]
-    log_person_access([one.uuid for one in gone], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
-    return ListChanges([one for one in now if one not in before], gone, last)
+
+    previous_people = dict.fromkeys(list_people_in_filled_form(last_fill, opened.viewer))
+    gone_people = [person for person in previous_people if person not in listed_people]
+    log_person_access(
+        [person.uuid for person in gone_people], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now
+    )
+    return ListChanges([person for person in listed_people if person not in previous_people], gone_people, last_fill)

@@ -51,10 +51,14 @@ _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4
 
 def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
-    headings = {normalize_heading(one) for fact in facts.list_facts(viewer) for one in fact.headings}
+    headings = {normalize_heading(heading) for fact in facts.list_facts(viewer) for heading in fact.headings}
     headings |= {
-        one for source in row_sources.list_row_sources(viewer) for part in source.columns for one in part.headings
+        heading
+        for source in row_sources.list_row_sources(viewer)
+        for column in source.columns
+        for heading in column.headings
     }
+
     try:
         return read_form(
             data,
@@ -81,26 +85,29 @@ def has_identity_number(text: str) -> bool:
 
 def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     """Return whether a file may name people: in rows, on another sheet, or by a number outside its examples."""
-    allowed = " ".join(form.notes)
+    example_text = " ".join(form.notes)
     if isinstance(form, Layout):
         if form.kind == "rows" or {"example", "second-table"} & set(form.doubts):
             return True
-        allowed += " ".join(f" {column.example} {column.hint}" for column in form.columns)
+        example_text += " ".join(f" {column.example} {column.hint}" for column in form.columns)
     elif not any(
         re.search("姓名|申请人|户主", blank.heading) and not blank.reserved and len(blank.heads) == 1
         for blank in form.blanks
     ):
         return True
+
     if isinstance(form, Layout) and form.extension == "docx":
         if len(list_word_sheets(OfficePackage(data))) > 1:
             return True
     elif form.sheet and _has_names_on_other_worksheets(data, form):
         return True
+
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
+
     # Word splits a number over several runs; every other tag ends a text.
     texts = (re.sub("<[^>]*>", " ", re.sub("<(?!/w:p>)/?w:[^>]*>", "", part)) for part in parts)
-    return any(number not in allowed for text in texts for number in _PERSONAL_NUMBER.findall(text))
+    return any(number not in example_text for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
 
 def _has_names_on_other_worksheets(data: bytes, form: Layout | Document) -> bool:
@@ -152,9 +159,10 @@ class OpenForm:
         """Return whether the uploaded worksheet already held people or figures, which the setup may remove."""
         if self.layout is None or self.layout.kind != "counts":
             return self.layout is not None and self.layout.kind == "rows"
-        edge = max(self.layout.label_columns, default=0)
+
+        last_label_column = max(self.layout.label_columns, default=0)
         cells = (cell for row in self.layout.rows for cell in row.values.items())
-        return any(number > edge and isinstance(value, int | Decimal) for number, value in cells)
+        return any(number > last_label_column and isinstance(value, int | Decimal) for number, value in cells)
 
     @property
     def has_rows(self) -> bool:
@@ -175,8 +183,10 @@ class OpenForm:
     @property
     def source(self) -> row_sources.RowSource | None:
         """Return the provider of the form's rows, if they are records other than residents and are permitted."""
-        found = (one for one in row_sources.list_row_sources(self.viewer) if one.name == self.setup.source)
-        return next(found, None) if self.setup.mode == RowMode.SOURCE else None
+        matching_sources = (
+            source for source in row_sources.list_row_sources(self.viewer) if source.name == self.setup.source
+        )
+        return next(matching_sources, None) if self.setup.mode == RowMode.SOURCE else None
 
     def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""
@@ -194,9 +204,9 @@ class OpenForm:
 
     def find_column_by_source(self, *sources: str) -> Slot | None:
         """Return the first column filled from one of the given data fields, preferring those given first."""
-        assigned = self.setup.slots
-        columns = [slot for slot in self.slots if slot.column and slot.key in assigned]
-        return next((slot for source in sources for slot in columns if assigned[slot.key].source == source), None)
+        assignments = self.setup.slots
+        columns = [slot for slot in self.slots if slot.column and slot.key in assignments]
+        return next((slot for source in sources for slot in columns if assignments[slot.key].source == source), None)
 
 
 def list_columns_or_blanks(opened: OpenForm) -> list[Slot]:

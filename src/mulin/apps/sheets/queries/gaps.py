@@ -28,7 +28,7 @@ from mulin.core.people.fact_editing import is_editable_fact
 from mulin.core.people.facts import Fact
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
-# What follows from where she is registered, or from the records; nobody at the door can say it.
+# What follows from a resident's registration or from the records, and cannot be asked at the door.
 _NOT_ASKED = (
     "address",
     "street",
@@ -84,7 +84,7 @@ def is_open_to_answers(opened: OpenForm, slot: Slot) -> bool:
 
 
 def _find_editable_fact(opened: OpenForm, slot: Slot) -> str:
-    """Return the fact of her own record that would fill a column, or ""."""
+    """Return the editable fact of the resident's own record that would fill a column, or ""."""
     assignment = opened.setup.get(slot)
     key = "birth_date" if assignment.fact in _FROM_BIRTH_DATE else assignment.fact
     fact = opened.catalogue.get(key)

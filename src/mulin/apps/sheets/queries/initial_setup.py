@@ -55,8 +55,8 @@ def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
 
 def list_completed_form_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
     """Return the occasions on which a form was completely filled in for a place, newest first."""
-    rows = Fill.objects.filter(form__in=[form] if form else [], place=place, done_at__isnull=False)
-    return rows.defer("file").order_by("-done_at", "-pk")
+    fills = Fill.objects.filter(form__in=[form] if form else [], place=place, done_at__isnull=False)
+    return fills.defer("file").order_by("-done_at", "-pk")
 
 
 def propose_reference_date(named: date | None, last: tuple[date, date] | None, today: date) -> date:
@@ -68,12 +68,13 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
     """
     if last is None or (named and (named > last[0] or named >= today)):
         return named or today
-    counted, done = last
-    if counted == done and not _is_month_end(counted):
+    last_reference_day, last_done_on = last
+    if last_reference_day == last_done_on and not _is_month_end(last_reference_day):
         return today
-    months_elapsed = max(0, round((today - done).days / MONTH_DAYS))
-    moved_day = add_months(counted, months_elapsed)
-    return last_day_of_month(moved_day) if _is_month_end(counted) else moved_day
+
+    months_elapsed = max(0, round((today - last_done_on).days / MONTH_DAYS))
+    moved_day = add_months(last_reference_day, months_elapsed)
+    return last_day_of_month(moved_day) if _is_month_end(last_reference_day) else moved_day
 
 
 def propose_next_reference_date(named: date | None, last: Fill | None, now: datetime) -> date:
@@ -119,16 +120,18 @@ def _is_month_end(day: date) -> bool:
 def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = False) -> str | None:
     """Return the resident query implied by the first title that can be understood, or None."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    places = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
-    read = (labels.parse_title_conditions(title, vocabulary, places, counting=counting) for title in candidates)
-    conditions = next((one for one in read if one is not None), None)
+    place_names = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
+    parsed_titles = (
+        labels.parse_title_conditions(title, vocabulary, place_names, counting=counting) for title in candidates
+    )
+    conditions = next((parsed for parsed in parsed_titles if parsed is not None), None)
     return None if conditions is None else Selection(conditions).to_query().urlencode()
 
 
 def list_form_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
     """Return the titles that may say whom a form lists; with several worksheets, first with the tab's name added."""
-    several = opened.layout is not None and len(opened.layout.sheets) > 1
-    return (f"{title}:{opened.form.sheet}", title) if several else (title,)
+    has_several_sheets = opened.layout is not None and len(opened.layout.sheets) > 1
+    return (f"{title}:{opened.form.sheet}", title) if has_several_sheets else (title,)
 
 
 def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
@@ -143,26 +146,26 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         return fact.key if fact else ""
 
     fields = columns if opened.layout else blanks
-    proposed = headings.propose_data_sources_for_fields(fields, find_fact_key)
-    proposed |= headings.propose_contacts_of_emergency_list(fields, title)
+    proposed_sources = headings.propose_data_sources_for_fields(fields, find_fact_key)
+    proposed_sources |= headings.propose_contacts_of_emergency_list(fields, title)
     source = _find_record_type_for_columns(opened, fields, insist=mode == RowMode.SOURCE)
-    mode = mode or _infer_form_row_meaning(opened, fields, proposed, texts, has_source=source is not None)
+    mode = mode or _infer_form_row_meaning(opened, fields, proposed_sources, texts, has_source=source is not None)
     if mode == RowMode.ONE:
-        proposed = _propose_sources_for_one_person(blanks, title, find_fact_key)
+        proposed_sources = _propose_sources_for_one_person(blanks, title, find_fact_key)
     elif mode == RowMode.SOURCE:
-        proposed = headings.map_form_fields_to_record_fields(fields, source) if source else {}
+        proposed_sources = headings.map_form_fields_to_record_fields(fields, source) if source else {}
     elif mode == RowMode.COUNTS:
-        proposed = _propose_sources_for_counts(fields, proposed)
+        proposed_sources = _propose_sources_for_counts(fields, proposed_sources)
     else:
-        proposed = _complete_sources_for_list(opened, columns, proposed, mode)
+        proposed_sources = _complete_sources_for_list(opened, columns, proposed_sources, mode)
 
     assignments = {}
     for previous, slot in pairwise([None, *fields]):
-        if slot and slot.key in proposed:
+        if slot and slot.key in proposed_sources:
             is_unsure = mode == RowMode.COUNTS or (
-                mode != RowMode.SOURCE and headings.is_guess(slot, previous, proposed)
+                mode != RowMode.SOURCE and headings.is_guess(slot, previous, proposed_sources)
             )
-            assignments[slot.key] = SlotAssignment(proposed[slot.key], guessed=is_unsure)
+            assignments[slot.key] = SlotAssignment(proposed_sources[slot.key], guessed=is_unsure)
 
     query = opened.setup.query
     return replace(
@@ -176,27 +179,35 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
 
 
 def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: headings.FindFact) -> dict[str, str]:
-    proposed = headings.drop_contacts_of_notice(blanks, headings.propose_data_sources_for_fields(blanks, find), title)
-    of_household = sources.FACT + "head_name" in proposed.values() and sources.FACT + "name" not in proposed.values()
+    proposed_sources = headings.drop_contacts_of_notice(
+        blanks, headings.propose_data_sources_for_fields(blanks, find), title
+    )
+    of_household = (
+        sources.FACT + "head_name" in proposed_sources.values()
+        and sources.FACT + "name" not in proposed_sources.values()
+    )
     if of_household:
-        proposed = headings.drop_ambiguous_household_columns(blanks, proposed)
+        proposed_sources = headings.drop_ambiguous_household_columns(blanks, proposed_sources)
 
     is_about_family = of_household or bool(_OF_FAMILIES.search(title))
-    return proposed | headings.propose_member_sources(blanks, find, of_household=is_about_family)
+    return proposed_sources | headings.propose_member_sources(blanks, find, of_household=is_about_family)
 
 
 def _propose_sources_for_counts(slots: Sequence[Slot], as_list: dict[str, str]) -> dict[str, str]:
-    kept = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
-    named_rows = any(slot.row for slot in slots)
+    kept_sources = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
+    has_named_rows = any(slot.row for slot in slots)
     proposed = as_list | {slot.key: sources.FACT + "community" for slot in slots if _UNIT.fullmatch(slot.label)}
-    counted = {key: sources.AS_LABELLED for key, source in proposed.items() if named_rows or source not in kept}
-    signatures = {
+
+    counted_sources = {
+        key: sources.AS_LABELLED for key, source in proposed.items() if has_named_rows or source not in kept_sources
+    }
+    signature_sources = {
         slot.key: sources.EMPTY
         for slot in slots
         if slot.blank
         and (slot.blank.kind == "date" or slot.label.endswith("日期") or headings.is_about_third_party(slot))
     }
-    return proposed | counted | signatures
+    return proposed | counted_sources | signature_sources
 
 
 def _complete_sources_for_list(
@@ -210,8 +221,8 @@ def _complete_sources_for_list(
     if mode == RowMode.HOUSEHOLDS:
         proposed = headings.drop_ambiguous_household_columns(columns, proposed)
     if opened.has_rows:
-        asked = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
-        proposed |= {slot.key: sources.BY_ROW for slot in asked}
+        choice_slots = (slot for slot in columns if slot.choices and slot.writable and not proposed.get(slot.key))
+        proposed |= {slot.key: sources.BY_ROW for slot in choice_slots}
     return proposed
 
 
@@ -225,15 +236,18 @@ def _infer_form_row_meaning(
 
     is_summary = re.search("汇总|统计", opened.form.title + opened.form.sheet) is not None
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    worded = [slot for slot in columns if slot.heads and (is_summary or re.search("数|计|人口|户|岁|其中", slot.label))]
-    counted = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in worded)
-    names_people = any(one in {*NAMES, sources.FACT + "id_number"} for one in proposed.values())
+    count_like_slots = [
+        slot for slot in columns if slot.heads and (is_summary or re.search("数|计|人口|户|岁|其中", slot.label))
+    ]
+    has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
+
+    names_people = any(source in {*NAMES, sources.FACT + "id_number"} for source in proposed.values())
     names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
-    if opened.layout.kind == "counts" or (counted and not names_people):
+    if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
-    of_families = _OF_FAMILIES.search(opened.form.title)
+    is_about_families = _OF_FAMILIES.search(opened.form.title)
     return headings.infer_person_or_household_rows(
-        proposed.values(), texts + "".join(one.label for one in columns if of_families)
+        proposed.values(), texts + "".join(one.label for one in columns if is_about_families)
     )
 
 
@@ -243,9 +257,9 @@ def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[st
         return False
 
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    worded = [slot for slot in blanks if slot.unit or re.search("数|人口|其中", slot.label)]
-    counted = [slot for slot in worded if labels.parse_count_table_label(slot.heads[-1], vocabulary)]
-    return len(counted) > 1 and not any(_HOUSEHOLD_SIZE.match(slot.label) for slot in blanks)
+    count_like_slots = [slot for slot in blanks if slot.unit or re.search("数|人口|其中", slot.label)]
+    count_slots = [slot for slot in count_like_slots if labels.parse_count_table_label(slot.heads[-1], vocabulary)]
+    return len(count_slots) > 1 and not any(_HOUSEHOLD_SIZE.match(slot.label) for slot in blanks)
 
 
 def find_printed_record_key(opened: OpenForm, source: row_sources.RowSource) -> str:
@@ -259,50 +273,60 @@ def _find_record_type_for_columns(
     opened: OpenForm, columns: Sequence[Slot], *, insist: bool
 ) -> row_sources.RowSource | None:
     """Return the type of record whose key and at least two other fields appear among a worksheet's columns."""
-    offered = row_sources.list_row_sources(opened.viewer)
-    for source in offered:
-        found = set(headings.map_form_fields_to_record_fields(columns, source).values()) - {
+    record_types = row_sources.list_row_sources(opened.viewer)
+    for source in record_types:
+        matched_fields = set(headings.map_form_fields_to_record_fields(columns, source).values()) - {
             sources.EMPTY,
             sources.SERIAL,
         }
-        found |= {sources.FACT + source.key} if find_printed_record_key(opened, source) else set()
-        if sources.FACT + source.key in found and len(found) > 2:
+        matched_fields |= {sources.FACT + source.key} if find_printed_record_key(opened, source) else set()
+        if sources.FACT + source.key in matched_fields and len(matched_fields) > 2:
             return source
-    return offered[0] if insist and offered else None
+
+    return record_types[0] if insist and record_types else None
 
 
 def _propose_data_for_tick_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
     """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    own = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
+    own_slots = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
     # After a household's size, such columns ask how many of its members there are of each.
-    before_size = {slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)}
-    own = [slot for slot in own if slot.key in before_size or (slot.column and slot.column.tick) or slot.choices]
-    read = labels.trim_overlapping_age_bands(
-        [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in own]
+    keys_before_size = {
+        slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)
+    }
+    own_slots = [
+        slot for slot in own_slots if slot.key in keys_before_size or (slot.column and slot.column.tick) or slot.choices
+    ]
+
+    measures = labels.trim_overlapping_age_bands(
+        [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in own_slots]
     )
-    found = {}
-    for slot, measure in zip(own, read, strict=True):
+    proposed_sources = {}
+    for slot, measure in zip(own_slots, measures, strict=True):
         conditions = measure.conditions if measure and measure.households is None else ()
         if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
-            found[slot.key] = f"{sources.IS}{conditions[0]}"
+            proposed_sources[slot.key] = f"{sources.IS}{conditions[0]}"
         elif slot.heads[-1] == "年龄段" and slot.choices:
-            found[slot.key] = sources.FACT + "age"
-    return found
+            proposed_sources[slot.key] = sources.FACT + "age"
+
+    return proposed_sources
 
 
 def _propose_fields_from_saved_forms(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
     """Return the resident fields that workers chose for these headings in other forms, where all agreed."""
-    wanted = {slot.key for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)}
-    wanted -= {
+    wanted_keys = {
+        slot.key for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)
+    }
+    wanted_keys -= {
         slot.key
         for slot in unknown
         if slot.heads and facts.find_fact_by_heading(slot.heads[-1], opened.catalogue.values())
     }
     chosen: dict[str, set[str]] = {}
-    for stored in RememberedForm.objects.values_list("setup", flat=True) if wanted else ():
+    for stored in RememberedForm.objects.values_list("setup", flat=True) if wanted_keys else ():
         setup = FormSetup.from_json(stored)
-        for key in wanted & setup.slots.keys() if setup.mode != RowMode.SOURCE else ():
+        for key in wanted_keys & setup.slots.keys() if setup.mode != RowMode.SOURCE else ():
             if setup.slots[key].fact in opened.catalogue:
                 chosen.setdefault(key, set()).add(setup.slots[key].source)
+
     return {key: found.pop() for key, found in chosen.items() if len(found) == 1}

@@ -24,6 +24,7 @@ def assign_rows_to_sections(
     parts = opened.layout.parts if opened.layout else ()
     if not parts:
         return [(0, item) for item in items]
+
     counter = count_tables.ResidentCounter(opened)
     members = [
         counter.find_matching_resident_ids(measure)

@@ -42,18 +42,22 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
         raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
     require(not _has_lists_side_by_side(opened), _("左右并排的名单无法更新，请上传空白表重新填写。"))
 
-    result = selection.run(opened.viewer, opened.now)
-    people = list(result.people)
-    undecided = set(result.uncounted)
-    plan.who = result.describe()
-    plan.count = SelectionCount(len(people), len(undecided), selection.url, selection.uncounted_url)
-    wanted = assign_rows_to_sections(opened, plan, row_subjects.load_person_or_household_rows(opened, people, log=log))
+    selected = selection.run(opened.viewer, opened.now)
+    people = list(selected.people)
+    undecided_people = set(selected.uncounted)
+    plan.who = selected.describe()
+    plan.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
+    placements = assign_rows_to_sections(
+        opened, plan, row_subjects.load_person_or_household_rows(opened, people, log=log)
+    )
 
     update = plan.update = PlannedUpdate()
-    _choose_rows_to_remove(opened, update, plan.matches, [*(item for _part, item in wanted), *plan.unplaced], undecided)
+    _choose_rows_to_remove(
+        opened, update, plan.matches, [*(item for _part, item in placements), *plan.unplaced], undecided_people
+    )
     _drop_removed_rows(speller, {match.row.number for match in update.removed})
     _update_ages(speller, update, layout)
-    _add_rows(speller, update, layout, wanted)
+    _add_rows(speller, update, layout, placements)
 
     if len(update.removed) > max(FEWEST_TO_QUESTION, len(plan.matches) / 2):
         question = _("表中 %(all)s 行将删除 %(n)s 行。请核对筛选条件，以及档案中是否已登记相关信息。")
@@ -74,14 +78,16 @@ def _choose_rows_to_remove(
     opened: OpenForm,
     update: PlannedUpdate,
     matches: Sequence[RowMatch],
-    wanted: Sequence[RowSubject],
-    undecided: set[Person],
+    wanted_subjects: Sequence[RowSubject],
+    undecided_people: set[Person],
 ) -> None:
     """Remove those who have left or no longer belong; a row that the roll cannot judge stays."""
-    belonging = {uuid for item in wanted for uuid in _list_row_people(opened, item)}
+    belonging_uuids = {uuid for item in wanted_subjects for uuid in _list_row_people(opened, item)}
     for match in matches:
         person = match.person
-        if person and (match.reason == "left" or (person.uuid not in belonging and person not in undecided)):
+        if person and (
+            match.reason == "left" or (person.uuid not in belonging_uuids and person not in undecided_people)
+        ):
             update.outdated.add(match.row.number)
 
         answer = opened.answers.get(build_fate_key(match.row.number))
@@ -89,13 +95,13 @@ def _choose_rows_to_remove(
             update.removed.append(match)
 
 
-def _drop_removed_rows(speller: CellFormatter, numbers: set[int]) -> None:
+def _drop_removed_rows(speller: CellFormatter, row_numbers: set[int]) -> None:
     plan = speller.plan
-    dropped = {id(line.item) for line in plan.lines if line.row in numbers}
-    plan.lines = [line for line in plan.lines if line.row not in numbers]
-    plan.differences = [difference for difference in plan.differences if difference.line.row not in numbers]
+    dropped_ids = {id(line.item) for line in plan.lines if line.row in row_numbers}
+    plan.lines = [line for line in plan.lines if line.row not in row_numbers]
+    plan.differences = [difference for difference in plan.differences if difference.line.row not in row_numbers]
     for items in plan.missing.values():
-        items[:] = [item for item in items if id(item) not in dropped]
+        items[:] = [item for item in items if id(item) not in dropped_ids]
 
 
 def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
@@ -103,23 +109,23 @@ def _update_ages(speller: CellFormatter, update: PlannedUpdate, layout: Layout) 
     opened = speller.opened
     plan = speller.plan
     rows = {row.number: row for row in layout.rows}
-    slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
+    age_slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
     for line in plan.lines:
-        for slot in slots:
-            theirs = rows[line.row].values.get(slot.column.number) if slot.column else None
-            if theirs is None or not slot.column or line.item.values.get(opened.setup.get(slot).source) is None:
+        for slot in age_slots:
+            sheet_value = rows[line.row].values.get(slot.column.number) if slot.column else None
+            if sheet_value is None or not slot.column or line.item.values.get(opened.setup.get(slot).source) is None:
                 continue
 
-            ours = speller.format_slot_value(line.item, slot, report=False)
-            if type(ours) is int and (unit := str(theirs).lstrip("0123456789 ")) in {"岁", "周岁"}:
-                ours = f"{ours}{unit}"
-            written = None if isinstance(ours, list) else format_value_for_column(slot.column, ours)
-            if written is None or not matches_resident_roll_value(theirs, written):
-                line.changed[slot.key] = ours
-                update.aged.append(CellDifference(line, slot, theirs, ours))
+            roll_value = speller.format_slot_value(line.item, slot, report=False)
+            if type(roll_value) is int and (unit := str(sheet_value).lstrip("0123456789 ")) in {"岁", "周岁"}:
+                roll_value = f"{roll_value}{unit}"
+            written_value = None if isinstance(roll_value, list) else format_value_for_column(slot.column, roll_value)
+            if written_value is None or not matches_resident_roll_value(sheet_value, written_value):
+                line.changed[slot.key] = roll_value
+                update.aged.append(CellDifference(line, slot, sheet_value, roll_value))
 
-    keys = {slot.key for slot in slots}
-    plan.differences = [difference for difference in plan.differences if difference.slot.key not in keys]
+    age_keys = {slot.key for slot in age_slots}
+    plan.differences = [difference for difference in plan.differences if difference.slot.key not in age_keys]
 
 
 def find_part_of_row(layout: Layout, row: int) -> int:
@@ -128,30 +134,30 @@ def find_part_of_row(layout: Layout, row: int) -> int:
 
 
 def _add_rows(
-    speller: CellFormatter, update: PlannedUpdate, layout: Layout, wanted: Sequence[tuple[int, RowSubject]]
+    speller: CellFormatter, update: PlannedUpdate, layout: Layout, placements: Sequence[tuple[int, RowSubject]]
 ) -> None:
     """Add those who are not listed yet, and move whoever now belongs to another part of the list."""
     opened = speller.opened
     plan = speller.plan
-    # A row that the worker has removed, or that may be about her, keeps a resident from coming in again.
+    # A resident is not added again if the worker has removed their row, or if an unsettled row may be theirs.
     matches = {match.person.uuid: match for match in plan.matches if match.person}
-    unsettled = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
-    placements = {(part, item.person) for part, item in wanted}
-    household_numbers = _read_household_numbers(opened, wanted, matches)
+    unsettled_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
+    placed_people = {(part, item.person) for part, item in placements}
+    household_numbers = _read_household_numbers(opened, placements, matches)
 
-    for part, item in wanted:
+    for part, item in placements:
         people = _list_row_people(opened, item)
         match = next((matches[uuid] for uuid in people if uuid in matches), None)
-        if match is None and people.isdisjoint(unsettled) and item.person:
+        if match is None and people.isdisjoint(unsettled_uuids) and item.person:
             item.values[HOUSEHOLD_SERIAL] = household_numbers.get(item.values.get(HOUSEHOLD_SERIAL))
             plan.lines.append(speller.build_planned_row(item, list_writable_columns(opened), part))
             update.added.append(item.person)
-        elif match and (find_part_of_row(layout, match.row.number), item.person) not in placements:
+        elif match and (find_part_of_row(layout, match.row.number), item.person) not in placed_people:
             _move_row(speller, update, match, part)
 
 
 def _read_household_numbers(
-    opened: OpenForm, wanted: Sequence[tuple[int, RowSubject]], matches: dict[UUID, RowMatch]
+    opened: OpenForm, placements: Sequence[tuple[int, RowSubject]], matches: dict[UUID, RowMatch]
 ) -> dict[object, Any]:
     """Return the file's number for each of the roll's households; a new household gets the next one."""
     slot = opened.find_column_by_source(HOUSEHOLD_SERIAL)
@@ -160,15 +166,15 @@ def _read_household_numbers(
 
     column = slot.column.number
     numbers: dict[object, Any] = {}
-    for _part, item in wanted:
+    for _part, item in placements:
         if match := matches.get(item.people[0]):
             numbers.setdefault(item.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
 
-    printed = (str(match.row.values.get(column)) for match in matches.values())
-    following = count(max((int(number) for number in printed if number.isdecimal()), default=0) + 1)
-    for _part, item in wanted:
+    printed_numbers = (str(match.row.values.get(column)) for match in matches.values())
+    next_numbers = count(max((int(number) for number in printed_numbers if number.isdecimal()), default=0) + 1)
+    for _part, item in placements:
         if item.values.get(HOUSEHOLD_SERIAL) not in numbers:
-            numbers[item.values.get(HOUSEHOLD_SERIAL)] = next(following)
+            numbers[item.values.get(HOUSEHOLD_SERIAL)] = next(next_numbers)
     return numbers
 
 

@@ -74,24 +74,36 @@ class _ResidentMatcher:
     """An index of a place's residents, with identity numbers and addresses loaded for likely matches."""
 
     def __init__(self, opened: OpenForm, names: Sequence[str], numbers: Sequence[str]) -> None:
-        rows = Person.objects.filter(place_path__startswith=opened.place.path).select_related("place")
-        self.people = {one.pk: one for one in gate.filter_visible(rows, opened.viewer, "search").order_by("pk")}
+        residents = Person.objects.filter(place_path__startswith=opened.place.path).select_related("place")
+        self.people = {
+            person.pk: person for person in gate.filter_visible(residents, opened.viewer, "search").order_by("pk")
+        }
         self.by_name: dict[str, list[Person]] = defaultdict(list)
-        for one in self.people.values():
-            self.by_name[one.name_key].append(one)
+        for person in self.people.values():
+            self.by_name[person.name_key].append(person)
+
         self.by_number = find_people_by_identity_numbers(
             filter(None, map(_parse_identity_number, numbers)), viewer=opened.viewer
         )
         # Without a name, only the digits that a masked number shows can find anybody.
-        nameless = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
-        near = self.people.values() if nameless else {one for name in names for one in self.list_by_name(name)}
+        has_nameless_rows = any(is_masked(number) and not name for name, number in zip(names, numbers, strict=True))
+        likely_people = (
+            self.people.values()
+            if has_nameless_rows
+            else {person for name in names for person in self.list_by_name(name)}
+        )
         self.known = facts.load_fact_values(
-            near, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False
+            likely_people, ("id_number", "address"), viewer=opened.viewer, now=opened.now, log=False
         )
 
     def list_by_name(self, name: str) -> list[Person]:
         if is_masked(name):
-            return [one for key, some in self.by_name.items() if matches_masked_text(name, key) for one in some]
+            return [
+                person
+                for name_key, namesakes in self.by_name.items()
+                if matches_masked_text(name, name_key)
+                for person in namesakes
+            ]
         return self.by_name.get(build_name_key(name), [])
 
     def get_fact_text(self, person: Person, key: str) -> str:
@@ -101,59 +113,79 @@ class _ResidentMatcher:
     def find_candidates(self, name: str, written: str, door: str) -> tuple[list[Person], str]:
         """Return the residents a row may refer to and the reason for doubt, which is empty for a sure match."""
         number = _parse_identity_number(written)
-        named = self.list_by_name(name)
+        namesakes = self.list_by_name(name)
         holders = [self.people[pk] for pk in self.by_number.get(number, ()) if pk in self.people]
         if holders:
-            sure = len(holders) == 1 and (not name or holders[0] in named)
-            return (holders, "") if sure else (list(dict.fromkeys((*holders, *named))), "other-name")
+            is_sure = len(holders) == 1 and (not name or holders[0] in namesakes)
+            return (holders, "") if is_sure else (list(dict.fromkeys((*holders, *namesakes))), "other-name")
+
         if is_masked(written):
-            pool = named if name else self.people.values()
-            fitting = [one for one in pool if matches_masked_text(written, self.get_fact_text(one, "id_number"))]
-            return fitting or named, "masked"
+            searched_people = namesakes if name else self.people.values()
+            fitting_people = [
+                person
+                for person in searched_people
+                if matches_masked_text(written, self.get_fact_text(person, "id_number"))
+            ]
+            return fitting_people or namesakes, "masked"
+
         if written and not number:
-            return named, "invalid"
-        return self._disambiguate_residents_by_address(named, door, has_number=bool(number), masked=is_masked(name))
+            return namesakes, "invalid"
+
+        return self._disambiguate_residents_by_address(namesakes, door, has_number=bool(number), masked=is_masked(name))
 
     def _disambiguate_residents_by_address(
-        self, named: list[Person], door: str, *, has_number: bool, masked: bool
+        self, namesakes: list[Person], door: str, *, has_number: bool, masked: bool
     ) -> tuple[list[Person], str]:
         if masked:
-            return named, "masked"
-        possible = [one for one in named if not (has_number and self.get_fact_text(one, "id_number"))]
-        if not possible:
-            return named, "other-number"
-        there = [one for one in possible if door and is_same_address(door, self.get_fact_text(one, "address"))]
-        if len(there) == 1:
-            return there, ""
-        if len(named) > 1:
-            return there or named, "namesakes"
-        return named, "other-door" if door else "no-number" if has_number else ""
+            return namesakes, "masked"
+
+        possible_people = [
+            person for person in namesakes if not (has_number and self.get_fact_text(person, "id_number"))
+        ]
+        if not possible_people:
+            return namesakes, "other-number"
+
+        people_at_door = [
+            person
+            for person in possible_people
+            if door and is_same_address(door, self.get_fact_text(person, "address"))
+        ]
+        if len(people_at_door) == 1:
+            return people_at_door, ""
+        if len(namesakes) > 1:
+            return people_at_door or namesakes, "namesakes"
+
+        return namesakes, "other-door" if door else "no-number" if has_number else ""
 
 
 def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
     """Match each row of a sheet to a resident, applying the worker's answers to ambiguous rows."""
     rows = opened.layout.rows if opened.layout else ()
-    name = opened.find_column_by_source(FACT + "name", FACT + "head_name")
-    number = opened.find_column_by_source(FACT + "id_number")
-    door = opened.find_column_by_source(FACT + "address")
-    names = [read_cell_text(row, name) for row in rows]
-    numbers = [read_cell_text(row, number) for row in rows]
-    roll = _ResidentMatcher(opened, names, numbers)
+    name_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name")
+    number_slot = opened.find_column_by_source(FACT + "id_number")
+    door_slot = opened.find_column_by_source(FACT + "address")
+    names = [read_cell_text(row, name_slot) for row in rows]
+    numbers = [read_cell_text(row, number_slot) for row in rows]
+    matcher = _ResidentMatcher(opened, names, numbers)
+
     matches = []
-    for row, called, written in zip(rows, names, numbers, strict=True):
-        people, reason = roll.find_candidates(called, written, read_cell_text(row, door))
+    for row, name, number in zip(rows, names, numbers, strict=True):
+        people, reason = matcher.find_candidates(name, number, read_cell_text(row, door_slot))
         match = RowMatch(
-            row, identity_numbers.mask_identity_numbers_in_text(called), reason=reason if people else "absent"
+            row, identity_numbers.mask_identity_numbers_in_text(name), reason=reason if people else "absent"
         )
         if people and not reason:
             match.person = people[0]
         elif people:
             match.candidates = people[:MOST_CANDIDATES]
             answer = opened.answers.get(f"row:{row.number}", "")
-            match.person = next((one for one in match.candidates if str(one.uuid) == answer), None)
+            match.person = next((person for person in match.candidates if str(person.uuid) == answer), None)
             match.answered = match.person is not None or answer == NOBODY
             match.reason = "absent" if answer == NOBODY else reason
+
         if match.person and match.person.left_on and match.person.left_on <= opened.day:
             match.reason = "left"
+
         matches.append(match)
+
     return matches

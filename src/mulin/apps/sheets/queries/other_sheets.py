@@ -39,38 +39,42 @@ def open_other_sheet(first: OpenForm, setup: FormSetup) -> OpenForm | None:
     answers = {key.removeprefix(prefix): answer for key, answer in first.answers.items() if key.startswith(prefix)}
     with catch_refusal():
         form = parse_form_file(first.data, setup, first.viewer)
-        other = replace(first, form=form, setup=setup, answers=answers, is_other_sheet=True)
-        return other if other.layout else None
+        other_sheet = replace(first, form=form, setup=setup, answers=answers, is_other_sheet=True)
+        return other_sheet if other_sheet.layout else None
     return None
 
 
 def open_other_sheets(first: OpenForm) -> list[OpenForm]:
     """Open the further sheets that are filled, in the order of the file."""
     setups = [first.setup.others[name] for name in list_other_sheet_names(first) if name in first.setup.others]
-    return [other for setup in setups if (other := open_other_sheet(first, setup))]
+    return [other_sheet for setup in setups if (other_sheet := open_other_sheet(first, setup))]
 
 
 def plan_other_sheets(first: OpenForm, *, log: bool = False) -> list[PlannedSheet]:
     """Compute the values for each further sheet."""
-    return [PlannedSheet(other, compute_form_fill_values(other, log=log)) for other in open_other_sheets(first)]
+    return [
+        PlannedSheet(other_sheet, compute_form_fill_values(other_sheet, log=log))
+        for other_sheet in open_other_sheets(first)
+    ]
 
 
 def propose_other_sheet(first: OpenForm, name: str) -> OpenForm | None:
     """Open a further sheet with the setup that its own title and headings suggest."""
-    other = open_other_sheet(first, FormSetup(sheet=name))
-    return other and replace(other, setup=propose_form_setup(other, other.form.title or name))
+    other_sheet = open_other_sheet(first, FormSetup(sheet=name))
+    return other_sheet and replace(other_sheet, setup=propose_form_setup(other_sheet, other_sheet.form.title or name))
 
 
 def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
     """Propose the further sheets to fill: the blank ones, unless they repeat another for a different month."""
     tables = first.layout.tables if first.layout else ()
-    seen = {_identify_sheet(first)}
+    seen_sheets = {_identify_sheet(first)}
     setups = {}
     for name in list_other_sheet_names(first):
-        other = propose_other_sheet(first, name) if name in tables else None
-        if other and not other.came_filled and _identify_sheet(other) not in seen:
-            seen.add(_identify_sheet(other))
-            setups[name] = other.setup
+        other_sheet = propose_other_sheet(first, name) if name in tables else None
+        if other_sheet and not other_sheet.came_filled and _identify_sheet(other_sheet) not in seen_sheets:
+            seen_sheets.add(_identify_sheet(other_sheet))
+            setups[name] = other_sheet.setup
+
     return setups
 
 

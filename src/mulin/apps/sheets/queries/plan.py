@@ -47,8 +47,8 @@ class CellDifference:
 
     line: PlannedRow
     slot: Slot
-    theirs: object
-    ours: object
+    theirs: object  # the value in the sheet
+    ours: object  # the value from the roll
 
 
 @dataclass
@@ -90,12 +90,14 @@ class FillPlan:
     @property
     def people(self) -> list[UUID]:
         """Return the uuids of everybody whose data the filled file discloses."""
-        return list(dict.fromkeys(one for line in self.lines for one in line.item.people))
+        return list(dict.fromkeys(person_uuid for line in self.lines for person_uuid in line.item.people))
 
     @property
     def new_codes(self) -> dict[tuple[str, str], FormattedValue]:
         """Return the codes that were guessed and are not yet confirmed."""
-        return {key: spelt for key, spelt in self.codes.items() if spelt.asks and spelt.value is not None}
+        return {
+            key: formatted for key, formatted in self.codes.items() if formatted.asks and formatted.value is not None
+        }
 
 
 class CellFormatter:
@@ -108,11 +110,14 @@ class CellFormatter:
         self.withheld = list_withheld_form_fields(opened)
         self.nothing = (opened.layout.nothing if opened.layout else "") or None
         columns = opened.source.columns if opened.source else ()
-        self.optional = {FACT + one.key for one in columns if one.optional}
-        self.private = {one.key for one in columns if one.private}
+        self.optional = {FACT + column.key for column in columns if column.optional}
+        self.private = {column.key for column in columns if column.private}
         self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
+
         # Columns that share out one fact, as 男 and 女 do, are ticked.
-        tests = [(slot, one.fact) for slot in opened.slots if (one := opened.setup.get(slot)).source.startswith(IS)]
+        tests = [
+            (slot, column.fact) for slot in opened.slots if (column := opened.setup.get(slot)).source.startswith(IS)
+        ]
         shared = Counter(fact for _slot, fact in tests)
         self.ticked = {slot.key for slot, fact in tests if shared[fact] > 1 and not slot.choices}
 
@@ -120,8 +125,8 @@ class CellFormatter:
         """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
         assignment = self.opened.setup.get(slot)
         if assignment.source == TYPED:
-            boxes = slot.blank is not None and slot.blank.kind == "boxes"
-            return [assignment.text] if boxes else value_formats.parse_typed_cell_value(assignment.text)
+            has_boxes = slot.blank is not None and slot.blank.kind == "boxes"
+            return [assignment.text] if has_boxes else value_formats.parse_typed_cell_value(assignment.text)
         constants: dict[str, WrittenValue] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
         return constants.get(assignment.source)
 
@@ -136,8 +141,8 @@ class CellFormatter:
         if answer is not None:
             return self._format_door_answer(slot, answer)
 
-        reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
-        if not reads or slot.key in self.withheld:
+        reads_roll = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
+        if not reads_roll or slot.key in self.withheld:
             return self.get_constant_value(slot)
 
         value = self._read_value(item, slot)
@@ -148,16 +153,18 @@ class CellFormatter:
             return "√" if value else None
         if assignment.fact == "birth_date" and value and slot.heads and slot.heads[-1] in DAY_PARTS:
             return _extract_date_part(value, slot.heads[-1])
+
         is_yes_no = fact is not None and fact.type == FactType.YES_NO and not self.opened.source
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
         title = get_fact_word(fact).label if fact and is_yes_no else ""
-        spelt = value_formats.format_value_for_form_field(
+        formatted = value_formats.format_value_for_form_field(
             _strip_preprinted_place_suffix(value, slot), slot, assignment, title=title, notes=self.notes
         )
+
         if report:
-            self._record_new_code_or_missing_value(item, slot, value, spelt, is_yes_no=is_yes_no)
-        return spelt.value
+            self._record_new_code_or_missing_value(item, slot, value, formatted, is_yes_no=is_yes_no)
+        return formatted.value
 
     def _read_value(self, item: RowSubject, slot: Slot) -> Value:
         """Return as much of a value as the field is to show: masked, as an age band, or without its entrance."""
@@ -169,6 +176,7 @@ class CellFormatter:
             value = self._get_mask(assignment.fact)(value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
             value = find_age_band(value, slot.choices) or value
+
         return value
 
     @cached_property
@@ -193,10 +201,10 @@ class CellFormatter:
         return self.opened.setup.get(slot).fact in self.private
 
     def _record_new_code_or_missing_value(
-        self, item: RowSubject, slot: Slot, value: Value, spelt: FormattedValue, *, is_yes_no: bool
+        self, item: RowSubject, slot: Slot, value: Value, formatted: FormattedValue, *, is_yes_no: bool
     ) -> None:
-        if spelt.word:
-            self.plan.codes[slot.key, spelt.word] = spelt
+        if formatted.word:
+            self.plan.codes[slot.key, formatted.word] = formatted
         elif value is None and is_yes_no:
             self.plan.unrecorded[slot.key] += not (slot.column and slot.column.tick) and not slot.blank
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional:
@@ -219,8 +227,9 @@ class CellFormatter:
         """Mask a value for the web page; identity, phone and account numbers are whole only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
         fact = self.opened.catalogue.get(key)
-        hidden = key in self.private if self.opened.source else fact is not None and fact.is_masked_on_pages
-        if hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
+        is_hidden = key in self.private if self.opened.source else fact is not None and fact.is_masked_on_pages
+
+        if is_hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
             return self._get_mask(key)(value)
         if not isinstance(value, str):
             return value

@@ -39,7 +39,7 @@ def compute_form_fill_values(
     plan = FillPlan()
     speller = CellFormatter(opened, plan)
     plan.blanks = speller.get_blank_values()
-    with catch_refusal() as tried:
+    with catch_refusal() as attempt:
         if opened.setup.mode == RowMode.ONE:
             plan_forms_for_residents(speller, log=log)
         elif opened.setup.mode == RowMode.COUNTS:
@@ -52,8 +52,10 @@ def compute_form_fill_values(
             _compute_prefilled_row_values(speller, log=log)
         else:
             _compute_resident_list_values(speller, reported, log=log)
+
         check_plan_for_sense(opened, plan)
-    plan.refusal = tried.why
+
+    plan.refusal = attempt.why
     return plan
 
 
@@ -63,18 +65,22 @@ def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Per
     selection = speller.opened.selection
     if selection is None:
         raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
-    reads = any(one.fact or one.source == MARKS for one in map(opened.setup.get, opened.slots))
-    require(reads, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
+
+    reads_roll = any(
+        assignment.fact or assignment.source == MARKS for assignment in map(opened.setup.get, opened.slots)
+    )
+    require(reads_roll, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
     people = reported
     if people is None:
-        result = selection.run(opened.viewer, opened.now)
-        people = list(result.people)
-        plan.who = result.describe()
-        plan.count = SelectionCount(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
+        selected = selection.run(opened.viewer, opened.now)
+        people = list(selected.people)
+        plan.who = selected.describe()
+        plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
+
     columns = list_writable_columns(opened)
-    found = row_subjects.load_person_or_household_rows(opened, people, log=log, whole=reported is not None)
-    placed = assign_rows_to_sections(opened, plan, found)
-    plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placed]
+    subjects = row_subjects.load_person_or_household_rows(opened, people, log=log, whole=reported is not None)
+    placements = assign_rows_to_sections(opened, plan, subjects)
+    plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placements]
 
 
 def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *, known: bool) -> None:
@@ -82,45 +88,59 @@ def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *
     opened = speller.opened
     line = PlannedRow(item, row=row.number)
     for slot in list_writable_columns(opened):
-        number = slot.column.number if slot.column else 0
+        column_number = slot.column.number if slot.column else 0
         assignment = opened.setup.get(slot)
-        if number in row.open and assignment.source == BY_ROW:
-            answer = opened.answers.get(f"cell:{row.number}:{number}")
+        if column_number in row.open and assignment.source == BY_ROW:
+            answer = opened.answers.get(f"cell:{row.number}:{column_number}")
             line.cells[slot.key] = answer if answer in slot.choices else speller.format_slot_value(item, slot)
-        elif number in row.open and known:
+        elif column_number in row.open and known:
             line.cells[slot.key] = speller.format_slot_value(item, slot)
-        elif known and assignment.fact and (theirs := row.values.get(number)) not in {None, "", speller.nothing}:
-            ours = speller.format_slot_value(item, slot, report=False)
-            coded = slot.column.codes.get(str(ours), ours) if slot.column else ours
-            same = any(value_formats.matches_resident_roll_value(theirs, one, assignment.fact) for one in (ours, coded))
-            if ours not in (None, speller.nothing) and not same:
-                speller.plan.differences.append(CellDifference(line, slot, theirs, ours))
+        elif (
+            known
+            and assignment.fact
+            and (sheet_value := row.values.get(column_number)) not in {None, "", speller.nothing}
+        ):
+            roll_value = speller.format_slot_value(item, slot, report=False)
+            coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
+            is_same = any(
+                value_formats.matches_resident_roll_value(sheet_value, value, assignment.fact)
+                for value in (roll_value, coded_value)
+            )
+            if roll_value not in (None, speller.nothing) and not is_same:
+                speller.plan.differences.append(CellDifference(line, slot, sheet_value, roll_value))
+
     speller.plan.lines.append(line)
 
 
 def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
     opened = speller.opened
     plan = speller.plan
-    named = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
+    name_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     rows = opened.layout.rows if opened.layout else ()
-    if opened.setup.is_submission and not named:
+    if opened.setup.is_submission and not name_slot:
         plan.lines = [PlannedRow(RowSubject("", ""), row=row.number) for row in rows]
         return
 
-    require(named, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
-    number = opened.find_column_by_source(FACT + "id_number")
+    require(name_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
+    number_slot = opened.find_column_by_source(FACT + "id_number")
     require(
-        any(matching.read_cell_text(row, slot) for row in rows for slot in (named, number)),
+        any(matching.read_cell_text(row, slot) for row in rows for slot in (name_slot, number_slot)),
         _("表中各行已有内容，但没有姓名。请在“人员和日期”中勾选“清除表中原有的名单或数据”，或删除这些内容后重新上传。"),
     )
+
     plan.matches = matching.match_rows_to_residents(opened)
     plan.who = _("表中已有人员，仅补全空白")
-    here = list({one.person: None for one in plan.matches if one.person and one.reason != "left"})
-    found = dict(zip(here, row_subjects.load_person_rows(opened, here, log=log), strict=True))
+
+    present_people = list({match.person: None for match in plan.matches if match.person and match.reason != "left"})
+    subject_by_person = dict(
+        zip(present_people, row_subjects.load_person_rows(opened, present_people, log=log), strict=True)
+    )
     for match in plan.matches:
-        item = found.get(match.person) if match.person else None
-        unknown = row_subjects.build_empty_row_for_person(match.person) if match.person else RowSubject(match.name, "")
-        _complete_existing_row(speller, match.row, item or unknown, known=item is not None)
+        item = subject_by_person.get(match.person) if match.person else None
+        empty_subject = (
+            row_subjects.build_empty_row_for_person(match.person) if match.person else RowSubject(match.name, "")
+        )
+        _complete_existing_row(speller, match.row, item or empty_subject, known=item is not None)
 
     if opened.setup.update_rows:
         plan_list_update(speller, log=log)
@@ -132,23 +152,25 @@ def _compute_record_list_values(speller: CellFormatter) -> None:
     source = speller.opened.source
     if source is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
+
     if not opened.has_rows or opened.layout is None:
         require(not (opened.layout and opened.layout.parts), describe_ambiguous_form_sections(opened))
-        span = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
-        plan.who = _("%(what)s，%(first)s 至 %(last)s") % span
+        placeholders = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
+        plan.who = _("%(what)s，%(first)s 至 %(last)s") % placeholders
         plan.lines = [
             speller.build_planned_row(item, list_writable_columns(opened))
             for item in row_subjects.load_non_resident_record_rows(opened)
         ]
         return
-    slot = opened.find_column_by_source(FACT + source.key)
-    require(slot, _("表中已有内容，但未识别到编号列。请在“调整各列”中指定。"))
-    keys = [matching.read_cell_text(row, slot) for row in opened.layout.rows]
-    loaded = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
-    found = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in loaded}
+
+    key_slot = opened.find_column_by_source(FACT + source.key)
+    require(key_slot, _("表中已有内容，但未识别到编号列。请在“调整各列”中指定。"))
+    keys = [matching.read_cell_text(row, key_slot) for row in opened.layout.rows]
+    records = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
+    record_by_key = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in records}
     plan.who = _("表中已有编号，仅补全空白")
     for row, key in zip(opened.layout.rows, keys, strict=True):
-        item = found.get(_normalize_record_key(key))
+        item = record_by_key.get(_normalize_record_key(key))
         plan.not_found += [] if item else [(row.number, key)]
         _complete_existing_row(speller, row, item or RowSubject(key, ""), known=item is not None)
 

@@ -87,33 +87,38 @@ def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes
     return keys
 
 
-def _convert_resident_value_for_form(fact: Fact, raw: Mapping[str, facts.Value]) -> Value:
-    value = raw[fact.key]
-    if value is None and fact.key.endswith(DETAIL) and not raw[fact.key.removesuffix(DETAIL)]:
+def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts.Value]) -> Value:
+    value = roll_values[fact.key]
+    if value is None and fact.key.endswith(DETAIL) and not roll_values[fact.key.removesuffix(DETAIL)]:
         return NotRecorded()
     if not isinstance(value, str) or fact.verbatim:
         return value
-    choice = next((one for one in fact.choices if one.code == value), None)
+    choice = next((candidate for candidate in fact.choices if candidate.code == value), None)
     return Word(choice.spellings[0], choice.spellings) if choice else Word(value)
 
 
 def _map_data_sources_to_values(
-    opened: OpenForm, sources: Collection[str], raw: Mapping[str, facts.Value]
+    opened: OpenForm, sources: Collection[str], roll_values: Mapping[str, facts.Value]
 ) -> dict[str, Value]:
     values: dict[str, Value] = {}
     for source in sources:
         fact = opened.catalogue.get(source.partition(":")[2])
         if source == MARKS:
-            values[source] = tuple(get_fact_word(one) for key, one in opened.catalogue.items() if raw.get(key) is True)
+            values[source] = tuple(
+                get_fact_word(tag) for key, tag in opened.catalogue.items() if roll_values.get(key) is True
+            )
         elif fact and source.startswith(FACT):
-            values[source] = _convert_resident_value_for_form(fact, raw)
+            values[source] = _convert_resident_value_for_form(fact, roll_values)
         elif fact and source.startswith(OR_NO):
-            values[source] = bool(raw[fact.key])
+            values[source] = bool(roll_values[fact.key])
         elif source.startswith(IS):
             condition = facts.Condition.from_text(source.removeprefix(IS))
             values[source] = (
-                None if raw[condition.key] is None else is_value_within_condition(condition, raw[condition.key])
+                None
+                if roll_values[condition.key] is None
+                else is_value_within_condition(condition, roll_values[condition.key])
             )
+
     return values
 
 
@@ -127,20 +132,25 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
             some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
         )
 
-    own = load_facts(people, FACT, OR_NO, IS)
+    own_values = load_facts(people, FACT, OR_NO, IS)
     items = [build_empty_row_for_person(person) for person in people]
     for person, item in zip(people, items, strict=True):
-        item.values = _map_data_sources_to_values(opened, sources, own[person.pk])
-    if of_heads := [source for source in sources if source.startswith(HEAD)]:
-        homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
-        heads = {one.pk: home.head for home in homes if home.has_head for one in home.chosen}
-        theirs = load_facts(set(heads.values()), HEAD)
+        item.values = _map_data_sources_to_values(opened, sources, own_values[person.pk])
+
+    if head_sources := [source for source in sources if source.startswith(HEAD)]:
+        households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
+        head_by_member = {
+            member.pk: household.head for household in households if household.has_head for member in household.chosen
+        }
+        head_values = load_facts(set(head_by_member.values()), HEAD)
         for person, item in zip(people, items, strict=True):
-            if head := heads.get(person.pk):
+            if head := head_by_member.get(person.pk):
                 item.people += (head.uuid,)
                 item.values |= {
-                    one: _convert_resident_value_for_form(opened.catalogue[one.removeprefix(HEAD)], theirs[head.pk])
-                    for one in of_heads
+                    source: _convert_resident_value_for_form(
+                        opened.catalogue[source.removeprefix(HEAD)], head_values[head.pk]
+                    )
+                    for source in head_sources
                 }
     return items
 
@@ -150,46 +160,60 @@ def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) 
     sources = [source for source in _list_form_data_sources(opened) if source.startswith(MEMBER)]
     own_sources = {source: source.replace(MEMBER, FACT) for source in sources}
     keys = _list_needed_fact_keys(opened, own_sources.values(), FACT)
-    raw = facts.load_fact_values(
+    roll_values = facts.load_fact_values(
         members, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
 
     items = [build_empty_row_for_person(member) for member in members]
     for member, item in zip(members, items, strict=True):
-        values = _map_data_sources_to_values(opened, own_sources.values(), raw[member.pk])
-        item.values = {source: values.get(own) for source, own in own_sources.items()}
+        values = _map_data_sources_to_values(opened, own_sources.values(), roll_values[member.pk])
+        item.values = {source: values.get(own_source) for source, own_source in own_sources.items()}
     return items
 
 
 def group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
     """Return the households of these people in the order of the roll."""
-    homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
+    households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
     return sorted(
-        homes, key=lambda home: (get_community_path(home.head.place_path), min(one.pk for one in home.members))
+        households,
+        key=lambda household: (
+            get_community_path(household.head.place_path),
+            min(member.pk for member in household.members),
+        ),
     )
 
 
 def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return a row for each household of these people, with its head's details and the marks of any member."""
-    homes = group_by_household(opened, people)
+    households = group_by_household(opened, people)
     sources = _list_form_data_sources(opened)
-    own = {one: one.replace(HEAD, FACT) for one in sources if one == MARKS or one.startswith((FACT, HEAD, OR_NO, IS))}
-    keys = _list_needed_fact_keys(opened, own.values(), FACT, OR_NO, IS)
-    raw = facts.load_household_values(
-        homes, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
+    own_sources = {
+        source: source.replace(HEAD, FACT)
+        for source in sources
+        if source == MARKS or source.startswith((FACT, HEAD, OR_NO, IS))
+    }
+    keys = _list_needed_fact_keys(opened, own_sources.values(), FACT, OR_NO, IS)
+    roll_values = facts.load_household_values(
+        households, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
+
     items = []
-    for number, home in enumerate(homes, 1):
-        known = raw[home.head.pk]
-        if not home.has_head:  # the first member's name and number must not pass for the head's
-            known = {
-                key: one if key in _HOUSEHOLD_FACTS or isinstance(one, bool) else None for key, one in known.items()
+    for number, household in enumerate(households, 1):
+        household_values = roll_values[household.head.pk]
+        if not household.has_head:  # the first member's name and number must not pass for the head's
+            household_values = {
+                key: value if key in _HOUSEHOLD_FACTS or isinstance(value, bool) else None
+                for key, value in household_values.items()
             }
-        values = _map_data_sources_to_values(opened, own.values(), known)
-        item = build_empty_row_for_person(home.head)
-        item.values = {source: values.get(one) for source, one in own.items()} | {HOUSEHOLD_SERIAL: number}
-        item.people = tuple(one.uuid for one in home.members)
+
+        values = _map_data_sources_to_values(opened, own_sources.values(), household_values)
+        item = build_empty_row_for_person(household.head)
+        item.values = {source: values.get(own_source) for source, own_source in own_sources.items()} | {
+            HOUSEHOLD_SERIAL: number
+        }
+        item.people = tuple(member.uuid for member in household.members)
         items.append(item)
+
     return items
 
 
@@ -204,18 +228,20 @@ def load_person_or_household_rows(
         return load_household_rows(opened, people, log=log)
     if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
         return load_person_rows(opened, sort_in_roll_order(people), log=log)
+
     everybody = opened.setup.mode == RowMode.MEMBERS and not whole
     homes = [home.members if everybody else home.chosen for home in group_by_household(opened, people)]
     items = load_person_rows(opened, [one for members in homes for one in members], log=log)
     for item, number in zip(items, (n for n, members in enumerate(homes, 1) for _one in members), strict=True):
         item.values[HOUSEHOLD_SERIAL] = number
+
     return items
 
 
 def get_form_period_start(opened: OpenForm) -> date:
     """Return the first day of the period that a form covers: as chosen, else the first of the month."""
-    chosen = opened.setup.first_day
-    return date.fromisoformat(chosen) if chosen else opened.day.replace(day=1)
+    chosen_day = opened.setup.first_day
+    return date.fromisoformat(chosen_day) if chosen_day else opened.day.replace(day=1)
 
 
 def load_non_resident_record_rows(opened: OpenForm, keys: Collection[str] | None = None) -> list[RowSubject]:

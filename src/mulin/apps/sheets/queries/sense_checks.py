@@ -1,4 +1,4 @@
-"""Checking a planned file for sense. What Mulin would write wrongly stays empty, and every finding is a question."""
+"""Plausibility checks of a planned file. A doubtful value is left empty, and each finding becomes a question."""
 
 from __future__ import annotations
 
@@ -58,8 +58,8 @@ def _is_allowed(slot: Slot, value: object) -> bool:
     if slot.column is None:
         return str(value) in slot.choices
 
-    written = format_value_for_column(slot.column, value)  # type: ignore[arg-type]
-    return written is None or str(written).strip() in {*slot.choices, *slot.column.codes.values()}
+    written_value = format_value_for_column(slot.column, value)  # type: ignore[arg-type]
+    return written_value is None or str(written_value).strip() in {*slot.choices, *slot.column.codes.values()}
 
 
 def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) -> Iterator[str]:
@@ -69,48 +69,53 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, rows: Mapping[int, Row]) 
             continue
 
         values = ((line, _read_final_value(line, slot, rows)) for line in plan.lines)
-        refused = [line for line, value in values if value is not None and not _is_allowed(slot, value)]
-        ours = [line for line in refused if line.is_filled(slot)]
-        theirs = [line for line in refused if not line.is_filled(slot)]
-        for line in ours:
+        refused_lines = [line for line, value in values if value is not None and not _is_allowed(slot, value)]
+        planned_lines = [line for line in refused_lines if line.is_filled(slot)]
+        uploaded_lines = [line for line in refused_lines if not line.is_filled(slot)]
+        for line in planned_lines:
             line.cells[slot.key] = None
 
-        if ours:
+        if planned_lines:
             question = _("%(column)s：内容不在下拉选项中，未填写（%(names)s）。")
-            yield question % {"column": slot.label, "names": _name_lines(ours)}
-        if theirs:
+            yield question % {"column": slot.label, "names": _name_lines(planned_lines)}
+        if uploaded_lines:
             question = _("%(column)s：表中原有内容不在下拉选项中，请核对（%(names)s）。")
-            yield question % {"column": slot.label, "names": _name_lines(theirs)}
+            yield question % {"column": slot.label, "names": _name_lines(uploaded_lines)}
 
 
 def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
-    """Question each figure that exceeds its whole, and leave it out if it is Mulin's."""
+    """Question each figure that exceeds its whole; one that Mulin computed is also left out."""
     layout = opened.layout
     columns = list_columns_or_blanks(opened)
     row_slots = [slot for slot in opened.slots if slot.row]
-    own_rows = (*layout.rows, *layout.total_rows) if layout and not opened.setup.replace_rows else ()
+    uploaded_rows = (*layout.rows, *layout.total_rows) if layout and not opened.setup.replace_rows else ()
     rows: dict[int, Row] = {}
-    for row in own_rows:  # a table in two halves has two rows of one number
-        earlier = rows.get(row.number)
-        rows[row.number] = Row(row.number, {**(earlier.values if earlier else {}), **row.values}, ())
+    for row in uploaded_rows:  # a table in two halves has two rows of one number
+        earlier_row = rows.get(row.number)
+        rows[row.number] = Row(row.number, {**(earlier_row.values if earlier_row else {}), **row.values}, ())
 
-    pairs = []
+    # Each pair is a part's cell and its whole's cell, a cell being a line and a slot.
+    cell_pairs = []
     column_wholes = find_wholes(columns)
     for slot in columns:
         whole = column_wholes.get(slot.key)
         if whole and whole.is_certain and not _counts_households(whole.slot):
-            pairs += [((line, slot), (line, whole.slot)) for line in plan.lines]
+            cell_pairs += [((line, slot), (line, whole.slot)) for line in plan.lines]
 
-    lines = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
+    line_by_slot = dict(zip((slot.key for slot in row_slots), plan.lines, strict=False))
     for key, whole in find_wholes(row_slots).items():
         if whole.is_certain and not _counts_households(whole.slot):
-            pairs += [((lines[key], slot), (lines[whole.slot.key], slot)) for slot in columns if not _is_label(slot)]
+            cell_pairs += [
+                ((line_by_slot[key], slot), (line_by_slot[whole.slot.key], slot))
+                for slot in columns
+                if not _is_label(slot)
+            ]
 
-    for (line, slot), (whole_line, whole_slot) in pairs:
+    for (line, slot), (whole_line, whole_slot) in cell_pairs:
         part = _read_final_value(line, slot, rows)
         total = _read_final_value(whole_line, whole_slot, rows)
         if isinstance(part, int | Decimal) and isinstance(total, int | Decimal) and part > total:
-            names = {
+            placeholders = {
                 "part": _name_cell(line, slot),
                 "whole": _name_cell(whole_line, whole_slot),
                 "n": part,
@@ -119,9 +124,9 @@ def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
             if line.is_filled(slot):
                 line.cells[slot.key] = None
                 line.figures.pop(slot.key, None)
-                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，未填写，请核对。") % names
+                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，未填写，请核对。") % placeholders
             else:
-                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，请核对。") % names
+                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，请核对。") % placeholders
 
 
 def _counts_households(slot: Slot) -> bool:
@@ -138,7 +143,7 @@ def _name_cell(line: PlannedRow, slot: Slot) -> str:
 
 
 def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
-    """Leave out a resident's own details that would stand beside the name of her household's head."""
+    """Leave out a resident's own details that would stand beside the name of the household's head."""
     setup = opened.setup
     if setup.mode == RowMode.HOUSEHOLDS or (
         setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
@@ -196,8 +201,8 @@ def _contradicts_identity_number(line: PlannedRow, slots: Mapping[str, Slot], ro
     named_sexes = [word for word in _SEXES.values() if word in str(values.get("sex"))]
     has_other_sex = len(named_sexes) == 1 and named_sexes != [_SEXES[parse_sex_from_identity_number(number)]]
 
-    born = values.get("birth_date")
-    is_a_day = isinstance(born, date) or re.match(r"(?:19|20)\d\d", str(born))
+    birth_date = values.get("birth_date")
+    is_a_day = isinstance(birth_date, date) or re.match(r"(?:19|20)\d\d", str(birth_date))
     # A spreadsheet stores 1940年10月 as the first of the month.
-    written = born.strftime("%Y-%m") if isinstance(born, date) and born.day == 1 else born
-    return has_other_sex or bool(is_a_day and not matches_resident_roll_value(written, extract_birth_date(number)))
+    written_date = birth_date.strftime("%Y-%m") if isinstance(birth_date, date) and birth_date.day == 1 else birth_date
+    return has_other_sex or bool(is_a_day and not matches_resident_roll_value(written_date, extract_birth_date(number)))

@@ -28,9 +28,11 @@ _INCLUDES_HEAD = re.compile("(?<!不)(?:含|包括)(?:户主|本人|申请人)|�
 
 def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
     """Return the resident that a one-person form is about, if chosen and visible to the viewer."""
-    chosen = parse_uuid(opened.answers.get("person", ""))
-    rows = Person.objects.filter(uuid__in=[chosen] if chosen else [], place_path__startswith=opened.place.path)
-    return gate.filter_visible(rows, opened.viewer, "read").select_related("place").first()
+    person_uuid = parse_uuid(opened.answers.get("person", ""))
+    people = Person.objects.filter(
+        uuid__in=[person_uuid] if person_uuid else [], place_path__startswith=opened.place.path
+    )
+    return gate.filter_visible(people, opened.viewer, "read").select_related("place").first()
 
 
 def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
@@ -38,23 +40,25 @@ def plan_forms_for_residents(speller: CellFormatter, *, log: bool) -> None:
     opened = speller.opened
     plan = speller.plan
     people = _select_people(speller)
-    homes = row_subjects.group_by_household(opened, people)
-    copies = len(homes) if opened.setup.is_about_household else len(people)
-    refusal = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
-    require(copies <= MOST_COPIES, refusal % {"most": MOST_COPIES, "n": copies})
+    households = row_subjects.group_by_household(opened, people)
+    copy_count = len(households) if opened.setup.is_about_household else len(people)
+    message = _("每次最多填写 %(most)s 份，当前为 %(n)s 份。请按网格或其他条件分批填写。")
+    require(copy_count <= MOST_COPIES, message % {"most": MOST_COPIES, "n": copy_count})
 
     if opened.setup.is_about_household:
         items = row_subjects.load_household_rows(opened, people, log=log)
     else:
         items = row_subjects.load_person_rows(opened, people, log=log)
-        homes_by_person = {person: home for home in homes for person in home.chosen}
-        homes = [homes_by_person[person] for person in people]
+        household_by_person = {person: household for household in households for person in household.chosen}
+        households = [household_by_person[person] for person in people]
 
     has_members = any(opened.setup.get(slot).source.startswith(MEMBER) for slot in opened.slots)
-    everybody = list(dict.fromkeys(member for home in homes for member in home.members)) if has_members else []
-    members = dict(zip(everybody, row_subjects.load_member_rows(opened, everybody, log=log), strict=True))
-    for item, home in zip(items, homes, strict=True):
-        plan.lines += _plan_copies(speller, item, _list_members(opened, item, home, members))
+    all_members = (
+        list(dict.fromkeys(member for household in households for member in household.members)) if has_members else []
+    )
+    member_rows = dict(zip(all_members, row_subjects.load_member_rows(opened, all_members, log=log), strict=True))
+    for item, household in zip(items, households, strict=True):
+        plan.lines += _plan_copies(speller, item, _list_members(opened, item, household, member_rows))
 
     plan.blanks = plan.lines[0].cells if plan.lines else {}
     plan.who = plan.who or items[0].label
@@ -64,12 +68,12 @@ def _select_people(speller: CellFormatter) -> list[Person]:
     opened = speller.opened
     selection = opened.selection
     if opened.answers.get(FOR_EACH) and selection is not None:
-        result = selection.run(opened.viewer, opened.now)
-        people = row_subjects.sort_in_roll_order(result.people)
+        selected = selection.run(opened.viewer, opened.now)
+        people = row_subjects.sort_in_roll_order(selected.people)
         require(people, _("没有符合条件的居民，请修改筛选条件。"))
-        speller.plan.who = result.describe()
+        speller.plan.who = selected.describe()
         speller.plan.count = SelectionCount(
-            len(people), result.uncounted.count(), selection.url, selection.uncounted_url
+            len(people), selected.uncounted.count(), selection.url, selection.uncounted_url
         )
         return people
 
@@ -87,16 +91,16 @@ def _list_members(
     is_named_above = home.has_head if setup.is_about_household else setup.uses_source(FACT + "name")
     texts = " ".join((*opened.form.notes, *(slot.hint for slot in opened.slots)))
     is_left_out = is_named_above and not _INCLUDES_HEAD.search(texts)
-    listed = [members[member] for member in home.members if member in members]
-    listed = [member for member in listed if not (is_left_out and member.person == item.person)]
+    listed_members = [members[member] for member in home.members if member in members]
+    listed_members = [member for member in listed_members if not (is_left_out and member.person == item.person)]
 
     # The roll knows only how members are related to the head.
     asks_relation_to_head = any(
         "户主" in slot.label for slot in opened.slots if setup.get(slot).source == MEMBER + "relation"
     )
     if asks_relation_to_head or item.person == home.head:
-        return listed
-    return [replace(member, values={**member.values, MEMBER + "relation": None}) for member in listed]
+        return listed_members
+    return [replace(member, values={**member.values, MEMBER + "relation": None}) for member in listed_members]
 
 
 def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[RowSubject]) -> list[PlannedRow]:
@@ -105,16 +109,16 @@ def _plan_copies(speller: CellFormatter, item: RowSubject, members: Sequence[Row
     member_slots = [slot for slot in opened.slots if opened.setup.get(slot).source.startswith(MEMBER)]
     own_slots = [slot for slot in opened.slots if slot.writable and slot not in member_slots]
     own_cells = speller.build_planned_row(item, own_slots).cells
-    lines = max(map(_get_line, member_slots), default=1)
+    lines_per_copy = max(map(_get_line, member_slots), default=1)
 
     item.people = tuple(dict.fromkeys((*item.people, *(uuid for member in members for uuid in member.people))))
     copies = []
-    for start in range(0, max(1, len(members)), lines):
-        on_copy = members[start : start + lines]
+    for start in range(0, max(1, len(members)), lines_per_copy):
+        copy_members = members[start : start + lines_per_copy]
         cells = {
-            slot.key: speller.format_slot_value(on_copy[_get_line(slot) - 1], slot)
+            slot.key: speller.format_slot_value(copy_members[_get_line(slot) - 1], slot)
             for slot in member_slots
-            if _get_line(slot) <= len(on_copy)
+            if _get_line(slot) <= len(copy_members)
         }
         copies.append(PlannedRow(item, own_cells | cells))
     return copies

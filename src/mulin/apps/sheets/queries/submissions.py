@@ -57,12 +57,18 @@ def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
         heads = [*(column.heads for column in (layout.columns if layout else ())), *(row.heads for row in rows)]
         return Counter(map("/".join, heads))
 
-    wanted = list_labels(blank)
-    given = list_labels(completed)
-    require(wanted & given, _("该文件不是街道下发的表格，请核对。"))
+    expected_labels = list_labels(blank)
+    given_labels = list_labels(completed)
+    require(expected_labels & given_labels, _("该文件不是街道下发的表格，请核对。"))
 
-    names = {"missing": _("、").join(wanted - given) or _("无"), "extra": _("、").join(given - wanted) or _("无")}
-    require(wanted == given, _("栏目与街道下发的表格不一致，无法汇总。缺少：%(missing)s；多出：%(extra)s。") % names)
+    placeholders = {
+        "missing": _("、").join(expected_labels - given_labels) or _("无"),
+        "extra": _("、").join(given_labels - expected_labels) or _("无"),
+    }
+    require(
+        expected_labels == given_labels,
+        _("栏目与街道下发的表格不一致，无法汇总。缺少：%(missing)s；多出：%(extra)s。") % placeholders,
+    )
 
 
 def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
@@ -74,33 +80,39 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
         return _list_submitted_counts(blank, opened, plan)
 
     rows = {row.number: row for row in layout.rows}
-    submitted = []
+    submitted_rows = []
     for line in plan.lines:
         cells = read_row_cells(opened, rows[line.row], line) if line.row else line.cells
         part = find_part_of_row(layout, line.row) if line.row else line.part
-        submitted.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), part=part))
-    return submitted
+        submitted_rows.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), part=part))
+    return submitted_rows
 
 
 def _list_submitted_counts(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> list[PlannedRow]:
     """Return a count table's rows under the numbers that they have in the blank form, or as new ones."""
     layout = opened.layout
-    numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
+    row_numbers = {slot.key: slot.row for slot in blank.slots if slot.row}
     row_slots = [slot for slot in opened.slots if slot.row]
-    submitted = []
+    submitted_rows = []
+
     for slot, row, line in zip(row_slots, list_count_table_rows(layout) if layout else (), plan.lines, strict=True):
         is_total = layout is not None and row in layout.total_rows
-        if slot.key in plan.elsewhere or (is_total and not numbers):
+        if slot.key in plan.elsewhere or (is_total and not row_numbers):
             continue
 
-        held = {*row.values, *row.results, *row.open}
-        typed = {**row.results, **row.values}
-        columns = {"/".join(column.heads): column.number for column in layout.columns} if layout and not numbers else {}
-        columns |= {column.key: column.column.number for column in opened.slots if column.column}
-        cells: dict[str, WrittenValue] = {key: typed.get(number) for key, number in columns.items() if number in held}
+        used_columns = {*row.values, *row.results, *row.open}
+        typed_values = {**row.results, **row.values}
+        column_numbers = (
+            {"/".join(column.heads): column.number for column in layout.columns} if layout and not row_numbers else {}
+        )
+        column_numbers |= {column.key: column.column.number for column in opened.slots if column.column}
+
+        cells: dict[str, WrittenValue] = {
+            key: typed_values.get(number) for key, number in column_numbers.items() if number in used_columns
+        }
         cells |= {key: value for key, value in line.cells.items() if value is not None or opened.setup.replace_rows}
-        submitted.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), numbers.get(slot.key, 0)))
-    return submitted
+        submitted_rows.append(PlannedRow(line.item, _keep_cells_for(blank, cells, plan), row_numbers.get(slot.key, 0)))
+    return submitted_rows
 
 
 def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> dict[str, WrittenValue]:
@@ -112,13 +124,17 @@ def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> d
 
 def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, rows: list[PlannedRow]) -> SubmissionGaps:
     """Count a submission's empty cells, and the residents who meet the office's conditions and are not listed."""
-    wanted = [slot for slot in opened.slots if slot.column and slot.heads and slot.writable]
-    wanted = [slot for slot in wanted if not (slot.column and slot.column.tick) and not _OPTIONAL.search(slot.label)]
-    counts = {slot.label: sum(row.cells.get(slot.key, "") is None for row in rows) for slot in wanted}
+    expected_slots = [slot for slot in opened.slots if slot.column and slot.heads and slot.writable]
+    expected_slots = [
+        slot for slot in expected_slots if not (slot.column and slot.column.tick) and not _OPTIONAL.search(slot.label)
+    ]
+    empty_counts = {slot.label: sum(row.cells.get(slot.key, "") is None for row in rows) for slot in expected_slots}
 
     is_own_list = opened.has_rows and opened.setup.mode != RowMode.SOURCE
     changes = compare_with_previous_list(fill, opened, plan) if is_own_list else None
-    return SubmissionGaps({label: n for label, n in counts.items() if n}, len(changes.new) if changes else 0)
+    return SubmissionGaps(
+        {label: count for label, count in empty_counts.items() if count}, len(changes.new) if changes else 0
+    )
 
 
 def _encode_value(value: object) -> dict[str, str]:
@@ -149,14 +165,14 @@ def parse_figures(text: str) -> list[PlannedRow]:
 
 def encrypt_rows(rows: list[PlannedRow]) -> bytes:
     """Encrypt a list's rows with the server's key, each with the people whom it is about."""
-    stored = [[row.part, [str(uuid) for uuid in row.item.people], row.cells] for row in rows]
-    return encrypt_file(json.dumps(stored, ensure_ascii=False, default=_encode_value).encode())
+    stored_rows = [[row.part, [str(uuid) for uuid in row.item.people], row.cells] for row in rows]
+    return encrypt_file(json.dumps(stored_rows, ensure_ascii=False, default=_encode_value).encode())
 
 
 def decrypt_rows(data: bytes) -> list[PlannedRow] | None:
     """Decrypt the rows of `encrypt_rows`; None if they have been deleted or their key is lost."""
     try:
-        stored = json.loads(decrypt_file(data))
+        stored_rows = json.loads(decrypt_file(data))
     except (OSError, ValueError):
         return None
 
@@ -166,5 +182,5 @@ def decrypt_rows(data: bytes) -> list[PlannedRow] | None:
             {key: _decode_value(value) for key, value in cells.items()},
             part=part,
         )
-        for part, people, cells in stored
+        for part, people, cells in stored_rows
     ]

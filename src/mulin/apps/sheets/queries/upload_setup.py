@@ -32,83 +32,90 @@ class Proposal(NamedTuple):
 def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer: Viewer, now: datetime) -> OpenForm:
     """Parse an upload; if it matches no remembered form, retry with remembered sheets and header rows."""
     setup = FormSetup(head_rows=(head_row, head_row) if head_row else None)
-    first = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, to_local_date(now), viewer, now)
-    if first.layout is None or head_row or initial_setup.find_remembered_form(first, ""):
-        return first
+    opened = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, to_local_date(now), viewer, now)
+    if opened.layout is None or head_row or initial_setup.find_remembered_form(opened, ""):
+        return opened
 
-    stored = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
-    setups = map(FormSetup.from_json, stored)
+    stored_setups = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
+    setups = map(FormSetup.from_json, stored_setups)
     for sheet, rows in dict.fromkeys((setup.sheet, tuple(setup.head_rows or ())) for setup in setups):
-        if (sheet or rows) and sheet in {"", *first.layout.sheets}:
+        if (sheet or rows) and sheet in {"", *opened.layout.sheets}:
             with catch_refusal():
                 setup = FormSetup(sheet=sheet, head_rows=rows or None)
-                other = replace(first, form=parse_form_file(data, setup, viewer), setup=setup)
-                if initial_setup.find_remembered_form(other, ""):
-                    return other
-    return first
+                retried = replace(opened, form=parse_form_file(data, setup, viewer), setup=setup)
+                if initial_setup.find_remembered_form(retried, ""):
+                    return retried
+    return opened
 
 
 def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
     """Propose how to fill an upload; a list that this place has filled before is brought up to date."""
     title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or file_title)[:120]
-    known = initial_setup.find_remembered_form(opened, title)
-    form = known if known and known.title_key == strip_dates_from_title(title) else None
-    last = initial_setup.list_completed_form_fills(form, opened.place).first()
-    is_own_list = bool(form and last and (form.blank or FormSetup.from_json(last.setup).update_rows))
+    similar_form = initial_setup.find_remembered_form(opened, title)
+    form = similar_form if similar_form and similar_form.title_key == strip_dates_from_title(title) else None
+    last_fill = initial_setup.list_completed_form_fills(form, opened.place).first()
+    is_own_list = bool(form and last_fill and (form.blank or FormSetup.from_json(last_fill.setup).update_rows))
 
-    if known:
-        opened = _apply_remembered_setup(opened, known, title, last)
+    if similar_form:
+        opened = _apply_remembered_setup(opened, similar_form, title, last_fill)
     else:
         opened = replace(opened, setup=initial_setup.propose_form_setup(opened, title))
         opened = replace(opened, setup=replace(opened.setup, others=other_sheets.propose_other_setups(opened)))
 
-    if last is None and opened.came_filled and (last := _find_last_fill_by_title(title, opened.place)):
-        opened = _take_over_selection(opened, FormSetup.from_json(last.setup))
+    if last_fill is None and opened.came_filled and (last_fill := _find_last_fill_by_title(title, opened.place)):
+        opened = _take_over_selection(opened, FormSetup.from_json(last_fill.setup))
         is_own_list = True
 
-    opened = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last, opened.now))
+    opened = replace(opened, day=initial_setup.propose_next_reference_date(opened.form.day, last_fill, opened.now))
     if is_own_list or is_stored_blank:
-        others = {
-            other.setup.sheet: _follow_last_fill(other, last, is_stored_blank=is_stored_blank)
-            for other in other_sheets.open_other_sheets(opened)
+        other_setups = {
+            other_sheet.setup.sheet: _follow_last_fill(other_sheet, last_fill, is_stored_blank=is_stored_blank)
+            for other_sheet in other_sheets.open_other_sheets(opened)
         }
-        setup = _follow_last_fill(opened, last, is_stored_blank=is_stored_blank)
-        opened = replace(opened, setup=replace(setup, others=others))
+        setup = _follow_last_fill(opened, last_fill, is_stored_blank=is_stored_blank)
+        opened = replace(opened, setup=replace(setup, others=other_setups))
     return Proposal(opened, title, form)
 
 
 def _find_last_fill_by_title(title: str, place: Place) -> Fill | None:
-    """Return the place's last fill of a blank form with this title; a worker may have added columns to her copy."""
+    """Return the place's last fill of a blank form with this title; a worker may have added columns to the copy."""
     forms = RememberedForm.objects.filter(title_key=strip_dates_from_title(title)).exclude(blank=b"")
     fills = Fill.objects.filter(form__in=forms, place=place, done_at__isnull=False)
     return fills.defer("file").order_by("-done_at", "-pk").first()
 
 
-def _take_over_selection(opened: OpenForm, last: FormSetup) -> OpenForm:
-    if last.mode not in LISTS or opened.setup.mode not in LISTS:
+def _take_over_selection(opened: OpenForm, last_setup: FormSetup) -> OpenForm:
+    if last_setup.mode not in LISTS or opened.setup.mode not in LISTS:
         return opened
 
-    slots = {key: last.slots.get(key, assignment) for key, assignment in opened.setup.slots.items()}
-    taken = {"mode": last.mode, "query": last.query, "recipient": last.recipient, "purpose": last.purpose}
-    return replace(opened, setup=replace(opened.setup, slots=slots, **taken))  # type: ignore[arg-type]
+    slots = {key: last_setup.slots.get(key, assignment) for key, assignment in opened.setup.slots.items()}
+    taken_fields = {
+        "mode": last_setup.mode,
+        "query": last_setup.query,
+        "recipient": last_setup.recipient,
+        "purpose": last_setup.purpose,
+    }
+    return replace(opened, setup=replace(opened.setup, slots=slots, **taken_fields))  # type: ignore[arg-type]
 
 
-def _follow_last_fill(opened: OpenForm, last: Fill | None, *, is_stored_blank: bool) -> FormSetup:
+def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> FormSetup:
     """Return the setup of a sheet that comes from an earlier month: its list is updated, and its title follows."""
     setup = opened.setup
     is_update = opened.came_filled and setup.mode in LISTS and setup.query is not None
     if is_update:
         setup = replace(setup, update_rows=True, replace_rows=False)
+
     if opened.layout and (is_update or is_stored_blank):
         setup = replace(
-            setup, title=initial_setup.propose_title(opened.form.title, opened.day, last, is_update=is_update)
+            setup, title=initial_setup.propose_title(opened.form.title, opened.day, last_fill, is_update=is_update)
         )
+
     return setup
 
 
-def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last: Fill | None) -> OpenForm:
+def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, last_fill: Fill | None) -> OpenForm:
     """Apply a form's saved setup; if the title differs, keep only its columns, not its selection or recipient."""
-    setup = FormSetup.from_json(last.setup if last else form.setup)
+    setup = FormSetup.from_json(last_fill.setup if last_fill else form.setup)
     if (opened.layout is None) != (setup.mode == RowMode.ONE) and setup.mode not in {RowMode.SOURCE, RowMode.COUNTS}:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
@@ -117,6 +124,7 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if setup.sheet and setup.sheet != opened.form.sheet:  # another sheet with the same headings lists other people
         setup = replace(setup, query=None)
     setup = replace(_forget_last_month(setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
+
     if came_filled and setup.example_rows:
         examples = [row for row in (opened.layout.rows if opened.layout else ()) if row.number in setup.example_rows]
         setup = replace(setup, checked=setup.checked and not examples, example_rows=None)
@@ -138,8 +146,8 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
 
 def _forget_last_month(setup: FormSetup) -> FormSetup:
     """Return a stored setup without what held for one file or one period only."""
-    others = {name: _forget_last_month(other) for name, other in setup.others.items()}
-    return replace(setup, first_day="", update_rows=False, title="", is_submission=False, others=others)
+    other_setups = {name: _forget_last_month(other_setup) for name, other_setup in setup.others.items()}
+    return replace(setup, first_day="", update_rows=False, title="", is_submission=False, others=other_setups)
 
 
 def propose_completed_form(
@@ -180,5 +188,5 @@ def _find_untouched_examples(blank: OpenForm, opened: OpenForm) -> list[int]:
         return []
 
     example = {column.number: column.example for column in blank.layout.columns if column.example is not None}
-    untouched = [row.number for row in opened.layout.rows if example and dict(row.values) == example]
-    return [*opened.layout.example_rows, *untouched] if untouched else []
+    untouched_rows = [row.number for row in opened.layout.rows if example and dict(row.values) == example]
+    return [*opened.layout.example_rows, *untouched_rows] if untouched_rows else []

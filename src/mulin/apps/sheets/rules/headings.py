@@ -63,10 +63,11 @@ _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 
 def is_about_third_party(slot: Slot) -> bool:
     """Return whether a form field's headings or hint refer to somebody other than the row's resident."""
-    aside = slot.hint if re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint) and "本人" not in slot.hint else ""
+    short_hint = slot.hint if re.fullmatch(r"[（(]?.{2,7}?[）)]?", slot.hint) and "本人" not in slot.hint else ""
+
     if slot.blank and (slot.blank.line or "家庭成员" in "".join(slot.heads[:-1])):
         return True
-    return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, aside))) is not None
+    return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, short_hint))) is not None
 
 
 def _infer_data_source_from_heading(slot: Slot, find: FindFact) -> str:
@@ -104,17 +105,20 @@ def _choose_hukou_source(slot: Slot) -> str:
 def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> str:
     if groups and (heading == "本人" or (heading in DAY_PARTS and find(groups[-1]) == "birth_date")):
         *groups, heading = groups  # 联系方式 / 本人, 出生 / 月
+
     heading = _IN_A_SENTENCE.get(heading, heading)
     spellings = ("".join((*groups[-1:], heading)), heading, _SUBJECTS.sub("", heading.removesuffix("本人")))
     key = next(filter(None, map(find, spellings)), "")
-    if not key and (core := find_core_heading(heading)) and is_main_person_role(core.owner):
-        key = find(core.word)
-    if not key and heading.startswith("户主") and is_fact_of_anybody(of_head := find(heading[2:].removeprefix("的"))):
-        return HEAD + of_head
+
+    if not key and (core_heading := find_core_heading(heading)) and is_main_person_role(core_heading.owner):
+        key = find(core_heading.word)
+    if not key and heading.startswith("户主") and is_fact_of_anybody(head_key := find(heading[2:].removeprefix("的"))):
+        return HEAD + head_key
     if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
         return FACT + "head_name" if key == "name" else HEAD + key
     if is_fact_of_anybody(key) and not all(_NEUTRAL_GROUP.fullmatch(_SUBJECTS.sub("", group)) for group in groups):
         return EMPTY
+
     return FACT + key if key else EMPTY
 
 
@@ -133,56 +137,58 @@ def _get_core_word(slot: Slot) -> str:
     return core.word if core else ""
 
 
-def _read_unknown_owners(slots: Sequence[Slot], read: dict[str, str], find: FindFact) -> dict[str, str]:
+def _read_unknown_owners(slots: Sequence[Slot], sources: dict[str, str], find: FindFact) -> dict[str, str]:
     """Correct the sources of headings with an owner, by which owners have a name of their own in the form."""
-    names = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
-    own_name = next((slot for slot in slots if read[slot.key] == FACT + "name"), None)
-    if own_name is None and FACT + "head_name" not in read.values():
-        own_name = next((slot for slot in names if not is_about_third_party(slot)), None)
+    name_slots = [slot for slot in slots if _get_core_word(slot) == "姓名" and len(slot.heads) == 1]
+    own_name = next((slot for slot in slots if sources[slot.key] == FACT + "name"), None)
+    if own_name is None and FACT + "head_name" not in sources.values():
+        own_name = next((slot for slot in name_slots if not is_about_third_party(slot)), None)
 
     own_owner = _get_owner(own_name) if own_name else ""
-    other_owners = {_get_owner(slot) for slot in names if slot is not own_name} - {"", "户主", own_owner}
-    corrected = dict(read)
+    other_owners = {_get_owner(slot) for slot in name_slots if slot is not own_name} - {"", "户主", own_owner}
+    corrected_sources = dict(sources)
     for slot in slots:
         owner = _get_owner(slot)
         source = FACT + find(_get_core_word(slot))
         if not owner or len(slot.heads) > 1 or is_about_third_party(slot) or source == FACT:
             continue
 
-        is_only_one = source not in corrected.values() and _PERSON_NOUN.fullmatch(owner) and source != FACT + "name"
-        if any(other.endswith(owner) for other in other_owners):
-            corrected[slot.key] = EMPTY
-        elif not read[slot.key] and (owner == own_owner or is_only_one):
-            corrected[slot.key] = source
-    return corrected
+        is_only_one = (
+            source not in corrected_sources.values() and _PERSON_NOUN.fullmatch(owner) and source != FACT + "name"
+        )
+        if any(other_owner.endswith(owner) for other_owner in other_owners):
+            corrected_sources[slot.key] = EMPTY
+        elif not sources[slot.key] and (owner == own_owner or is_only_one):
+            corrected_sources[slot.key] = source
+    return corrected_sources
 
 
-def _propose_birth_date_parts(slots: Sequence[Slot], read: dict[str, str]) -> dict[str, str]:
+def _propose_birth_date_parts(slots: Sequence[Slot], sources: dict[str, str]) -> dict[str, str]:
     """Propose the birth date for bare columns 年 and 月 that follow a resident's age or sex."""
-    if FACT + "birth_date" in read.values():
+    if FACT + "birth_date" in sources.values():
         return {}
 
     for index, slot in enumerate(slots):
-        following = list(
+        date_slots = list(
             takewhile(lambda part: len(part.heads) == 1 and part.heads[0] in DAY_PARTS, slots[index + 1 :])
         )
-        if read[slot.key] in {FACT + "age", FACT + "sex"} and len(following) > 1:
-            return {part.key: FACT + "birth_date" for part in following}
+        if sources[slot.key] in {FACT + "age", FACT + "sex"} and len(date_slots) > 1:
+            return {part.key: FACT + "birth_date" for part in date_slots}
     return {}
 
 
 def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
     """Propose each form field's data source; a bare "phone" after another person's name is theirs, left empty."""
-    read = {slot.key: _infer_data_source_from_heading(slot, find) for slot in slots}
-    read = _read_unknown_owners(slots, read, find)
-    read |= _propose_birth_date_parts(slots, read)
+    sources = {slot.key: _infer_data_source_from_heading(slot, find) for slot in slots}
+    sources = _read_unknown_owners(slots, sources, find)
+    sources |= _propose_birth_date_parts(slots, sources)
 
-    own_name_follows = FACT + "name" in read.values()
+    own_name_follows = FACT + "name" in sources.values()
     proposed: dict[str, str] = {}
-    owner = ""  # of the plain headings that follow: "", "head", "head-again" (after her own details) or "other"
+    owner = ""  # whose the plain headings that follow are: "" (the resident's), "head", "head-again" or "other"
     previous_heading = ""
     for previous, slot in zip((None, *slots), slots, strict=False):
-        source = read[slot.key]
+        source = sources[slot.key]
         heading = slot.heads[-1] if slot.heads else ""
         key = source.removeprefix(FACT)
         if key == "name" and source not in proposed.values():
@@ -193,7 +199,7 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
             source = EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else "head-again"
-        elif _is_home_after_relative(slot, previous) and list(read.values()).count(source) == 1:
+        elif _is_home_after_relative(slot, previous) and list(sources.values()).count(source) == 1:
             owner = ""
         elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
             is_employers = heading == "地址" and _EMPLOYER.fullmatch(previous_heading)
@@ -245,31 +251,37 @@ def is_guess(slot: Slot, previous: Slot | None, proposed: Mapping[str, str]) -> 
 
 def propose_member_sources(slots: Sequence[Slot], find: FindFact, *, of_household: bool) -> dict[str, str]:
     """Propose the members' data for the lines of a small table in a form for one person or household."""
-    lines = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
+    line_slots = [slot for slot in slots if slot.blank and slot.blank.line and slot.writable]
     proposed = {}
-    for slot in lines:
+    for slot in line_slots:
         group = "".join(slot.heads[:-1])
         heading = slot.heads[-1]
-        siblings = [other.heads[-1] for other in lines if other.heads[:-1] == slot.heads[:-1]]
-        is_named_so = _HOUSEHOLD_GROUP.fullmatch(group) and not _THIRD_PARTY_WORDS.search(group.replace("同住人", ""))
-        is_unnamed = group == "其他人员" and (of_household or any(find(other) == "relation" for other in siblings))
-        has_names = any(find(other) == "name" for other in siblings)
+        sibling_headings = [other.heads[-1] for other in line_slots if other.heads[:-1] == slot.heads[:-1]]
+        is_household_group = _HOUSEHOLD_GROUP.fullmatch(group) and not _THIRD_PARTY_WORDS.search(
+            group.replace("同住人", "")
+        )
+        is_implied_household = group == "其他人员" and (
+            of_household or any(find(sibling) == "relation" for sibling in sibling_headings)
+        )
+        has_names = any(find(sibling) == "name" for sibling in sibling_headings)
 
         key = "relation" if _RELATION.fullmatch(heading) else find(heading)
-        if key and has_names and (is_named_so or is_unnamed):
+        if key and has_names and (is_household_group or is_implied_household):
             proposed[slot.key] = MEMBER + key
     return proposed
 
 
 def drop_contacts_of_notice(slots: Sequence[Slot], proposed: Mapping[str, str], title: str) -> dict[str, str]:
     """Leave empty the telephone and address below a notice, which are those of the office that posts it."""
-    contacts = {FACT + "phone", FACT + "address"}
-    keys = {
+    contact_sources = {FACT + "phone", FACT + "address"}
+    footer_keys = {
         slot.key
         for slot in slots
         if _NOTICE.search(title) and slot.blank and not slot.blank.in_table and slot.heads[-1] not in _IN_A_SENTENCE
     }
-    return {key: EMPTY if key in keys and source in contacts else source for key, source in proposed.items()}
+    return {
+        key: EMPTY if key in footer_keys and source in contact_sources else source for key, source in proposed.items()
+    }
 
 
 def propose_contacts_of_emergency_list(slots: Sequence[Slot], title: str) -> dict[str, str]:
@@ -286,7 +298,7 @@ def propose_contacts_of_emergency_list(slots: Sequence[Slot], title: str) -> dic
 
 
 def _propose_emergency_contact(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
-    """Propose the one third party whom the roll knows; a bare "phone" right after her name is hers."""
+    """Propose the emergency contact, the only third party on the roll; a bare "phone" after that name is theirs."""
     proposed = {}
     previous_key = ""
     for slot in slots:
@@ -314,32 +326,39 @@ def _is_heading_about_listed_resident(slot: Slot) -> bool:
 
 def infer_person_or_household_rows(sources: Iterable[str], texts: str) -> RowMode:
     """Return whether a list has one row per person, per household or per household member."""
-    used = set(sources)
-    named = FACT + "name" in used
-    keys = {source.removeprefix(FACT) for source in used}
-    if re.search("[一每]户(?:填写?)?一行", texts) or (not named and "head_name" in keys):
+    used_sources = set(sources)
+    has_name = FACT + "name" in used_sources
+    keys = {source.removeprefix(FACT) for source in used_sources}
+    if re.search("[一每]户(?:填写?)?一行", texts) or (not has_name and "head_name" in keys):
         return RowMode.HOUSEHOLDS
-    by_household = HOUSEHOLD_SERIAL in used or "同一户" in texts or ("head_name" in keys and "成员" in texts)
-    return RowMode.MEMBERS if named and by_household else RowMode.PEOPLE
+    by_household = HOUSEHOLD_SERIAL in used_sources or "同一户" in texts or ("head_name" in keys and "成员" in texts)
+    return RowMode.MEMBERS if has_name and by_household else RowMode.PEOPLE
 
 
 def drop_ambiguous_household_columns(slots: Sequence[Slot], proposed: dict[str, str]) -> dict[str, str]:
     """Leave columns like "disabled?" unfilled in a household list: they may mean its head or any member."""
-    personal = {FACT + key for key in ("mark.disabled", "mark.veteran", "party")}
-    unclear = {slot.key for slot in slots if slot.label.startswith("是否") and proposed.get(slot.key) in personal}
-    return {key: EMPTY if key in unclear else source for key, source in proposed.items()}
+    personal_sources = {FACT + key for key in ("mark.disabled", "mark.veteran", "party")}
+    unclear_keys = {
+        slot.key for slot in slots if slot.label.startswith("是否") and proposed.get(slot.key) in personal_sources
+    }
+    return {key: EMPTY if key in unclear_keys else source for key, source in proposed.items()}
 
 
 def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
     """Propose the data for each field of a form whose rows are records other than residents."""
-    keys = {heading: column.key for column in source.columns for heading in column.headings}
+    key_by_heading = {heading: column.key for column in source.columns for heading in column.headings}
     proposed = {}
     for slot in slots:
         heading = slot.heads[-1] if slot.heads else ""
         spellings = ("".join(slot.heads[-2:]), heading, _OF_THE_SOURCE.sub("", heading))
-        key = None if _ASKS_OTHERWISE.search(slot.printed) else next(filter(None, map(keys.get, spellings)), None)
+        key = (
+            None
+            if _ASKS_OTHERWISE.search(slot.printed)
+            else next(filter(None, map(key_by_heading.get, spellings)), None)
+        )
         if slot.column and slot.column.serial and slot.writable:
             proposed[slot.key] = SERIAL
         elif slot.writable and not slot.row:
             proposed[slot.key] = FACT + key if key else EMPTY
+
     return proposed

@@ -72,24 +72,26 @@ def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition
     for fact in sorted(catalogue, key=lambda fact: fact.type == FactType.YES_NO):
         if fact.criterion and fact.type == FactType.YES_NO:
             names = (
-                re.sub("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$", "", one) for one in fact.headings
+                re.sub("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$", "", heading)
+                for heading in fact.headings
             )
             words |= dict.fromkeys(filter(None, names), Condition(fact.key, ("yes",)))
         elif fact.criterion and fact.key in _COUNTED_BY:
             for choice in fact.choices:
-                names = (one for one in choice.spellings if len(one) > 1 or one in "男女")
-                words |= {one: Condition(fact.key, (choice.code,)) for one in names if not _VAGUE.match(one)}
-    words |= {word: words[meant] for word, meant in _SYNONYMS.items() if meant in words}
-    return dict(sorted(words.items(), key=lambda item: -len(item[0])))
+                names = (spelling for spelling in choice.spellings if len(spelling) > 1 or spelling in "男女")
+                words |= {name: Condition(fact.key, (choice.code,)) for name in names if not _VAGUE.match(name)}
+
+    words |= {word: words[synonym] for word, synonym in _SYNONYMS.items() if synonym in words}
+    return dict(sorted(words.items(), key=lambda entry: -len(entry[0])))
 
 
 def _parse_age_range(text: str) -> tuple[Condition, int] | None:
     for pattern in _AGES:
-        if found := pattern.match(text):
-            ends = {name: int(one) for name, one in found.groupdict().items()}
-            high = ends["under"] - 1 if "under" in ends else ends.get("high")
-            low = ends["over"] + 1 if "over" in ends else ends.get("low")
-            return Condition.between("age", low, high), found.end()
+        if match := pattern.match(text):
+            limits = {name: int(digits) for name, digits in match.groupdict().items()}
+            high = limits["under"] - 1 if "under" in limits else limits.get("high")
+            low = limits["over"] + 1 if "over" in limits else limits.get("low")
+            return Condition.between("age", low, high), match.end()
     return None
 
 
@@ -97,36 +99,39 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
     """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest"."""
     text = re.sub(
         "[一二三四五六七八九十]+(?=周?岁|[-~至到])",
-        lambda found: convert_chinese_numerals(found[0]),
+        lambda numerals: convert_chinese_numerals(numerals[0]),
         "".join(normalize_input(label).split()),
     )
     measure = Measure()
     age_words = []
     while text:
-        word = next((one for one in (*vocabulary, *_AGE_WORDS) if text.startswith(one)), "")
-        if age := _parse_age_range(text):
-            measure = measure.combine_with(Measure((age[0],)))
-            length = age[1]
+        word = next((candidate for candidate in (*vocabulary, *_AGE_WORDS) if text.startswith(candidate)), "")
+        if age_range := _parse_age_range(text):
+            measure = measure.combine_with(Measure((age_range[0],)))
+            length = age_range[1]
         elif word in _AGE_WORDS:
             age_words.append(word)
             length = len(word)
         elif word:
             measure = measure.combine_with(Measure((vocabulary[word],)))
             length = len(word)
-        elif found := (title and _OF_TITLES.match(text)) or _FILLERS.match(text):
-            length = found.end()
-        elif found := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
-            measure = replace(measure, households=found.re is _HOUSEHOLDS)
-            length = found.end()
+        elif match := (title and _OF_TITLES.match(text)) or _FILLERS.match(text):
+            length = match.end()
+        elif match := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
+            measure = replace(measure, households=match.re is _HOUSEHOLDS)
+            length = match.end()
         else:
             return None
+
         text = text[length:]
+
     # A word such as 高龄 implies an age range only when the label states none in figures.
-    if age_words and not any(one.key == "age" for one in measure.conditions):
+    if age_words and not any(condition.key == "age" for condition in measure.conditions):
         measure = measure.combine_with(Measure((Condition.between("age", *_AGE_WORDS[age_words[0]]),)))
-    keys = [one.key for one in measure.conditions if one.key != "age"]
-    either = len(set(keys)) < len(keys) or (len(keys) > 1 and re.search("[/,，／]", label))  # 男女, 低保/残疾
-    return None if either else measure
+
+    keys = [condition.key for condition in measure.conditions if condition.key != "age"]
+    is_either_or = len(set(keys)) < len(keys) or (len(keys) > 1 and re.search("[/,，／]", label))  # 男女, 低保/残疾
+    return None if is_either_or else measure
 
 
 def add_age_unit(label: str) -> str:
@@ -145,7 +150,8 @@ def list_bracketed_qualifiers(printed: str, heads: Sequence[str]) -> list[str]:
     ['不含低保']
     """
     texts = re.findall(r"[(\[【]([^()\[\]【】]+)[)\]】]", "".join(normalize_input(printed).split()))
-    return [one for one in texts if not _HARMLESS.fullmatch(one) and one not in normalize_input("".join(heads))]
+
+    return [text for text in texts if not _HARMLESS.fullmatch(text) and text not in normalize_input("".join(heads))]
 
 
 def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
@@ -177,10 +183,12 @@ def parse_title_conditions(
     text = strip_dates_from_title(title)
     for name in sorted(places, key=len, reverse=True):
         text = text.replace(name, "")
+
     # The office that sends a form names itself first, and need not be a place that Mulin knows.
     for candidate in (text, re.sub("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)", "", text)):
         if (measure := parse_count_table_label(candidate, vocabulary, title=True)) and (measure.conditions or counting):
             return measure.conditions
+
     return (
         ()
         if re.fullmatch(
@@ -202,17 +210,23 @@ def find_age_band(age: int, choices: Sequence[str]) -> str | None:
     """Return the single age band among `choices` that contains an age, or None."""
     measures = [parse_count_table_label(add_age_unit(choice), {}) for choice in choices]
     bands = zip(choices, trim_overlapping_age_bands(measures), strict=True)
-    found = [
+    matching_choices = [
         choice
         for choice, band in bands
         if band and band.conditions and is_value_within_condition(band.conditions[0], age)
     ]
-    return found[0] if len(found) == 1 else None
+    return matching_choices[0] if len(matching_choices) == 1 else None
 
 
 def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
     """Read 60-70岁 as 60 to 69 when another band starts at 70, so that nobody is counted twice."""
-    spans = {one.values[0] for measure in measures if measure for one in measure.conditions if one.key == "age"}
+    spans = {
+        condition.values[0]
+        for measure in measures
+        if measure
+        for condition in measure.conditions
+        if condition.key == "age"
+    }
     starts = {span.partition("..")[0] for span in spans}
 
     def trim_overlapping_band(condition: Condition) -> Condition:

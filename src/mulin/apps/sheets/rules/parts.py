@@ -26,33 +26,37 @@ class Whole(NamedTuple):
 
 def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
     """Return, by key, the whole of each row or column that counts a part; `slots` are in the table's order."""
-    repeats = Counter(slot.heads for slot in slots)
+    heading_counts = Counter(slot.heads for slot in slots)
     wholes: dict[str, Whole] = {}
     for index, slot in enumerate(slots):
-        earlier = [other for other in slots[:index] if other.heads]
-        if not (slot.heads and earlier):
+        earlier_slots = [other for other in slots[:index] if other.heads]
+        if not (slot.heads and earlier_slots):
             continue
 
-        whole = _find_enclosing_row(slot, earlier) if slot.row else _find_marked_whole(slot, earlier, wholes)
-        whole = whole or _find_unmarked_whole(slot, earlier[-1], wholes, is_repeated=repeats[slot.heads] > 1)
+        whole = (
+            _find_enclosing_row(slot, earlier_slots) if slot.row else _find_marked_whole(slot, earlier_slots, wholes)
+        )
+        whole = whole or _find_unmarked_whole(
+            slot, earlier_slots[-1], wholes, is_repeated=heading_counts[slot.heads] > 1
+        )
         if whole:
             wholes[slot.key] = whole
     return wholes
 
 
-def _find_enclosing_row(slot: Slot, earlier: Sequence[Slot]) -> Whole | None:
+def _find_enclosing_row(slot: Slot, earlier_slots: Sequence[Slot]) -> Whole | None:
     """Return the row under which a row is indented or says 其中; its headings begin with that row's."""
-    for other in reversed(earlier):
+    for other in reversed(earlier_slots):
         depth = len(other.heads)
         if depth < len(slot.heads) and slot.heads[:depth] == other.heads:
             return None if labels.GROUP.fullmatch(other.heads[-1]) else Whole(other, depth)
     return None
 
 
-def _find_marked_whole(slot: Slot, earlier: Sequence[Slot], wholes: dict[str, Whole]) -> Whole | None:
+def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[str, Whole]) -> Whole | None:
     """Return the column before one that says 其中, passing over its other parts."""
     level = next((level for level, head in enumerate(slot.heads) if _OF_WHICH.match(head)), None)
-    previous = earlier[-1]
+    previous = earlier_slots[-1]
     if level is None or previous.heads[:level] != slot.heads[:level]:
         return None
 
@@ -63,17 +67,21 @@ def _find_marked_whole(slot: Slot, earlier: Sequence[Slot], wholes: dict[str, Wh
 
 def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
     """Return the whole of a bare 女 or age band that follows 其中：男, or that follows a group such as 党员."""
-    own = slot.heads[-1]
-    before = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
-    pattern = next((pattern for pattern in (_BARE_SEX, _BARE_AGE) if pattern.fullmatch(own)), None)
+    heading = slot.heads[-1]
+    previous_heading = _OF_WHICH.sub("", previous.heads[-1]).lstrip(":")
+    pattern = next((pattern for pattern in (_BARE_SEX, _BARE_AGE) if pattern.fullmatch(heading)), None)
     sibling = wholes.get(previous.key)
     if pattern is None:
         return None
 
-    if sibling and pattern.fullmatch(before) and slot.heads[:-1] == previous.heads[: len(slot.heads) - 1]:
+    if sibling and pattern.fullmatch(previous_heading) and slot.heads[:-1] == previous.heads[: len(slot.heads) - 1]:
         return sibling._replace(shared=len(slot.heads) - 1)
 
-    is_beside_group = not (_POPULATION.fullmatch(before) or _BARE_SEX.fullmatch(before) or _BARE_AGE.fullmatch(before))
+    is_beside_group = not (
+        _POPULATION.fullmatch(previous_heading)
+        or _BARE_SEX.fullmatch(previous_heading)
+        or _BARE_AGE.fullmatch(previous_heading)
+    )
     if pattern is _BARE_SEX and is_beside_group and slot.heads[:-1] == previous.heads[:-1]:
         return Whole(sibling.slot if sibling else previous, len(slot.heads) - 1, is_certain=is_repeated)
     return None

@@ -41,11 +41,11 @@ HOUSEHOLD_SERIAL = "household-serial"
 MARKS = "marks"
 TODAY = "today"
 PLACE = "place"
-FACT = "fact:"  # her own
-HEAD = "head:"  # the head of her household's
+FACT = "fact:"  # the resident's own
+HEAD = "head:"  # that of the head of the resident's household
 MEMBER = "member:"  # that of the household's member on this line of a form for one person
 OR_NO = "or-no:"  # 否 where no mark is recorded
-IS = "is:"  # followed by a condition on sex or age: whether she meets it
+IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
 AS_LABELLED = "as-labelled"
 COUNT = "count:"
 _LOCAL = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
@@ -121,7 +121,7 @@ class FormSetup:
     source: str = ""
     slots: Mapping[str, SlotAssignment] = field(default_factory=dict)
     query: str | None = None
-    wall: bool = False
+    wall: bool = False  # the list will be posted publicly, so values are masked
     replace_rows: bool = False
     recipient: str = ""
     purpose: str = ""
@@ -130,7 +130,7 @@ class FormSetup:
     example_rows: Sequence[int] | None = None
     kind: str = ""
     checked: bool = False
-    first_day: str = ""
+    first_day: str = ""  # of the period that a list of records covers, in ISO format
     update_rows: bool = False
     title: str = ""
     is_submission: bool = False
@@ -181,15 +181,18 @@ class FormSetup:
 
 def list_fillable_form_fields(form: Layout | Document) -> list[Slot]:
     """Return a form's fillable columns, count table rows and blanks; duplicate headings are numbered."""
-    seen: Counter[str] = Counter()
+    key_counts: Counter[str] = Counter()
     slots = []
-    for part in _iter_fields_from_form_layout(form):
+    for raw_slot in _iter_fields_from_form_layout(form):
         # Keys and labels are stored, and a row of people may have been taken for the heads.
         slot = replace(
-            part, key=mask_identity_numbers_in_text(part.key), label=mask_identity_numbers_in_text(part.label)
+            raw_slot,
+            key=mask_identity_numbers_in_text(raw_slot.key),
+            label=mask_identity_numbers_in_text(raw_slot.label),
         )
-        seen[slot.key] += 1
-        slots.append(slot if seen[slot.key] == 1 else replace(slot, key=f"{slot.key}#{seen[slot.key]}"))
+        key_counts[slot.key] += 1
+        slots.append(slot if key_counts[slot.key] == 1 else replace(slot, key=f"{slot.key}#{key_counts[slot.key]}"))
+
     return slots
 
 
@@ -208,6 +211,7 @@ def _iter_fields_from_form_layout(form: Layout | Document) -> Iterator[Slot]:
             key = "row:" + "/".join(row.heads)
             label = " / ".join(row.heads)
             yield Slot(key, row.heads, label, row=row.number, unit=row.unit, printed=row.label)
+
     for blank in form.blanks:
         key = "blank:" + "/".join(blank.heads)
         label = " / ".join(blank.heads)

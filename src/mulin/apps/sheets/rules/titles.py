@@ -46,8 +46,8 @@ def find_title_month(title: str, near: date) -> date | None:
     if parts["year"]:
         return date(int(parts["year"]), month, 1)
 
-    latest = shift_month(near, 2)
-    return date(latest.year - (month > latest.month), month, 1)
+    latest_month = shift_month(near, 2)
+    return date(latest_month.year - (month > latest_month.month), month, 1)
 
 
 def move_title_to_month(title: str, month: date) -> str:
@@ -70,10 +70,11 @@ def move_title_to_month(title: str, month: date) -> str:
         last_day = last_day_of_month(month).day
         numbers["day"] = last_day if int(parts["day"]) >= 28 else int(parts["day"])
 
+    # From right to left, so that the positions of the remaining parts stay valid.
     for name in sorted(parts, key=period.start, reverse=True):
         width = 2 if period.re is _FIGURES or parts[name].startswith("0") else 1
-        written = f"{numbers[name]:0{width}}" if parts[name].isdecimal() else _NUMERALS[numbers[name] - 1]
-        title = title[: period.start(name)] + written + title[period.end(name) :]
+        number_text = f"{numbers[name]:0{width}}" if parts[name].isdecimal() else _NUMERALS[numbers[name] - 1]
+        title = title[: period.start(name)] + number_text + title[period.end(name) :]
     return title
 
 

@@ -65,12 +65,12 @@ def strip_choice_code(choice: str) -> str:
     ['女', '汉族', '户主', '1级', '女']
     """
     text = _normalize_text(choice)
-    found = _CODE_FIRST.fullmatch(text) or _CODE_LAST.fullmatch(text)
-    return found[1] if found and not re.fullmatch(r"\d+[级岁类人]", text) else text
+    match = _CODE_FIRST.fullmatch(text) or _CODE_LAST.fullmatch(text)
+    return match[1] if match and not re.fullmatch(r"\d+[级岁类人]", text) else text
 
 
 def _normalize_for_loose_match(text: str) -> str:
-    return "".join(_NUMERALS.get(sign, sign) for sign in _ENDING.sub("", text).removeprefix("第"))
+    return "".join(_NUMERALS.get(character, character) for character in _ENDING.sub("", text).removeprefix("第"))
 
 
 def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
@@ -82,17 +82,22 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     True
     """
     words = [
-        _normalize_text(one) for one in (word.label, *(one for one in word.spellings if not _NARROWER.fullmatch(one)))
+        _normalize_text(wanted_word)
+        for wanted_word in (
+            word.label,
+            *(wanted_word for wanted_word in word.spellings if not _NARROWER.fullmatch(wanted_word)),
+        )
     ]
     entries = {choice: strip_choice_code(choice) for choice in choices}
-    # Exact label first, then other spellings, then a loose match. An ambiguous level gives no match at all.
-    for wanted, compare in (([words[0]], str), (words, str), (words, _normalize_for_loose_match)):
-        forms = {compare(one) for one in wanted}
-        if found := [choice for choice, text in entries.items() if compare(text) in forms]:
-            return found[0] if len(found) == 1 else None
 
-    sharing = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
-    return sharing[0] if len(sharing) == 1 else None
+    # Exact label first, then other spellings, then a loose match. An ambiguous level gives no match at all.
+    for wanted_words, compare in (([words[0]], str), (words, str), (words, _normalize_for_loose_match)):
+        wanted_forms = {compare(wanted_word) for wanted_word in wanted_words}
+        if matches := [choice for choice, text in entries.items() if compare(text) in wanted_forms]:
+            return matches[0] if len(matches) == 1 else None
+
+    partial_matches = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
+    return partial_matches[0] if len(partial_matches) == 1 else None
 
 
 def has_code_in_example_row(slot: Slot) -> bool:
@@ -104,11 +109,13 @@ def has_code_in_example_row(slot: Slot) -> bool:
 def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
     if word.label in assignment.codes and (code := assignment.codes[word.label]) in (*(slot.choices or [code]), ""):
         return FormattedValue(code or None, word.label)
+
     example = str(slot.column.example or "") if slot.column else ""
     if slot.choices or has_code_in_example_row(slot):
-        found = find_matching_choice(word, slot.choices or [example])
-        plainly = found == word.label and not (slot.column and found in slot.column.codes)
-        return FormattedValue(found) if plainly else FormattedValue(found, word.label, asks=True)
+        choice = find_matching_choice(word, slot.choices or [example])
+        is_plain_label = choice == word.label and not (slot.column and choice in slot.column.codes)
+        return FormattedValue(choice) if is_plain_label else FormattedValue(choice, word.label, asks=True)
+
     said = [*_QUOTED_INSTRUCTION.findall(f"{slot.hint} {notes}"), *([example] if example else [])]
     return FormattedValue(
         next(
@@ -128,15 +135,18 @@ def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value:
 def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
     if not slot.choices:
         return FormattedValue("、".join(word.label for word in words) or None)
+
     if slot.blank and slot.blank.kind == "boxes":
         return FormattedValue(
             [choice for word in words if (choice := find_matching_choice(word, slot.choices))] or None
         )
-    fitting = [word for word in words if find_matching_choice(word, slot.choices)] or list(words)
-    if not fitting:
+
+    fitting_words = [word for word in words if find_matching_choice(word, slot.choices)] or list(words)
+    if not fitting_words:
         return FormattedValue(None)
+
     # A cell holds one entry; which of several marks it names is for the worker to say.
-    word = fitting[0] if len(fitting) == 1 else Word("、".join(word.label for word in fitting))
+    word = fitting_words[0] if len(fitting_words) == 1 else Word("、".join(word.label for word in fitting_words))
     return _format_choice_value_for_form(word, slot, assignment, "")
 
 
@@ -145,16 +155,18 @@ def format_value_for_form_field(
 ) -> FormattedValue:
     """Format a value as a form field expects; `title` serves lists that offer "Party member" instead of "yes"."""
     if isinstance(value, bool):
-        spelt = _format_yes_no(slot, assignment, title, value=value)
+        formatted = _format_yes_no(slot, assignment, title, value=value)
     elif isinstance(value, Word):
-        spelt = _format_choice_value_for_form(value, slot, assignment, notes)
+        formatted = _format_choice_value_for_form(value, slot, assignment, notes)
     elif isinstance(value, tuple):
-        spelt = _format_resident_status_flags(value, slot, assignment)
+        formatted = _format_resident_status_flags(value, slot, assignment)
     else:
         return FormattedValue(None if isinstance(value, NotRecorded) or value == "" else value)
-    if slot.blank and slot.blank.kind == "boxes" and isinstance(spelt.value, str):
-        return FormattedValue([spelt.value], spelt.word, spelt.asks)
-    return spelt
+
+    if slot.blank and slot.blank.kind == "boxes" and isinstance(formatted.value, str):
+        return FormattedValue([formatted.value], formatted.word, formatted.asks)
+
+    return formatted
 
 
 def parse_typed_cell_value(text: str) -> str | Decimal | None:
@@ -191,19 +203,24 @@ def matches_resident_roll_value(theirs: object, ours: object, key: str = "") -> 
     """Return whether a pre-filled cell means the same as the roll's value, however it is spelt."""
     if isinstance(ours, bool):
         return strip_choice_code(str(theirs)) in (YES if ours else NO)
+
     if isinstance(ours, date):
         found = _DAY.match(_normalize_text(str(theirs)))
         parts = zip(found.groups(), (ours.year, ours.month, ours.day), strict=True) if found else None
         return parts is not None and all(part is None or int(part) == own for part, own in parts)
-    one = _normalize_text(str(theirs))
-    other = _normalize_text(str(ours))
-    if is_masked(one):
-        return matches_masked_text(one, other)
+
+    their_text = _normalize_text(str(theirs))
+    our_text = _normalize_text(str(ours))
+    if is_masked(their_text):
+        return matches_masked_text(their_text, our_text)
     if key == "phone":
-        return phone.extract_phone_digits(one) == phone.extract_phone_digits(other)
+        return phone.extract_phone_digits(their_text) == phone.extract_phone_digits(our_text)
     if key in {"address", "door", "building"}:
-        return is_same_address(one, other)
-    return _normalize_for_loose_match(strip_choice_code(one)) == _normalize_for_loose_match(strip_choice_code(other))
+        return is_same_address(their_text, our_text)
+
+    return _normalize_for_loose_match(strip_choice_code(their_text)) == _normalize_for_loose_match(
+        strip_choice_code(our_text)
+    )
 
 
 def is_same_address(theirs: str, ours: str) -> bool:

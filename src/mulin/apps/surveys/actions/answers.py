@@ -65,11 +65,12 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
     today = to_local_date(now)
     if today < survey.opens_on:
         raise Refusal(_("问卷尚未开始，%(day)s起可以作答。") % {"day": format_short_date(survey.opens_on)})
+
     if today > survey.closes_on and door != SurveyAnswer.Door.PAPER:
-        said = _("调查已于%(day)s截止。补录截止前填写的纸质问卷，来源请选“纸质表”。") % {
+        staff_message = _("调查已于%(day)s截止。补录截止前填写的纸质问卷，来源请选“纸质表”。") % {
             "day": format_short_date(survey.closes_on)
         }
-        require(door not in STAFF_CHANNELS, said)
+        require(door not in STAFF_CHANNELS, staff_message)
         raise Refusal(_("本问卷已结束，谢谢您。如有其他意见，可以通过“有事找社区”告诉我们。"))
 
 
@@ -79,33 +80,37 @@ def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[Values, dict[str
         raise Refusal(_("请选择作答人的年龄。"))
     if not 1 <= filled.adults <= MOST_ADULTS:
         raise Refusal(_("家庭人数请填 1 至 %(n)s。") % {"n": MOST_ADULTS})
+
     values: Values = {}
     words: dict[str, str] = {}
-    for asked in survey_queries.list_survey_questions(survey):
-        if not is_question_asked(asked, values):
+    for question in survey_queries.list_survey_questions(survey):
+        if not is_question_asked(question, values):
             continue
-        if asked.kind == TEXT:
-            text = rules.clean_free_text(filled.words.get(asked.key, ""))
+        if question.kind == TEXT:
+            text = rules.clean_free_text(filled.words.get(question.key, ""))
             if text:
-                words[asked.key] = text
-        elif filled.values.get(asked.key):
-            values[asked.key] = list(filled.values[asked.key])
+                words[question.key] = text
+        elif filled.values.get(question.key):
+            values[question.key] = list(filled.values[question.key])
+
     if not values and not words:
         raise Refusal(_("请至少回答一道题。"))
+
     return values, words
 
 
 def _lock_invitation(survey: Survey, code: str) -> Invitation:
     """Lock and return the invitation that a typed code belongs to."""
     # Codes are stored only as MACs; trying the fallback keys keeps printed codes valid after a rotation.
-    keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
-    macs = [codes.compute_code_mac(code, key) for key in keys]
-    found = Invitation.objects.select_for_update().filter(code_mac__in=macs).first() if code.strip() else None
-    if found is None:
+    secret_keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
+    macs = [codes.compute_code_mac(code, key) for key in secret_keys]
+    invitation = Invitation.objects.select_for_update().filter(code_mac__in=macs).first() if code.strip() else None
+
+    if invitation is None:
         raise Refusal(_("问卷码不正确，请核对纸上的八位字符。如果看不清，可以打电话给我们。"))
-    if found.survey_id != survey.pk:
+    if invitation.survey_id != survey.pk:
         raise Refusal(_("这是另一份问卷的问卷码，请核对纸上的问卷名称。"))
-    return found
+    return invitation
 
 
 def record_survey_answer(
@@ -128,15 +133,18 @@ def record_survey_answer(
     `instead` on request; the earlier one remains as history. A repeated form token returns the first result.
     """
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return SurveyAnswer.objects.filter(uuid=earlier).first() if earlier else None
-        public = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
-        survey = next(iter(public), None)
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return SurveyAnswer.objects.filter(uuid=earlier_uuid).first() if earlier_uuid else None
+
+        public_surveys = Survey.objects.select_related("thread").filter(thread__number=number, thread__public=True)
+        survey = next(iter(public_surveys), None)
         if survey is None or (door in STAFF_CHANNELS and not by.can_somewhere(RECORD_PERMISSION)):
             raise Http404
+
         _require_accepting_answers(survey, door, now)
         values, words = _clean_answers(survey, filled)
+
         invitation = None
         if door == SurveyAnswer.Door.OPEN:
             if not survey.open_door:
@@ -150,7 +158,8 @@ def record_survey_answer(
             if door in STAFF_CHANNELS and not by.can(RECORD_PERMISSION, path):
                 raise Http404
             _supersede_earlier_answer(invitation, proxy=proxy, instead=instead and door in STAFF_CHANNELS, now=now)
-        kept = SurveyAnswer.objects.create(
+
+        answer = SurveyAnswer.objects.create(
             survey=survey,
             invitation=invitation,
             door=door,
@@ -166,32 +175,38 @@ def record_survey_answer(
             stack=stack,
             at=now,
         )
-        voice = _record_text_as_voice(survey, kept, words, by=by, now=now, key=key) if filled.reply and words else ""
+
+        voice_number = (
+            _record_text_as_voice(survey, answer, words, by=by, now=now, key=key) if filled.reply and words else ""
+        )
         SurveyWords.objects.bulk_create(
-            SurveyWords(answer=kept, question=q, text=text, voice=voice) for q, text in words.items()
+            SurveyWords(answer=answer, question=question_key, text=text, voice=voice_number)
+            for question_key, text in words.items()
         )
         if invitation is not None:
             invitation.outcome = Invitation.Outcome.ANSWERED
             invitation.save(update_fields=["outcome"])
-        idempotency.store_form_token_result(key, str(kept.uuid))
-    return kept
+
+        idempotency.store_form_token_result(key, str(answer.uuid))
+
+    return answer
 
 
 def _record_text_as_voice(
-    survey: Survey, kept: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str
+    survey: Survey, answer: SurveyAnswer, words: Mapping[str, str], *, by: Viewer, now: datetime, key: str
 ) -> str:
     """Record free-text answers as a report (voice), anonymous but for its receipt unless the survey asks names."""
-    slip = intake.record_voice(
-        by=by if kept.by or survey.named else ANONYMOUS,
+    receipt = intake.record_voice(
+        by=by if answer.by or survey.named else ANONYMOUS,
         now=now,
         words="\n".join(words.values()),
         channel=Channel.SURVEY,
-        place=Place.objects.get(path=kept.place_path),
+        place=Place.objects.get(path=answer.place_path),
         kind=VoiceKind.NEED,
-        speaker=Speaker(person=kept.person, name="" if kept.person else kept.name),
+        speaker=Speaker(person=answer.person, name="" if answer.person else answer.name),
         key=build_receipt_token(key),
     )
-    return slip.voice.thread.number
+    return receipt.voice.thread.number
 
 
 def build_receipt_token(key: str) -> str:
@@ -205,16 +220,18 @@ class Answered(Refusal):
 
 def _supersede_earlier_answer(invitation: Invitation, *, proxy: bool, instead: bool, now: datetime) -> None:
     """Mark an earlier answer as replaced if a proxy gave it or a change is requested; refuse other repeats."""
-    earlier = invitation.answers.filter(replaced_at__isnull=True).first()
-    if earlier is None:
+    earlier_answer = invitation.answers.filter(replaced_at__isnull=True).first()
+    if earlier_answer is None:
         return
-    if not instead and (proxy or not earlier.proxy):
+
+    if not instead and (proxy or not earlier_answer.proxy):
         raise Answered(
             _("该问卷码已于%(day)s提交过答卷，谢谢您。每户限答一份，如需修改，请打电话或到窗口办理。")
-            % {"day": format_short_date(to_local_date(earlier.at))}
+            % {"day": format_short_date(to_local_date(earlier_answer.at))}
         )
-    earlier.replaced_at = now
-    earlier.save(update_fields=["replaced_at"])
+
+    earlier_answer.replaced_at = now
+    earlier_answer.save(update_fields=["replaced_at"])
 
 
 def convert_comment_to_voice(
@@ -222,26 +239,29 @@ def convert_comment_to_voice(
 ) -> Receipt:
     """Record a survey comment as a resident's report (voice), after a worker got the respondent's agreement."""
     with transaction.atomic():
-        row = SurveyWords.objects.select_for_update(of=("self",)).select_related("answer").filter(pk=pk).first()
+        comment = SurveyWords.objects.select_for_update(of=("self",)).select_related("answer").filter(pk=pk).first()
         if (
-            row is None
-            or not by.can(RECORD_PERMISSION, row.answer.place_path)
+            comment is None
+            or not by.can(RECORD_PERMISSION, comment.answer.place_path)
             or not by.can(RECORD_PERMISSION, place.path)
         ):
             raise Http404
-        if row.voice:
-            raise Refusal(_("该留言已登记为诉求：%(number)s。") % {"number": row.voice})
-        slip = intake.record_voice(
+
+        if comment.voice:
+            raise Refusal(_("该留言已登记为诉求：%(number)s。") % {"number": comment.voice})
+
+        receipt = intake.record_voice(
             by=by,
             now=now,
-            words=row.text,
+            words=comment.text,
             channel=Channel.SURVEY,
             place=place,
             kind=VoiceKind.NEED,
             speaker=speaker,
-            heard_at=row.answer.at,
+            heard_at=comment.answer.at,
             key=key,
         )
-        row.voice = slip.voice.thread.number
-        row.save(update_fields=["voice"])
-    return slip
+        comment.voice = receipt.voice.thread.number
+        comment.save(update_fields=["voice"])
+
+    return receipt

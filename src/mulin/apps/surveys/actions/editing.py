@@ -41,10 +41,14 @@ def update_survey_plan(*, number: str, plan: SurveyPlan, by: Viewer, now: dateti
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
         require_valid_survey_plan(plan)
-        fixed = all(getattr(plan, name) == getattr(survey, name) for name in PLAN_FIELDS if not name.endswith("_on"))
-        require(fixed or not survey.yearly, _("一年一问只能修改日期。"))
+        changes_only_dates = all(
+            getattr(plan, name) == getattr(survey, name) for name in PLAN_FIELDS if not name.endswith("_on")
+        )
+        require(changes_only_dates or not survey.yearly, _("一年一问只能修改日期。"))
+
         for name in PLAN_FIELDS:
             setattr(survey, name, getattr(plan, name))
+
         survey.title = plan.title.strip()
         survey.purpose = plan.purpose.strip()
         survey.save(update_fields=PLAN_FIELDS)
@@ -52,6 +56,7 @@ def update_survey_plan(*, number: str, plan: SurveyPlan, by: Viewer, now: dateti
             survey.thread.title = survey.title
             survey.thread.changed_at = now
             survey.thread.save(update_fields=["title", "changed_at"])
+
     return survey
 
 
@@ -62,14 +67,17 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
         questions = survey_queries.list_survey_questions(survey)
-        place = next((place for place, one in enumerate(questions) if one.key == question), 0)
-        if not place:
+        index = next((index for index, candidate in enumerate(questions) if candidate.key == question), 0)
+        if not index:
             raise Http404
-        before, asked = questions[place - 1 : place + 1]
-        if asked.when == before.key:
+
+        previous_question, moved_question = questions[index - 1 : index + 1]
+        if moved_question.when == previous_question.key:
             raise Refusal(_("本题的显示取决于上一题的答案，不能移到其前面。"))
-        questions[place - 1 : place + 1] = [asked, before]
+
+        questions[index - 1 : index + 1] = [moved_question, previous_question]
         save_survey_questions(survey, questions)
+
     return survey
 
 
@@ -78,18 +86,22 @@ def extend_survey_deadline(*, number: str, closes_on: date, by: Viewer, now: dat
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.OPEN)
-        was = survey.closes_on
-        require(to_local_date(now) <= was or not survey.yearly, _("一年一问已过截止日期，不能再延长。"))
-        if closes_on <= was:
+        old_closes_on = survey.closes_on
+        require(to_local_date(now) <= old_closes_on or not survey.yearly, _("一年一问已过截止日期，不能再延长。"))
+        if closes_on <= old_closes_on:
             raise Refusal(
-                _("新的截止日期须晚于原定的%(day)s。如需提前结束，请使用“结束回收”。") % {"day": format_short_date(was)}
+                _("新的截止日期须晚于原定的%(day)s。如需提前结束，请使用“结束回收”。")
+                % {"day": format_short_date(old_closes_on)}
             )
+
         if (closes_on - survey.opens_on).days > MAX_SURVEY_DAYS:
             raise Refusal(_("调查期最长一年。"))
+
         survey.closes_on = closes_on
         survey.save(update_fields=["closes_on"])
-        writer.add_entry(survey.thread, "survey_extended", {"was": str(was), "now": str(closes_on)})
+        writer.add_entry(survey.thread, "survey_extended", {"was": str(old_closes_on), "now": str(closes_on)})
         writer.update_thread(survey.thread, due=end_of_day(closes_on))
+
     return survey
 
 
@@ -103,23 +115,41 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
         require_survey_state(survey, Survey.State.OPEN)
         require_editable_questions(survey)
         questions = survey_queries.list_survey_questions(survey)
-        found = next((one for one in questions if one.key == question), None)
-        if found is None or len(texts) != len(found.texts):
+        old_question = next((candidate for candidate in questions if candidate.key == question), None)
+        if old_question is None or len(texts) != len(old_question.texts):
             raise Http404
+
         label, *options = (text.strip() for text in texts)
-        changed = [(was, text) for was, text in zip(found.texts, (label, *options), strict=True) if was != text]
-        if not changed:
+        changed_texts = [
+            (old_text, text)
+            for old_text, text in zip(old_question.texts, (label, *options), strict=True)
+            if old_text != text
+        ]
+        if not changed_texts:
             raise Refusal(_("内容没有变化。"))
-        if len({*options}) < len(options) or not all(rules.is_typo_correction(was, text) for was, text in changed):
+        if len({*options}) < len(options) or not all(
+            rules.is_typo_correction(old_text, text) for old_text, text in changed_texts
+        ):
             raise Refusal(_("调查开始后只能更正少量错别字。如需修改题意，请新建问卷。"))
-        corrected = replace(found, label=label)
-        corrected = (
-            replace(corrected, ends=tuple(options)) if found.ends else replace(corrected, options=tuple(options))
+
+        new_question = replace(old_question, label=label)
+        new_question = (
+            replace(new_question, ends=tuple(options))
+            if old_question.ends
+            else replace(new_question, options=tuple(options))
         )
         survey.wording += 1
         survey.save(update_fields=["wording"])
-        save_survey_questions(survey, [corrected if one.key == question else one for one in questions])
-        for was, text in changed:
-            facts = {"question": question, "was": was, "now": text, "digest": compute_text_sha256(survey.questions)}
-            writer.add_entry(survey.thread, "survey_corrected", facts)
+        save_survey_questions(
+            survey, [new_question if candidate.key == question else candidate for candidate in questions]
+        )
+        for old_text, text in changed_texts:
+            payload = {
+                "question": question,
+                "was": old_text,
+                "now": text,
+                "digest": compute_text_sha256(survey.questions),
+            }
+            writer.add_entry(survey.thread, "survey_corrected", payload)
+
     return survey

@@ -87,15 +87,17 @@ def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "")
     """Create a draft survey with a register number that is not public yet."""
     if not by.can(RUN_SURVEY_PERMISSION, plan.place.path):
         raise Http404
+
     require_valid_survey_plan(plan)
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Survey.objects.select_related("thread", "place").get(thread__number=earlier)
-        codes = plan.place.path.strip("/").split("/")
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
+            return Survey.objects.select_related("thread", "place").get(thread__number=earlier_number)
+
+        place_codes = plan.place.path.strip("/").split("/")
         thread = writer.open_thread(
             kind=KIND,
-            place_code=codes[1] if len(codes) > 1 else codes[0],
+            place_code=place_codes[1] if len(place_codes) > 1 else place_codes[0],
             place_path=plan.place.path,
             state=Survey.State.DRAFT,
             year=to_local_date(now).year,
@@ -118,11 +120,12 @@ def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "")
         )
         writer.add_entry(thread, "survey_made", {})
         idempotency.store_form_token_result(key, thread.number)
+
     return survey
 
 
 def save_survey_questions(survey: Survey, questions: list[Question]) -> None:
-    survey.questions = canon.to_canonical_json([one.to_stored_dict() for one in questions])
+    survey.questions = canon.to_canonical_json([question.to_stored_dict() for question in questions])
     survey.save(update_fields=["questions"])
 
 
@@ -132,10 +135,12 @@ def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
-        before = survey_queries.list_survey_questions(survey)
-        require_valid_question(asked, before)
-        last = max((int(one.key[1:]) for one in before), default=0)
-        save_survey_questions(survey, [*before, replace(asked, key=f"q{last + 1}")])
+
+        questions = survey_queries.list_survey_questions(survey)
+        require_valid_question(asked, questions)
+        last_number = max((int(question.key[1:]) for question in questions), default=0)
+        save_survey_questions(survey, [*questions, replace(asked, key=f"q{last_number + 1}")])
+
     return survey
 
 
@@ -164,34 +169,42 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         questions = survey_queries.list_survey_questions(survey)
         if not questions:
             raise Refusal(_("暂无题目。"))
+
         require(survey.frame_counts or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))
         if not survey.frame_counts and any(question.kind == BUDGET for question in questions):
             raise Refusal(
                 _("问卷含预算分配题，只统计样本户，请先抽样。如需调查所有住户，请在“抽样”中选择“调查全部住户”。")
             )
+
         if survey.closes_on < to_local_date(now):
             raise Refusal(_("截止日期已过，请先修改日期。"))
+
         survey.state = Survey.State.OPEN
         survey.opened_at = now
         survey.save(update_fields=["state", "opened_at"])
-        facts = {
+        payload = {
             "questions": len(questions),
             "digest": compute_text_sha256(survey.questions),
             "closes": str(survey.closes_on),
         }
-        writer.add_entry(survey.thread, "survey_opened", facts)
+        writer.add_entry(survey.thread, "survey_opened", payload)
         writer.update_thread(survey.thread, state=survey.state, public=True, due=end_of_day(survey.closes_on))
+
     return survey
 
 
 def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
     """Mark a survey closed and record its response counts in the register."""
-    counted = survey_queries.count_survey_responses(survey)
+    response_counts = survey_queries.count_survey_responses(survey)
     survey.state = Survey.State.CLOSED
     survey.closed_at = writer.now
     survey.save(update_fields=["state", "closed_at"])
-    facts: dict[str, Any] = {"answers": counted.by_door, "asked": counted.asked, "refused": counted.refused}
-    writer.add_entry(survey.thread, "survey_closed", facts, on_behalf_of="")
+    payload: dict[str, Any] = {
+        "answers": response_counts.by_door,
+        "asked": response_counts.asked,
+        "refused": response_counts.refused,
+    }
+    writer.add_entry(survey.thread, "survey_closed", payload, on_behalf_of="")
     writer.update_thread(survey.thread, state=survey.state, due=None)
 
 
@@ -217,13 +230,17 @@ def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.CLOSED)
         undo_window.require_undo_window(survey.closed_at, now)
-        untied = survey.invitations.filter(code_mac=None).exists()
-        require(survey_queries.find_reopen_deadline(survey, now) and not untied, _("问卷码已作废，无法撤销。"))
+        has_destroyed_codes = survey.invitations.filter(code_mac=None).exists()
+        require(
+            survey_queries.find_reopen_deadline(survey, now) and not has_destroyed_codes, _("问卷码已作废，无法撤销。")
+        )
+
         survey.state = Survey.State.OPEN
         survey.closed_at = None
         survey.save(update_fields=["state", "closed_at"])
         writer.add_entry(survey.thread, "survey_reopened", {})
         writer.update_thread(survey.thread, state=survey.state, due=end_of_day(survey.closes_on))
+
     return survey
 
 
@@ -240,12 +257,14 @@ def finalize_survey_closing(*, number: str, by: Viewer, now: datetime) -> None:
 
 def finalize_closed_surveys(*, now: datetime) -> None:
     """Destroy the codes and household links of all closed surveys whose undo period has passed."""
-    coded = Invitation.objects.filter(survey=OuterRef("pk"), code_mac__isnull=False)
-    due = Survey.objects.filter(Exists(coded), state=Survey.State.CLOSED, closed_at__lte=now - undo_window.WINDOW)
-    for key in list(due.values_list("pk", flat=True)):
+    coded_invitations = Invitation.objects.filter(survey=OuterRef("pk"), code_mac__isnull=False)
+    due_surveys = Survey.objects.filter(
+        Exists(coded_invitations), state=Survey.State.CLOSED, closed_at__lte=now - undo_window.WINDOW
+    )
+    for survey_id in list(due_surveys.values_list("pk", flat=True)):
         with transaction.atomic():
             # The filter is evaluated again under the lock, in case the survey was reopened meanwhile.
-            for survey in due.select_for_update().filter(pk=key):
+            for survey in due_surveys.select_for_update().filter(pk=survey_id):
                 _unlink_answers_from_households(survey)
 
 
@@ -255,6 +274,7 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.CLOSED)
         _unlink_answers_from_households(survey)
+
         results = survey_queries.compute_survey_results(survey)
         survey.results = canon.to_canonical_json(results)
         survey.state = Survey.State.PUBLISHED
@@ -264,4 +284,5 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
             survey.thread, "survey_published", {"n": results["n"], "digest": compute_text_sha256(survey.results)}
         )
         writer.update_thread(survey.thread, state=survey.state)
+
     return survey

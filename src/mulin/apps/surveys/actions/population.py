@@ -34,30 +34,36 @@ def set_population_figures(
         raise Http404
     if not source.strip():
         raise Refusal(_("请填写数据来源。"))
-    paths = {place.code: place.path for place in list_communities().filter(path__startswith=within)}
-    ages = rules.list_age_groups(0, 120)
-    found: dict[tuple[str, str], PopulationFigure] = {}
-    for number, line in enumerate(rows.splitlines(), 1):
+
+    path_by_code = {place.code: place.path for place in list_communities().filter(path__startswith=within)}
+    age_groups = rules.list_age_groups(0, 120)
+    figures: dict[tuple[str, str], PopulationFigure] = {}
+    for line_number, line in enumerate(rows.splitlines(), 1):
         parts = line.replace("\t", " ").replace(",", " ").replace("，", " ").split()
         if not parts:
             continue
+
         count = parse_natural_number(parts[2]) if len(parts) == FIELDS_PER_LINE else None
-        if count is None or parts[0].upper() not in paths or parts[1] not in {*ages, HOUSEHOLDS}:
-            raise Refusal(_("第 %(n)s 行格式有误：%(line)s") % {"n": number, "line": line.strip()[:40]})
-        path = paths[parts[0].upper()]
-        homes = parts[1] == HOUSEHOLDS
-        found[path, parts[1]] = PopulationFigure(
+        if count is None or parts[0].upper() not in path_by_code or parts[1] not in {*age_groups, HOUSEHOLDS}:
+            raise Refusal(_("第 %(n)s 行格式有误：%(line)s") % {"n": line_number, "line": line.strip()[:40]})
+
+        path = path_by_code[parts[0].upper()]
+        is_households = parts[1] == HOUSEHOLDS
+        figures[path, parts[1]] = PopulationFigure(
             place_path=path,
-            counting=CountingUnit.HOUSEHOLD if homes else CountingUnit.PERSON,
-            age="" if homes else parts[1],
+            counting=CountingUnit.HOUSEHOLD if is_households else CountingUnit.PERSON,
+            age="" if is_households else parts[1],
             count=count,
             starts_on=starts_on,
             source=source.strip(),
             set_by=by.ref,
             set_at=now,
         )
+
     with transaction.atomic():
-        taken = PopulationFigure.objects.filter(starts_on=starts_on, place_path__in=[path for path, _age in found])
-        if any((row.place_path, row.age or HOUSEHOLDS) in found for row in taken):
+        stored_figures = PopulationFigure.objects.filter(
+            starts_on=starts_on, place_path__in=[path for path, _age in figures]
+        )
+        if any((figure.place_path, figure.age or HOUSEHOLDS) in figures for figure in stored_figures):
             raise Refusal(_("已有 %(day)s 的数据。如需更新，请填写其他日期。") % {"day": starts_on})
-        return PopulationFigure.objects.bulk_create(found.values())
+        return PopulationFigure.objects.bulk_create(figures.values())

@@ -35,35 +35,42 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
         require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
         if survey.frame_counts:
             raise Refusal(_("已完成抽样，名单不能更换。"))
+
         frame = sampling_frame.build_sampling_frame(survey.place_path)
         if not seed.strip() or not 1 <= total <= MAX_SAMPLE_SIZE:
             raise Refusal(_("请填写抽样口令和样本量。"))
         if not frame:
             raise Refusal(_("该范围内尚未登记住户，无法抽样。"))
-        counts = {stratum: len(homes) for stratum, homes in frame.items()}
+
+        household_counts = {stratum: len(households) for stratum, households in frame.items()}
         if survey.yearly:
             # Whoever knows the day's code can see whom a seed draws, and could try another.
             require(not survey.seed, _("一年一问的抽样办法只能公布一次，不能更换口令重抽。"))
-            least = min(MIN_YEARLY_SAMPLE, sum(counts.values()))
-            require(total >= least, _("一年一问的样本量至少为 %(n)s 户。") % {"n": least})
-        sizes = sample.equal(counts, total) if fixed else sample.proportional(counts, total)
+            minimum_size = min(MIN_YEARLY_SAMPLE, sum(household_counts.values()))
+            require(total >= minimum_size, _("一年一问的样本量至少为 %(n)s 户。") % {"n": minimum_size})
+
+        sizes = sample.equal(household_counts, total) if fixed else sample.proportional(household_counts, total)
         survey.seed = seed.strip()[:120]
         survey.seed_on = to_local_date(now)
         survey.sizes = canon.to_canonical_json(sizes)
         survey.frame_last = sampling_frame.get_last_household_id()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
-        facts = {
+
+        payload = {
             "seed": survey.seed,
             "sizes": sizes,
-            "households": sum(counts.values()),
+            "households": sum(household_counts.values()),
             "list": _hash_sampling_frame(frame),
         }
-        writer.add_entry(survey.thread, "survey_announced", facts)
+        writer.add_entry(survey.thread, "survey_announced", payload)
+
     return survey
 
 
 def _hash_sampling_frame(frame: dict[str, list[str]]) -> str:
-    return compute_text_sha256(canon.to_canonical_json({stratum: sorted(homes) for stratum, homes in frame.items()}))
+    return compute_text_sha256(
+        canon.to_canonical_json({stratum: sorted(households) for stratum, households in frame.items()})
+    )
 
 
 def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
@@ -79,15 +86,17 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
             raise Refusal(_("已完成抽样，名单不能更换。"))
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
-        day = Day.objects.filter(date=survey.seed_on).first()
+
+        sealed_day = Day.objects.filter(date=survey.seed_on).first()
         frame = sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last)
         sizes = sampling_frame.get_stratum_sample_sizes(survey)
-        if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
+        if sealed_day is None and sum(sizes.values()) < sum(map(len, frame.values())):
             raise Refusal(_("%(day)s的校验码今晚封存，明天即可抽样。") % {"day": format_short_date(survey.seed_on)})
-        code = day.code if day else ""
-        drawn = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
-        homes = sampling_frame.get_households_by_uuid([home for chosen in drawn.values() for home in chosen])
-        rows = [
+
+        code = sealed_day.code if sealed_day else ""
+        drawn_by_stratum = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
+        homes = sampling_frame.get_households_by_uuid([home for chosen in drawn_by_stratum.values() for home in chosen])
+        invitations = [
             Invitation(
                 survey=survey,
                 household_id=homes[home][0],
@@ -96,15 +105,22 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
                 order=order,
                 **_generate_invitation_salt_and_mac(),
             )
-            for stratum, chosen in sorted(drawn.items())
+            for stratum, chosen in sorted(drawn_by_stratum.items())
             for order, home in enumerate(chosen, 1)
         ]
-        Invitation.objects.bulk_create(rows, batch_size=500)
-        survey.frame = canon.to_canonical_json({stratum: len(members) for stratum, members in frame.items()})
+        Invitation.objects.bulk_create(invitations, batch_size=500)
+
+        survey.frame = canon.to_canonical_json({stratum: len(households) for stratum, households in frame.items()})
         survey.save(update_fields=["frame"])
-        facts = {"code": code, "day": str(survey.seed_on), "drawn": len(rows), "list": _hash_sampling_frame(frame)}
-        writer.add_entry(survey.thread, "survey_drawn", facts)
-    return len(rows)
+        payload = {
+            "code": code,
+            "day": str(survey.seed_on),
+            "drawn": len(invitations),
+            "list": _hash_sampling_frame(frame),
+        }
+        writer.add_entry(survey.thread, "survey_drawn", payload)
+
+    return len(invitations)
 
 
 def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
@@ -132,21 +148,29 @@ def issue_walk_in_survey_code(*, number: str, place: Place, by: Viewer) -> tuple
         if survey is None or not place.path.startswith(survey.place_path) or not by.can("voice.record", place.path):
             raise Http404
         require_survey_state(survey, Survey.State.OPEN)
-        row = Invitation.objects.create(survey=survey, place_path=place.path, **_generate_invitation_salt_and_mac())
-    return row, codes.derive_invitation_code(row.salt, settings.SECRET_KEY)
+        invitation = Invitation.objects.create(
+            survey=survey, place_path=place.path, **_generate_invitation_salt_and_mac()
+        )
+    return invitation, codes.derive_invitation_code(invitation.salt, settings.SECRET_KEY)
 
 
 def record_visit_outcome(*, pk: int, outcome: str, by: Viewer, now: datetime) -> Invitation:
     """Record the outcome of a visit to a sampled household; an existing answer is never overwritten."""
     with transaction.atomic():
-        row = Invitation.objects.select_for_update().filter(pk=pk, survey__state=Survey.State.OPEN).first()
-        if row is None or not by.can("voice.record", row.place_path) or outcome not in Invitation.Outcome.values:
+        invitation = Invitation.objects.select_for_update().filter(pk=pk, survey__state=Survey.State.OPEN).first()
+        if (
+            invitation is None
+            or not by.can("voice.record", invitation.place_path)
+            or outcome not in Invitation.Outcome.values
+        ):
             raise Http404
-        if Invitation.Outcome.ANSWERED in {row.outcome, outcome}:
+        if Invitation.Outcome.ANSWERED in {invitation.outcome, outcome}:
             raise Refusal(_("是否已回收以收到的答卷为准，无需另行登记。"))
-        row.outcome = outcome
-        row.visited_at = now
-        row.visited_by = by.ref
-        row.visits += 1
-        row.save(update_fields=["outcome", "visited_at", "visited_by", "visits"])
-    return row
+
+        invitation.outcome = outcome
+        invitation.visited_at = now
+        invitation.visited_by = by.ref
+        invitation.visits += 1
+        invitation.save(update_fields=["outcome", "visited_at", "visited_by", "visits"])
+
+    return invitation

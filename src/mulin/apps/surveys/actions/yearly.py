@@ -29,21 +29,26 @@ def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
     today = to_local_date(now)
     if place is None or not by.can(lifecycle.RUN_SURVEY_PERMISSION, place.path):
         raise Http404
+
     with write_to_register(by=by, now=now):
         # Lock the sub-district's row, so that two requests cannot both create this year's survey.
         lock_row(Place, pk=place.pk)
-        last = Survey.objects.filter(yearly__gt=0).order_by("pk").last()
-        if last and (last.opened_at is None or (last.state == Survey.State.OPEN and today <= last.closes_on)):
-            return last
-        if last and last.opened_at and now < last.opened_at + MIN_INTERVAL:
-            day = format_short_date(to_local_date(last.opened_at + MIN_INTERVAL), today)
+        last_survey = Survey.objects.filter(yearly__gt=0).order_by("pk").last()
+        if last_survey and (
+            last_survey.opened_at is None or (last_survey.state == Survey.State.OPEN and today <= last_survey.closes_on)
+        ):
+            return last_survey
+        if last_survey and last_survey.opened_at and now < last_survey.opened_at + MIN_INTERVAL:
+            day = format_short_date(to_local_date(last_survey.opened_at + MIN_INTERVAL), today)
             raise Refusal(_("本问卷每年一次，%(day)s以后才能再次发起。") % {"day": day})
-        first = today + timedelta(days=1)
+
+        opens_on = today + timedelta(days=1)
         plan = lifecycle.SurveyPlan(
-            yearly.TITLE, yearly.PURPOSE, place, first, first + SURVEY_DURATION, counting=CountingUnit.PERSON
+            yearly.TITLE, yearly.PURPOSE, place, opens_on, opens_on + SURVEY_DURATION, counting=CountingUnit.PERSON
         )
         survey = lifecycle.create_survey(plan=plan, by=by, now=now)
         survey.yearly = yearly.EDITION
         survey.save(update_fields=["yearly"])
         lifecycle.save_survey_questions(survey, list(yearly.QUESTIONS))
+
     return survey

@@ -52,26 +52,31 @@ def _submit_comment_as_voice(request: Request, row: SurveyWords, form: forms.For
     place = list_communities().filter(path=row.answer.place_path).first()
     if place is None:
         raise Http404
+
     speaker = Speaker(person=row.answer.person, name=row.answer.name)
-    slip = answers.convert_comment_to_voice(
+    receipt = answers.convert_comment_to_voice(
         pk=row.pk, place=place, speaker=speaker, by=request.viewer, now=timezone.now(), key=form.cleaned_data["key"]
     )
-    messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": slip.voice.thread.number})
-    warn_of_new_danger(request, slip.voice.thread.number)
+    messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": receipt.voice.thread.number})
+    warn_of_new_danger(request, receipt.voice.thread.number)
 
 
-def _get_comment_or_404(request: Request, rows: QuerySet[SurveyWords]) -> SurveyWords:
-    wanted = request.POST.get("words") or request.GET.get("words", "")
-    row = rows.filter(pk=int(wanted)).first() if wanted.isascii() and wanted.isdecimal() and len(wanted) < 18 else None
-    if row is None:
+def _get_comment_or_404(request: Request, comments: QuerySet[SurveyWords]) -> SurveyWords:
+    comment_id = request.POST.get("words") or request.GET.get("words", "")
+    comment = (
+        comments.filter(pk=int(comment_id)).first()
+        if comment_id.isascii() and comment_id.isdecimal() and len(comment_id) < 18
+        else None
+    )
+    if comment is None:
         raise Http404
-    return row
+    return comment
 
 
-def _build_voice_link_cell(row: SurveyWords) -> Cell:
-    if row.voice:
-        return Cell(row.voice, reverse("voice:voice_desk", args=[row.voice]))
-    return Cell(CONVERT_LABEL, f"?do=carry&words={row.pk}", style="button")
+def _build_voice_link_cell(comment: SurveyWords) -> Cell:
+    if comment.voice:
+        return Cell(comment.voice, reverse("voice:voice_desk", args=[comment.voice]))
+    return Cell(CONVERT_LABEL, f"?do=carry&words={comment.pk}", style="button")
 
 
 def _filter_comments_by_state(rows: QuerySet[SurveyWords], ticked: list[str]) -> QuerySet[SurveyWords]:
@@ -83,26 +88,31 @@ def _filter_comments_by_state(rows: QuerySet[SurveyWords], ticked: list[str]) ->
 @declare_page_access(verb="voice.read", post=True)
 def list_survey_comments(request: Request, number: str) -> HttpResponse:
     """List a survey's comments or turn one into a voice; comments are private, so there is no export."""
-    one = get_staff_survey_or_404(request, number)
-    rows = survey_queries.list_readable_comments(request.viewer, one)
+    survey = get_staff_survey_or_404(request, number)
+    comments = survey_queries.list_readable_comments(request.viewer, survey)
     if get_requested_action(request, "carry") == "carry":
-        row = _get_comment_or_404(request, rows)
+        comment = _get_comment_or_404(request, comments)
         subject = ActionSubject(
             title=TITLE,
             url=request.path,
-            parent=build_survey_link(one),
+            parent=build_survey_link(survey),
             facts="surveys/comment.html",
-            context=lambda: {"comment": row},
+            context=lambda: {"comment": comment},
         )
         note = _("登记后有编号和办理时限，进入待受理诉求；原话不公开。")
         action = Action(
-            CONVERT_LABEL, partial(_submit_comment_as_voice, request, row), CommentConsentForm, note=note, success=""
+            CONVERT_LABEL,
+            partial(_submit_comment_as_voice, request, comment),
+            CommentConsentForm,
+            note=note,
+            success="",
         )
         return serve_action(request, subject, action, "carry")
+
     listing = Listing(
         title=TITLE,
-        parent=build_survey_link(one),
-        rows=rows,
+        parent=build_survey_link(survey),
+        rows=comments,
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, label in STATES.items())],
         filters=[
             SearchFilter(_("留言内容"), ["text"]),

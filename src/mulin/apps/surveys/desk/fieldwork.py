@@ -65,8 +65,8 @@ class PrintBatchForm(PrintSizeForm):
 
     page = forms.CharField(label=_("批次"), max_length=10, required=False)
 
-    def __init__(self, *sent: Any, households: int) -> None:
-        super().__init__(*sent)
+    def __init__(self, *form_args: Any, households: int) -> None:
+        super().__init__(*form_args)
         spans = (
             (first, min(first + PRINT_BATCH_SIZE - 1, households))
             for first in range(1, households + 1, PRINT_BATCH_SIZE)
@@ -82,45 +82,47 @@ class ExtraCopiesForm(PrintSizeForm):
     place = forms.CharField(label=_("社区"), max_length=120)
     copies = WholeNumberField(label=_("份数"), required=False, min_value=1, max_value=MAX_PRINT_RUN, initial=1)
 
-    def __init__(self, *sent: Any, places: Sequence[Place]) -> None:
-        super().__init__(*sent)
+    def __init__(self, *form_args: Any, places: Sequence[Place]) -> None:
+        super().__init__(*form_args)
         self.fields["place"].widget = forms.Select(choices=[(place.path, place.title) for place in places])
 
 
-def _list_handout_communities(viewer: Viewer, one: Survey) -> list[Place]:
+def _list_handout_communities(viewer: Viewer, survey: Survey) -> list[Place]:
     """Return the communities in which the worker may hand out a questionnaire."""
     return list(
-        list_communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=one.place_path)
+        list_communities().filter(viewer.build_scope_filter("voice.record", "path"), path__startswith=survey.place_path)
     )
 
 
 def _print_questionnaires(request: Request, one: Survey, rows: Sequence[Invitation], form: forms.Form) -> HttpResponse:
-    waiting = [row for row in rows if row.outcome != ANSWERED]
-    require(waiting, str(_("这些住户的问卷均已回收，无需打印。")))
-    require(len(waiting) <= MAX_PRINT_RUN, _("一次最多打印 %(n)s 份。") % {"n": MAX_PRINT_RUN})
-    large = form.cleaned_data["paper"] == "large"
-    return render_questionnaires_pdf(request, one, waiting, large=large, today=to_local_date(timezone.now()))
+    unanswered = [invitation for invitation in rows if invitation.outcome != ANSWERED]
+    require(unanswered, str(_("这些住户的问卷均已回收，无需打印。")))
+    require(len(unanswered) <= MAX_PRINT_RUN, _("一次最多打印 %(n)s 份。") % {"n": MAX_PRINT_RUN})
+    is_large = form.cleaned_data["paper"] == "large"
+    return render_questionnaires_pdf(request, one, unanswered, large=is_large, today=to_local_date(timezone.now()))
 
 
-def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
+def _record_visit(request: Request, invitations: QuerySet[Invitation]) -> HttpResponse:
     """Record the outcome of a survey visit to a household, sent by a table row's button or the older form."""
-    door = {"pk": request.POST["door"]} if "door" in request.POST else {"uuid": request.GET.get("household", "")}
+    lookup = {"pk": request.POST["door"]} if "door" in request.POST else {"uuid": request.GET.get("household", "")}
     try:
-        row = rows.get(**door)
-    except (Invitation.DoesNotExist, ValidationError, ValueError, OverflowError) as unknown:
-        raise Http404 from unknown
+        invitation = invitations.get(**lookup)
+    except (Invitation.DoesNotExist, ValidationError, ValueError, OverflowError) as error:
+        raise Http404 from error
+
     outcome = request.POST.get("outcome") or request.GET.get("result", "")
     with refusal_as_message(request):
-        sampling.record_visit_outcome(pk=row.pk, outcome=outcome, by=request.viewer, now=timezone.now())
-    back = request.POST.get("back", request.get_full_path())
+        sampling.record_visit_outcome(pk=invitation.pk, outcome=outcome, by=request.viewer, now=timezone.now())
+
+    back_url = request.POST.get("back", request.get_full_path())
     # Follow `back` only to this same page, so that it cannot be used as an open redirect.
-    return redirect(back if back.partition("?")[0] == request.path else request.path)
+    return redirect(back_url if back_url.partition("?")[0] == request.path else request.path)
 
 
 def _build_visit_outcome_button_column(path: str, outcome: str) -> Column:
     def build_outcome_button(row: Invitation) -> Cell:
-        address = f"{path}?household={row.uuid}&result={outcome}"
-        return Cell() if row.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=address)
+        url = f"{path}?household={row.uuid}&result={outcome}"
+        return Cell() if row.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=url)
 
     return Column(_("记为%(outcome)s") % {"outcome": OUTCOMES[outcome]}, build_outcome_button)
 
@@ -129,25 +131,25 @@ def _build_visit_outcome_button_column(path: str, outcome: str) -> Column:
 def list_sampled_households(request: Request, number: str) -> HttpResponse:
     """List a survey's sampled households, with buttons that record each visit's outcome."""
     viewer = request.viewer
-    one = get_staff_survey_or_404(request, number)
-    drawn = sampling_frame.list_sample_invitations(viewer, one)
-    places = _list_handout_communities(viewer, one)
-    is_open = one.state == Survey.State.OPEN
+    survey = get_staff_survey_or_404(request, number)
+    invitations = sampling_frame.list_sample_invitations(viewer, survey)
+    places = _list_handout_communities(viewer, survey)
+    is_open = survey.state == Survey.State.OPEN
     if request.method == "POST" and not get_requested_action(request):
-        return _record_visit(request, drawn)
+        return _record_visit(request, invitations)
 
     def build_door_cell(row: Invitation) -> Cell:
         door = row.household.door.title if row.household and row.household.door else row.place_path
         return Cell(door, note=get_community_title(row.place_path) if len(places) > 1 else "")
 
     def build_print_action(ticked: list[Invitation]) -> Action:
-        return Action(_("打印问卷"), partial(_print_questionnaires, request, one, ticked), PrintSizeForm, success="")
+        return Action(_("打印问卷"), partial(_print_questionnaires, request, survey, ticked), PrintSizeForm, success="")
 
-    printing = reverse("surveys:forms", args=[number])
+    print_url = reverse("surveys:forms", args=[number])
     listing = Listing(
         title=_("样本户"),
-        parent=build_survey_link(one),
-        rows=drawn,
+        parent=build_survey_link(survey),
+        rows=invitations,
         views=[ListTab(_("全部")), *(ListTab(label, f"?outcome={code}") for code, label in OUTCOMES.items())],
         filters=[
             SearchFilter(_("门牌"), ["household__door__name"]),
@@ -156,14 +158,14 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
         ],
         columns=[
             Column(_("门牌"), build_door_cell, sort="place_path"),
-            Column(_("回收情况"), lambda row: OUTCOMES[row.outcome], sort="outcome"),
+            Column(_("回收情况"), lambda invitation: OUTCOMES[invitation.outcome], sort="outcome"),
             Column(_("上门次数"), "visits", sort="visits", numeric=True),
             *(_build_visit_outcome_button_column(request.path, outcome) for outcome in NO_ANSWER if is_open),
         ],
         key="uuid",
         bulk={"print": BulkAction(_("打印问卷"), build_print_action, icon="printer")} if is_open else {},
-        links=[Link(_("打印样本外问卷"), f"{printing}?what=counter")] if is_open else [],
-        primary=Link(_("打印问卷"), printing) if is_open and one.frame_counts else "",
+        links=[Link(_("打印样本外问卷"), f"{print_url}?what=counter")] if is_open else [],
+        primary=Link(_("打印问卷"), print_url) if is_open and survey.frame_counts else "",
         export=Export(sampling_frame.build_household_disclosure, table=build_sample_export_rows),
         empty=_("尚未抽样"),
     )
@@ -174,30 +176,32 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
 def print_survey_forms(request: Request, number: str) -> HttpResponse:
     """Print a batch of the sample's questionnaires, or copies with new codes for a counter or meeting."""
     viewer = request.viewer
-    one = get_staff_survey_or_404(request, number)
+    survey = get_staff_survey_or_404(request, number)
     subject = ActionSubject(
-        title=_("样本户"), url=reverse("surveys:doors", args=[number]), parent=build_survey_link(one)
+        title=_("样本户"), url=reverse("surveys:doors", args=[number]), parent=build_survey_link(survey)
     )
-    if one.state != Survey.State.OPEN:
+    if survey.state != Survey.State.OPEN:
         if request.method == "POST":
             raise Http404
         return redirect(subject.url)
-    drawn = sampling_frame.list_sample_invitations(viewer, one).exclude(outcome=ANSWERED)
-    places = _list_handout_communities(viewer, one)
+
+    invitations = sampling_frame.list_sample_invitations(viewer, survey).exclude(outcome=ANSWERED)
+    places = _list_handout_communities(viewer, survey)
 
     def print_batch(form: forms.Form) -> HttpResponse:
         return _print_questionnaires(
-            request, one, list(Paginator(drawn, PRINT_BATCH_SIZE).get_page(form.cleaned_data["page"])), form
+            request, survey, list(Paginator(invitations, PRINT_BATCH_SIZE).get_page(form.cleaned_data["page"])), form
         )
 
     def print_copies(form: forms.Form) -> HttpResponse:
         place = next((place for place in places if place.path == form.cleaned_data["place"]), None)
         if place is None:
             raise Http404
+
         copies = range(form.cleaned_data["copies"] or 1)
         return _print_questionnaires(
             request,
-            one,
+            survey,
             [sampling.issue_walk_in_survey_code(number=number, place=place, by=viewer)[0] for _n in copies],
             form,
         )
@@ -210,6 +214,6 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
     else:
         note = _("每户一份，印有该户的问卷码；已回收的不再打印。")
         action = Action(
-            _("打印问卷"), print_batch, partial(PrintBatchForm, households=drawn.count()), note=note, success=""
+            _("打印问卷"), print_batch, partial(PrintBatchForm, households=invitations.count()), note=note, success=""
         )
     return serve_action(request, subject, action)

@@ -30,8 +30,8 @@ STACK_RESUME_WINDOW = timedelta(hours=18)  # a stack begun in the afternoon and 
 
 def find_recent_questionnaire_batch(viewer: Viewer, one: Survey) -> uuid.UUID | None:
     """Return the id of the stack of paper questionnaires that the viewer was recently entering, or None."""
-    last = survey_queries.find_latest_paper_batch_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
-    return last.stack if last else None
+    last_answer = survey_queries.find_latest_paper_batch_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
+    return last_answer.stack if last_answer else None
 
 
 def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse | None:
@@ -39,11 +39,12 @@ def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse 
     number, code = parse_questionnaire_qr(text)
     if not number:
         return None
+
     viewer = request.viewer
-    one = get_staff_survey_or_404(request, number)
+    survey = get_staff_survey_or_404(request, number)
     at = reverse(
         "surveys:stack",
-        kwargs={"number": number, "stack": find_recent_questionnaire_batch(viewer, one) or uuid.uuid4()},
+        kwargs={"number": number, "stack": find_recent_questionnaire_batch(viewer, survey) or uuid.uuid4()},
     )
     return redirect(f"{at}#{code}")
 
@@ -51,57 +52,65 @@ def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse 
 @declare_page_access(verb="voice.record", post=True)
 def start_paper_questionnaire_batch(request: Request, number: str) -> HttpResponse:
     """Start a new stack of paper questionnaires to type in."""
-    one = get_staff_survey_or_404(request, number)
+    survey = get_staff_survey_or_404(request, number)
     if request.method == "POST":
-        return redirect("surveys:stack", number=one.thread.number, stack=uuid.uuid4())
-    return redirect("surveys:desk", number=one.thread.number)
+        return redirect("surveys:stack", number=survey.thread.number, stack=uuid.uuid4())
+    return redirect("surveys:desk", number=survey.thread.number)
 
 
 @declare_page_access(verb="voice.record", post=True)
 def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
     viewer = request.viewer
-    one = get_staff_survey_or_404(request, number)
-    rows = survey_queries.list_paper_batch_answers(viewer, one, stack)
-    last = rows.first()
-    initial = {"door": last.door if last else "paper"}
+    survey = get_staff_survey_or_404(request, number)
+    stack_answers = survey_queries.list_paper_batch_answers(viewer, survey, stack)
+    last_answer = stack_answers.first()
+    initial = {"door": last_answer.door if last_answer else "paper"}
     form = AnswerForm(
         request.POST or None,
-        survey=one,
-        questions=survey_queries.list_localized_questions(one),
+        survey=survey,
+        questions=survey_queries.list_localized_questions(survey),
         typed=True,
         initial=initial,
     )
+
     if request.method == "POST":
         if form.is_valid():
-            data = form.cleaned_data
-            with refusal_as_form_error(form, "code") as tried:
-                kept = answers.record_survey_answer(
+            values = form.cleaned_data
+            with refusal_as_form_error(form, "code") as attempt:
+                answer = answers.record_survey_answer(
                     number=number,
-                    code=data["code"],
+                    code=values["code"],
                     filled=form.to_filled_form(),
-                    door=data["door"],
+                    door=values["door"],
                     by=viewer,
                     now=timezone.now(),
                     # A paper form was filled in by the respondent; at the counter or by phone a worker does it
                     # for them.
-                    proxy=data["door"] != "paper",
-                    instead=data.get("instead", False),
+                    proxy=values["door"] != "paper",
+                    instead=values.get("instead", False),
                     stack=stack,
-                    key=data["key"],
+                    key=values["key"],
                 )
-                voice = survey_queries.get_answer_voice_number(kept)
-                said = _("已保存。")
-                if voice:
-                    said = _("已保存。留言已登记为诉求，编号 %(number)s；点击编号可打印回执。") % {"number": voice}
-                messages.success(request, said, extra_tags=f"draft-survey-stack-{number}")
-                if voice:
-                    warn_of_new_danger(request, voice)
+                voice_number = survey_queries.get_answer_voice_number(answer)
+                message = _("已保存。")
+                if voice_number:
+                    message = _("已保存。留言已登记为诉求，编号 %(number)s；点击编号可打印回执。") % {
+                        "number": voice_number
+                    }
+
+                messages.success(request, message, extra_tags=f"draft-survey-stack-{number}")
+                if voice_number:
+                    warn_of_new_danger(request, voice_number)
+
                 return redirect(request.path)
-            if isinstance(tried.refusal, answers.Answered):
+
+            if isinstance(attempt.refusal, answers.Answered):
                 form.add_replace_checkbox()
+
         form.focus_first_error()
-    shown = Paginator(rows.prefetch_related("words"), ROWS).get_page(request.GET.get("page"))
-    past_last_day = one.state == Survey.State.OPEN and one.closes_on < timezone.localdate()
-    context = {"survey": one, "form": form, "page": shown, "past_last_day": past_last_day}
+
+    page = Paginator(stack_answers.prefetch_related("words"), ROWS).get_page(request.GET.get("page"))
+    past_last_day = survey.state == Survey.State.OPEN and survey.closes_on < timezone.localdate()
+    context = {"survey": survey, "form": form, "page": page, "past_last_day": past_last_day}
     return render(request, "surveys/stack.html", context, status=get_form_status_code(request))

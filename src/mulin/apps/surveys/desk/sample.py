@@ -64,57 +64,60 @@ def _build_population_table(survey: Survey) -> dict[str, Any]:
     """Tabulate the population figures used for weighting, by community and age group, with their sources."""
     figures = survey_queries.list_population_figures(survey)
     places = {place.path: place for place in list_communities()}
-    counts: dict[str, dict[str, int]] = {}
-    for row in figures:
-        counts.setdefault(row.place_path, {})[row.age] = row.count
-    ages = sorted({row.age for row in figures})
+    counts_by_place: dict[str, dict[str, int]] = {}
+    for figure in figures:
+        counts_by_place.setdefault(figure.place_path, {})[figure.age] = figure.count
+
+    ages = sorted({figure.age for figure in figures})
     return {
         "heads": ages if survey.counting == CountingUnit.PERSON else [_("户数")],
         "rows": [
-            (places.get(path), path, [(age or _("户数"), found.get(age)) for age in ages])
-            for path, found in counts.items()
+            (places.get(path), path, [(age or _("户数"), counts_by_age.get(age)) for age in ages])
+            for path, counts_by_age in counts_by_place.items()
         ],
-        "sources": list(dict.fromkeys((row.source, row.starts_on) for row in figures)),
+        "sources": list(dict.fromkeys((figure.source, figure.starts_on) for figure in figures)),
     }
 
 
-def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
-    number = one.thread.number
+def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Action]:
+    number = survey.thread.number
     by = request.viewer
     now = timezone.now()
-    undrawn = not one.frame_counts and one.state in {Survey.State.DRAFT, Survey.State.OPEN}
+    can_draw = not survey.frame_counts and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
 
     def run_sampling(how: Callable[..., int], _form: object) -> str:
-        drawn = how(number=number, by=by, now=now)
-        messages.success(request, ngettext("已抽取 %(n)s 户。", "已抽取 %(n)s 户。", drawn) % {"n": drawn})
+        drawn_count = how(number=number, by=by, now=now)
+        messages.success(request, ngettext("已抽取 %(n)s 户。", "已抽取 %(n)s 户。", drawn_count) % {"n": drawn_count})
         return reverse("surveys:doors", args=[number])
 
     return {
         "announce": Action(
-            _("重新公布抽样办法") if one.seed else _("公布抽样办法"),
+            _("重新公布抽样办法") if survey.seed else _("公布抽样办法"),
             lambda form: sampling.announce_sampling_method(number=number, **form.cleaned_data, by=by, now=now),
             SamplingMethodForm,
-            offered=undrawn and not (one.yearly and one.seed),
+            offered=can_draw and not (survey.yearly and survey.seed),
             note=_("抽样办法记入公开台账，次日才能抽样。"),
             success=_("已公布，请明天抽样。"),
         ),
         "draw": Action(
             _("按公布的办法抽样"),
             partial(run_sampling, sampling.draw_survey_sample),
-            offered=undrawn and one.seed_on is not None and one.seed_on < to_local_date(now),
+            offered=can_draw and survey.seed_on is not None and survey.seed_on < to_local_date(now),
             note=_("抽样后名单不能更换。"),
             success="",
         ),
         "all": Action(
             _("调查全部住户"),
             partial(run_sampling, sampling.invite_all_households),
-            offered=undrawn and not one.seed,
+            offered=can_draw and not survey.seed,
             note=_("不抽样，今天就能开始；名单确定后不能更换。"),
             success="",
         ),
         "figures": Action(
             _("录入人口数和户数"),
-            lambda form: population.set_population_figures(within=one.place_path, **form.cleaned_data, by=by, now=now),
+            lambda form: population.set_population_figures(
+                within=survey.place_path, **form.cleaned_data, by=by, now=now
+            ),
             PopulationFiguresForm,
             note=_("答卷将按这些数据加权，数据来源随结果公布。"),
             button=_("保存"),
@@ -125,42 +128,42 @@ def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
 @declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
 def show_survey_sample(request: Request, number: str) -> HttpResponse:
     """Show the state of a survey's sample, or serve one of the sampling actions."""
-    one = get_staff_survey_or_404(request, number)
-    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
-    actions = _build_sampling_actions(request, one)
+    survey = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
+    actions = _build_sampling_actions(request, survey)
     record = Record(
         title=_("抽样"),
         url=request.path,
-        parent=build_survey_link(one),
+        parent=build_survey_link(survey),
         template="surveys/sample.html",
         facts="surveys/sample_facts.html",
         context=lambda: {
-            "survey": one,
-            "sizes": sum(sampling_frame.get_stratum_sample_sizes(one).values()),
+            "survey": survey,
+            "sizes": sum(sampling_frame.get_stratum_sample_sizes(survey).values()),
             "sealed": actions["draw"].offered,
-            "whole": sampling_frame.count_eligible_households(one),
-            "known": _build_population_table(one),
-            "people": one.counting == CountingUnit.PERSON,
+            "whole": sampling_frame.count_eligible_households(survey),
+            "known": _build_population_table(survey),
+            "people": survey.counting == CountingUnit.PERSON,
         },
         default_post=request.POST.get("what") or ("announce" if "seed" in request.POST else "figures"),
     )
     drawn = Link(_("查看样本户"), reverse("surveys:doors", args=[number]))
     return serve_record(
-        request, record, actions, next_step=drawn if one.frame_counts else "draw" if one.seed else "announce"
+        request, record, actions, next_step=drawn if survey.frame_counts else "draw" if survey.seed else "announce"
     )
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION)
 def download_results_csv(request: Request, number: str) -> HttpResponse:
     """Serve a survey's published results as CSV, without the figures that the page suppresses."""
-    one = get_staff_survey_or_404(request, number, "export")
-    response = HttpResponse(build_csv(export.build_results_csv_rows(one)), content_type="text/csv; charset=utf-8")
-    return mark_as_download(response, f"{one.thread.number}.csv", discloses=NOBODY)
+    survey = get_staff_survey_or_404(request, number, "export")
+    response = HttpResponse(build_csv(export.build_results_csv_rows(survey)), content_type="text/csv; charset=utf-8")
+    return mark_as_download(response, f"{survey.thread.number}.csv", discloses=NOBODY)
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION)
 def download_results_codebook(request: Request, number: str) -> HttpResponse:
     """Serve the codebook that explains the columns of a survey's CSV."""
-    one = get_staff_survey_or_404(request, number, "export")
-    response = HttpResponse(export.format_results_codebook(one), content_type="text/markdown; charset=utf-8")
-    return mark_as_download(response, f"{one.thread.number}-codebook.md", discloses=NOBODY)
+    survey = get_staff_survey_or_404(request, number, "export")
+    response = HttpResponse(export.format_results_codebook(survey), content_type="text/markdown; charset=utf-8")
+    return mark_as_download(response, f"{survey.thread.number}-codebook.md", discloses=NOBODY)

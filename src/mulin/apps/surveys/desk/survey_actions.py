@@ -21,33 +21,35 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
 
-def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
-    number = one.thread.number
+def _build_question_actions(request: Request, survey: Survey) -> dict[str, Action]:
+    number = survey.thread.number
     by = request.viewer
-    editable = one.state == Survey.State.DRAFT and not one.yearly
-    key = request.POST.get("question") or request.GET.get("question", "")
-    asked = next((question for question in survey_queries.list_survey_questions(one) if question.key == key), None)
+    is_editable = survey.state == Survey.State.DRAFT and not survey.yearly
+    question_key = request.POST.get("question") or request.GET.get("question", "")
+    chosen_question = next(
+        (question for question in survey_queries.list_survey_questions(survey) if question.key == question_key), None
+    )
 
     def add_question(form: QuestionForm) -> str:
         lifecycle.add_survey_question(number=number, asked=form.build_question(), by=by)
-        return f"{build_survey_link(one).href}?do=add"
+        return f"{build_survey_link(survey).href}?do=add"
 
     def correct_typos(form: TypoCorrectionForm) -> None:
         editing.correct_question_typos(
-            number=number, question=key, texts=form.get_corrected_texts(), by=by, now=timezone.now()
+            number=number, question=question_key, texts=form.get_corrected_texts(), by=by, now=timezone.now()
         )
 
-    def build_typo_correction_form(*sent: object) -> TypoCorrectionForm:
-        if asked is None:
+    def build_typo_correction_form(*form_args: object) -> TypoCorrectionForm:
+        if chosen_question is None:
             raise Http404
-        return TypoCorrectionForm(*sent[:1], asked=asked)
+        return TypoCorrectionForm(*form_args[:1], asked=chosen_question)
 
     return {
         "add": Action(
             _("添加题目"),
             add_question,
-            partial(QuestionForm, before=survey_queries.list_localized_questions(one)),
-            offered=editable,
+            partial(QuestionForm, before=survey_queries.list_localized_questions(survey)),
+            offered=is_editable,
             success=_("已添加，可以继续添加下一题。"),
             button=_("保存题目"),
             fields="surveys/question_fields.html",
@@ -55,15 +57,17 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
         ),
         "earlier": Action(
             _("上移题目"),
-            lambda _form: editing.move_question_up(number=number, question=key, by=by),
-            offered=editable and asked is not None,
+            lambda _form: editing.move_question_up(number=number, question=question_key, by=by),
+            offered=is_editable and chosen_question is not None,
             in_menu=False,
         ),
         "remove": Action(
             _("删除题目"),
-            lambda _form: lifecycle.remove_survey_question(number=number, question=key, by=by),
-            offered=editable and asked is not None,
-            note=_("将删除“%(question)s”及以其答案为显示条件的题目。") % {"question": asked.label} if asked else "",
+            lambda _form: lifecycle.remove_survey_question(number=number, question=question_key, by=by),
+            offered=is_editable and chosen_question is not None,
+            note=_("将删除“%(question)s”及以其答案为显示条件的题目。") % {"question": chosen_question.label}
+            if chosen_question
+            else "",
             success=_("已删除。"),
             in_menu=False,
         ),
@@ -71,7 +75,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
             _("更正错别字"),
             correct_typos,
             build_typo_correction_form,
-            offered=one.state == Survey.State.OPEN and not one.yearly,
+            offered=survey.state == Survey.State.OPEN and not survey.yearly,
             note=_("调查已开始，只能更正错别字。更正前后的文字均记入公开台账。"),
             in_menu=False,
             edits=True,
@@ -79,10 +83,10 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
     }
 
 
-def _build_survey_settings_actions(request: Request, one: Survey) -> dict[str, Action]:
-    number = one.thread.number
+def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str, Action]:
+    number = survey.thread.number
     by = request.viewer
-    planned = {name: getattr(one, name) for name in editing.PLAN_FIELDS} | {"place": one.place_path}
+    initial = {name: getattr(survey, name) for name in editing.PLAN_FIELDS} | {"place": survey.place_path}
 
     def save_survey_settings(form: forms.Form) -> None:
         plan = SurveyPlan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
@@ -92,8 +96,8 @@ def _build_survey_settings_actions(request: Request, one: Survey) -> dict[str, A
         "edit": Action(
             _("编辑问卷"),
             save_survey_settings,
-            partial(SurveyPlanForm, places=Place.objects.filter(pk=one.place_id), initial=planned),
-            offered=one.state == Survey.State.DRAFT,
+            partial(SurveyPlanForm, places=Place.objects.filter(pk=survey.place_id), initial=initial),
+            offered=survey.state == Survey.State.DRAFT,
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -101,8 +105,8 @@ def _build_survey_settings_actions(request: Request, one: Survey) -> dict[str, A
         "extend": Action(
             _("延长调查"),
             lambda form: editing.extend_survey_deadline(number=number, **form.cleaned_data, by=by, now=timezone.now()),
-            partial(ExtendDeadlineForm, initial={"closes_on": one.closes_on}),
-            offered=one.state == Survey.State.OPEN,
+            partial(ExtendDeadlineForm, initial={"closes_on": survey.closes_on}),
+            offered=survey.state == Survey.State.OPEN,
             note=_("新旧截止日期都记入公开台账。"),
             icon="calendar-days",
         ),
@@ -115,7 +119,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
     by = request.viewer
     now = timezone.now()
     too_few = one.state != Survey.State.DRAFT and survey_queries.count_survey_responses(one).too_few
-    closed = one.state == Survey.State.CLOSED
+    is_closed = one.state == Survey.State.CLOSED
     can_reopen = bool(survey_queries.find_reopen_deadline(one, now))
 
     def finalize_closing(_form: object) -> str:
@@ -161,7 +165,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
         "publish": Action(
             _("公布结果"),
             lambda _form: lifecycle.publish_survey_results(number=number, by=by, now=now),
-            offered=closed and not can_reopen and not too_few,
+            offered=is_closed and not can_reopen and not too_few,
             note=_("公布后所有人可见，并记入公开台账，不能撤回。"),
             success=_("已公布。"),
             icon="send",

@@ -62,10 +62,10 @@ ACTIONS_WITHOUT_FIELDS = ("open", "close", "back", "final", "publish", "remove",
 
 def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
     def create_draft_survey(form: SurveyPlanForm) -> str:
-        data = dict(form.cleaned_data)
-        key = data.pop("key")
+        values = dict(form.cleaned_data)
+        key = values.pop("key")
         return build_survey_link(
-            lifecycle.create_survey(plan=SurveyPlan(**data), by=viewer, now=timezone.now(), key=key)
+            lifecycle.create_survey(plan=SurveyPlan(**values), by=viewer, now=timezone.now(), key=key)
         ).href
 
     actions = {}
@@ -97,10 +97,10 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
 @declare_page_access(verb="voice.record", post=True)
 def list_staff_surveys(request: Request) -> HttpResponse:
     """List the surveys that the viewer works with, or create one."""
-    returned = Count("answers", filter=Q(answers__replaced_at=None))
+    answer_count = Count("answers", filter=Q(answers__replaced_at=None))
     listing = Listing(
         title=TITLE,
-        rows=survey_queries.list_visible_surveys(request.viewer, "desk").annotate(returned=returned),
+        rows=survey_queries.list_visible_surveys(request.viewer, "desk").annotate(returned=answer_count),
         views=[ListTab(_("全部")), *(ListTab(str(cell.text), f"?state={code}") for code, cell in STATES.items())],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "thread__number"], storable=True),
@@ -110,11 +110,13 @@ def list_staff_surveys(request: Request) -> HttpResponse:
         columns=[
             Column(
                 pgettext_lazy("kind", "问卷"),
-                lambda row: Cell(build_survey_link(row).label, build_survey_link(row).href, row.thread.number),
+                lambda survey: Cell(
+                    build_survey_link(survey).label, build_survey_link(survey).href, survey.thread.number
+                ),
                 sort="title",
             ),
             Column(gettext_lazy("调查范围"), "place__title", sort="place_path"),
-            Column(gettext_lazy("状态"), lambda row: STATES[row.state], sort="rank"),
+            Column(gettext_lazy("状态"), lambda survey: STATES[survey.state], sort="rank"),
             Column(gettext_lazy("已回收"), "returned", sort="returned", numeric=True),
             Column(gettext_lazy("开始日期"), "opens_on", sort="opens_on"),
             Column(gettext_lazy("截止日期"), "closes_on", sort="closes_on"),
@@ -128,178 +130,198 @@ def list_staff_surveys(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _summarize_responses(one: Survey) -> dict[str, Any]:
+def _summarize_responses(survey: Survey) -> dict[str, Any]:
     """Return a survey's response counts by stratum, and by age beside the expected counts."""
-    names = {place.path: place.title for place in Place.objects.filter(kind__in=COMMUNITIES)}
-    people: dict[str, int] = {}
-    for figure in survey_queries.list_population_figures(one):
-        people[figure.age] = people.get(figure.age, 0) + figure.count
-    answered = survey_queries.count_answers_by_age(one)
-    whole = sum(people.values())
-    total = sum(answered.values())
+    place_titles = {place.path: place.title for place in Place.objects.filter(kind__in=COMMUNITIES)}
+    population_by_age: dict[str, int] = {}
+    for figure in survey_queries.list_population_figures(survey):
+        population_by_age[figure.age] = population_by_age.get(figure.age, 0) + figure.count
+
+    answers_by_age = survey_queries.count_answers_by_age(survey)
+    population = sum(population_by_age.values())
+    answer_count = sum(answers_by_age.values())
     ages = [
-        (rules.format_age_group(age), answered.get(age, 0), total * people.get(age, 0) // whole if whole else None)
-        for age in rules.list_age_groups(one.youngest, one.oldest)
+        (
+            rules.format_age_group(age),
+            answers_by_age.get(age, 0),
+            answer_count * population_by_age.get(age, 0) // population if population else None,
+        )
+        for age in rules.list_age_groups(survey.youngest, survey.oldest)
     ]
     strata = [
-        row | {"label": sampling_frame.format_stratum_label(row["stratum"], names)}
-        for row in survey_queries.count_outcomes_by_stratum(one)
+        row | {"label": sampling_frame.format_stratum_label(row["stratum"], place_titles)}
+        for row in survey_queries.count_outcomes_by_stratum(survey)
     ]
     return {
         "strata": strata,
         "ages": ages,
-        "known": whole and one.counting == CountingUnit.PERSON,
+        "known": population and survey.counting == CountingUnit.PERSON,
     }
 
 
-def _list_progress_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
+def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str, str, str]]:
     """Return a survey's progress steps with their status; sampling is omitted if it closed without a sample."""
-    begun = one.state != Survey.State.DRAFT
-    drawn = sum(one.frame_counts.values())
-    over = one.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
-    day = one.seed_on
-    told = ngettext("%(n)d 道题", "%(n)d 道题", questions) % {"n": questions} if questions else ""
-    way = [(_("设计题目"), told, bool(questions))]
-    if drawn or not over:
-        way += [
-            (_("公布抽样办法"), format_short_date(day) if day else "", bool(one.seed)),
-            (_("次日抽样"), _("从 %(n)s 户中抽取") % {"n": drawn} if drawn else "", bool(drawn)),
+    has_begun = survey.state != Survey.State.DRAFT
+    household_count = sum(survey.frame_counts.values())
+    is_over = survey.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
+    announced_on = survey.seed_on
+
+    questions_note = (
+        ngettext("%(n)d 道题", "%(n)d 道题", question_count) % {"n": question_count} if question_count else ""
+    )
+    steps = [(_("设计题目"), questions_note, bool(question_count))]
+    if household_count or not is_over:
+        steps += [
+            (_("公布抽样办法"), format_short_date(announced_on) if announced_on else "", bool(survey.seed)),
+            (
+                _("次日抽样"),
+                _("从 %(n)s 户中抽取") % {"n": household_count} if household_count else "",
+                bool(household_count),
+            ),
         ]
-    way += [
-        (_("开始调查"), format_short_date(one.opens_on), begun),
-        (_("结束回收"), format_short_date(one.closes_on), over),
-        (_("公布结果"), "", one.state == Survey.State.PUBLISHED),
+
+    steps += [
+        (_("开始调查"), format_short_date(survey.opens_on), has_begun),
+        (_("结束回收"), format_short_date(survey.closes_on), is_over),
+        (_("公布结果"), "", survey.state == Survey.State.PUBLISHED),
     ]
-    now = next((place for place, (_name, _note, done) in enumerate(way) if not done), len(way))
+    now = next((place for place, (_name, _note, done) in enumerate(steps) if not done), len(steps))
     return [
         (name, note, "done" if done else "now" if place == now else "todo")
-        for place, (name, note, done) in enumerate(way)
+        for place, (name, note, done) in enumerate(steps)
     ]
 
 
-def _build_survey_timeline(one: Survey) -> list[TimelineItem]:
-    told = [
-        (line.at, *describe_survey_entry(line)) for line in load_thread_entries(one.thread) if line.verb in ENTRY_TEXTS
+def _build_survey_timeline(survey: Survey) -> list[TimelineItem]:
+    events = [
+        (entry.at, *describe_survey_entry(entry))
+        for entry in load_thread_entries(survey.thread)
+        if entry.verb in ENTRY_TEXTS
     ]
-    return [TimelineItem(at, title, text=text) for at, title, text in reversed(told)]
+    return [TimelineItem(at, title, text=text) for at, title, text in reversed(events)]
 
 
-def _build_survey_staff_page(request: Request, one: Survey) -> Record:
+def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
     viewer = request.viewer
-    link = build_survey_link(one)
+    link = build_survey_link(survey)
 
     def build_context() -> dict[str, Any]:
-        questions = survey_queries.list_localized_questions(one)
-        draft = one.state == Survey.State.DRAFT
+        questions = survey_queries.list_localized_questions(survey)
+        is_draft = survey.state == Survey.State.DRAFT
         return {
-            "survey": one,
-            "state": STATES[one.state],
-            "steps": _list_progress_steps(one, len(questions)),
+            "survey": survey,
+            "state": STATES[survey.state],
+            "steps": _list_progress_steps(survey, len(questions)),
             "questions": describe_survey_questions(questions),
-            "history": _build_survey_timeline(one),
-            "runs": viewer.can(RUN_SURVEY_PERMISSION, one.place_path),
-            "draft": draft,
-            "open": one.state == Survey.State.OPEN,
-            "going": find_recent_questionnaire_batch(viewer, one) if one.state == Survey.State.OPEN else None,
-            "back_until": survey_queries.find_reopen_deadline(one, timezone.now()),
+            "history": _build_survey_timeline(survey),
+            "runs": viewer.can(RUN_SURVEY_PERMISSION, survey.place_path),
+            "draft": is_draft,
+            "open": survey.state == Survey.State.OPEN,
+            "going": find_recent_questionnaire_batch(viewer, survey) if survey.state == Survey.State.OPEN else None,
+            "back_until": survey_queries.find_reopen_deadline(survey, timezone.now()),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
-            **({} if draft else {"counts": survey_queries.count_survey_responses(one), **_summarize_responses(one)}),
+            **(
+                {}
+                if is_draft
+                else {"counts": survey_queries.count_survey_responses(survey), **_summarize_responses(survey)}
+            ),
         }
 
     return Record(
         title=link.label,
-        number=one.thread.number,
+        number=survey.thread.number,
         url=link.href,
         parent=Link(TITLE, reverse("surveys:list_desk")),
         template="surveys/desk.html",
         facts="surveys/facts.html",
         context=build_context,
         default_post="add",
-        group_post=one.thread.number if one.thread.public else "",
+        group_post=survey.thread.number if survey.thread.public else "",
     )
 
 
-def _build_survey_links(one: Survey, *, runs: bool) -> dict[str, Link]:
-    state = one.state
-    published = one.state == Survey.State.PUBLISHED
-    offered = {
+def _build_survey_links(survey: Survey, *, runs: bool) -> dict[str, Link]:
+    state = survey.state
+    is_published = survey.state == Survey.State.PUBLISHED
+    link_specs = {
         "sample": (runs and state in {Survey.State.DRAFT, Survey.State.OPEN}, _("抽样"), "list-checks"),
-        "doors": (bool(one.frame_counts) or state == Survey.State.OPEN, _("样本户和打印问卷"), "door-open"),
+        "doors": (bool(survey.frame_counts) or state == Survey.State.OPEN, _("样本户和打印问卷"), "door-open"),
         "words": (state != Survey.State.DRAFT, _("居民留言"), "message-circle-heart"),
-        "survey": (state != Survey.State.DRAFT, _("查看结果") if published else _("预览公开页面"), "eye"),
-        "csv": (runs and published, _("结果 CSV"), "download"),
-        "codebook": (runs and published, _("CSV 字段说明"), "download"),
+        "survey": (state != Survey.State.DRAFT, _("查看结果") if is_published else _("预览公开页面"), "eye"),
+        "csv": (runs and is_published, _("结果 CSV"), "download"),
+        "codebook": (runs and is_published, _("CSV 字段说明"), "download"),
     }
     return {
-        name: Link(label, reverse(f"surveys:{name}", args=[one.thread.number]), icon)
-        for name, (shown, label, icon) in offered.items()
-        if shown
+        name: Link(label, reverse(f"surveys:{name}", args=[survey.thread.number]), icon)
+        for name, (is_shown, label, icon) in link_specs.items()
+        if is_shown
     }
 
 
-def _choose_next_step(one: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
+def _choose_next_step(survey: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
     """Choose a survey page's primary button; a running survey shows the one for entering paper forms instead."""
-    if one.state == Survey.State.PUBLISHED:
+    if survey.state == Survey.State.PUBLISHED:
         return links["survey"]
     if not actions:
         return ""
-    if one.state == Survey.State.DRAFT:
-        return "add" if not actions["open"].offered else "open" if one.frame_counts else links["sample"]
-    if one.state == Survey.State.OPEN:
-        return "close" if one.closes_on < to_local_date(timezone.now()) else ""
+    if survey.state == Survey.State.DRAFT:
+        return "add" if not actions["open"].offered else "open" if survey.frame_counts else links["sample"]
+    if survey.state == Survey.State.OPEN:
+        return "close" if survey.closes_on < to_local_date(timezone.now()) else ""
     if actions["publish"].offered:
-        return Link(_("预览结果"), reverse("surveys:preview", args=[one.thread.number]), "eye")
+        return Link(_("预览结果"), reverse("surveys:preview", args=[survey.thread.number]), "eye")
+
     return "final"
 
 
 @declare_page_access(verb="voice.record", post=True)
 def show_survey_record(request: Request, number: str) -> HttpResponse:
     """Show a survey's staff page, or serve one of its actions."""
-    one = get_staff_survey_or_404(request, number)
-    runs = request.viewer.can(RUN_SURVEY_PERMISSION, one.place_path)
-    actions = build_survey_actions(request, one) if runs else {}
-    links = _build_survey_links(one, runs=runs)
-    next_step = _choose_next_step(one, actions, links)
+    survey = get_staff_survey_or_404(request, number)
+    runs_survey = request.viewer.can(RUN_SURVEY_PERMISSION, survey.place_path)
+    actions = build_survey_actions(request, survey) if runs_survey else {}
+    links = _build_survey_links(survey, runs=runs_survey)
+    next_step = _choose_next_step(survey, actions, links)
     return serve_record(
-        request, _build_survey_staff_page(request, one), actions, next_step=next_step, links=links.values()
+        request, _build_survey_staff_page(request, survey), actions, next_step=next_step, links=links.values()
     )
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
 def serve_survey_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a survey's actions that have no form fields at their legacy URLs."""
-    one = get_staff_survey_or_404(request, number)
-    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
+    survey = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
     if what not in ACTIONS_WITHOUT_FIELDS:
         raise Http404
     if request.method != "POST":
-        return redirect(f"{build_survey_link(one).href}?{urlencode({**request.GET.dict(), 'do': what})}")
-    return serve_action(request, _build_survey_staff_page(request, one), build_survey_actions(request, one)[what])
+        return redirect(f"{build_survey_link(survey).href}?{urlencode({**request.GET.dict(), 'do': what})}")
+    return serve_action(request, _build_survey_staff_page(request, survey), build_survey_actions(request, survey)[what])
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
 def edit_survey(request: Request, number: str) -> HttpResponse:
     """Edit a draft survey's plan, or an open survey's closing day or the wording of one question."""
-    one = get_staff_survey_or_404(request, number)
-    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
+    survey = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
     question = request.POST.get("question") or request.GET.get("question")
-    name = "edit" if one.state == Survey.State.DRAFT else "wording" if question else "extend"
-    action = build_survey_actions(request, one)[name]
+    name = "edit" if survey.state == Survey.State.DRAFT else "wording" if question else "extend"
+    action = build_survey_actions(request, survey)[name]
     return (
-        serve_action(request, _build_survey_staff_page(request, one), action)
+        serve_action(request, _build_survey_staff_page(request, survey), action)
         if action.offered
-        else redirect(build_survey_link(one).href)
+        else redirect(build_survey_link(survey).href)
     )
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION)
 def preview_survey_results(request: Request, number: str) -> HttpResponse:
     """Show a closed survey's results as they will be published, to those who run it."""
-    one = get_staff_survey_or_404(request, number)
-    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, one)
-    if one.state == Survey.State.CLOSED and not survey_queries.find_reopen_deadline(one, timezone.now()):
+    survey = get_staff_survey_or_404(request, number)
+    gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
+    if survey.state == Survey.State.CLOSED and not survey_queries.find_reopen_deadline(survey, timezone.now()):
         with refusal_as_message(request):
-            one.results = canon.to_canonical_json(survey_queries.compute_survey_results(one))  # not saved
-            return render(request, "surveys/preview.html", {"survey": one, **build_results_context(one)})
-    return redirect("surveys:desk", number=one.thread.number)
+            survey.results = canon.to_canonical_json(survey_queries.compute_survey_results(survey))  # not saved
+            return render(request, "surveys/preview.html", {"survey": survey, **build_results_context(survey)})
+    return redirect("surveys:desk", number=survey.thread.number)

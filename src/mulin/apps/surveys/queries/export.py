@@ -30,26 +30,28 @@ def build_results_csv_rows(survey: Survey) -> Iterator[list[str]]:
                 yield from ([part, one["key"], *map(str, row)] for row in _build_question_csv_rows(one))
 
 
-def _build_question_csv_rows(plain: dict[str, Any]) -> Iterator[list[Any]]:
-    if plain["n"] < 0:
+def _build_question_csv_rows(tabulated: dict[str, Any]) -> Iterator[list[Any]]:
+    if tabulated["n"] < 0:
         yield ["", "", HIDDEN, "", *[HIDDEN] * 4]
         return
-    for row in plain["rows"]:
+
+    for row in tabulated["rows"]:
         if row["count"] < 0:
-            yield ["", "", plain["n"], row["label"], *[HIDDEN] * 4]
+            yield ["", "", tabulated["n"], row["label"], *[HIDDEN] * 4]
         else:
-            doubts = [row.get("low", ""), row.get("high", "")]
-            yield ["", "", plain["n"], row["label"], row["count"], row["permille"], *doubts]
-    for by, crossed in sorted(plain.get("by", {}).items()):
-        for place, (group, n) in enumerate(zip(crossed["groups"], crossed["n"], strict=True)):
-            for label, cells in zip(crossed["labels"], crossed["cells"], strict=True):
-                share = HIDDEN if cells[place] < 0 else cells[place]
-                yield [by, group, n, label, "", share, "", ""]
+            interval = [row.get("low", ""), row.get("high", "")]
+            yield ["", "", tabulated["n"], row["label"], row["count"], row["permille"], *interval]
+
+    for by, cross_table in sorted(tabulated.get("by", {}).items()):
+        for column, (group, answer_count) in enumerate(zip(cross_table["groups"], cross_table["n"], strict=True)):
+            for label, cells in zip(cross_table["labels"], cross_table["cells"], strict=True):
+                share = HIDDEN if cells[column] < 0 else cells[column]
+                yield [by, group, answer_count, label, "", share, "", ""]
 
 
 def format_results_codebook(survey: Survey) -> str:
     """Return the Markdown codebook that explains the CSV's columns and questions."""
-    counted = _("人") if survey.counting == CountingUnit.PERSON else _("户")
+    unit = _("人") if survey.counting == CountingUnit.PERSON else _("户")
     lines = [f"# {survey.title}", "", survey.purpose, ""]
     lines += [
         _("- part：sample 为样本户，others 为样本外作答（不加权，不代表全体）"),
@@ -58,7 +60,7 @@ def format_results_codebook(survey: Survey) -> str:
         _("- answered：该组中回答本题的份数"),
         _("- option：答案；排序题为排在首位的选项"),
         _("- chose：选择该项的份数"),
-        _("- permille：加权后的千分比，统计单位为%(unit)s") % {"unit": counted},
+        _("- permille：加权后的千分比，统计单位为%(unit)s") % {"unit": unit},
         _("- low、high：置信区间的下限和上限（千分比），置信度为百分之九十五"),
         _("- 空单元格：不足 %(k)s 份，或可据此推算出其他不足 %(k)s 份的单元格；与网页上隐藏的单元格一致")
         % {"k": MIN_CELL_SIZE},
@@ -74,14 +76,20 @@ def format_results_codebook(survey: Survey) -> str:
         BUDGET: _("预算分配（不加权）"),
         AGREE: _("观点表态（小数点后为语句序号；yes 同意，no 不同意，pass 说不好）"),
     }
-    asked = {one.key: one for one in list_survey_questions(survey)}
-    for one in asked.values():
-        among = format_condition_options(asked[one.when], one.among) if one.when else ""
-        condition = _("%(question)s 选%(among)s时作答") % {"question": one.when, "among": among} if among else ""
-        lines.append(f"## {one.key} {one.label}")
+
+    question_by_key = {question.key: question for question in list_survey_questions(survey)}
+    for question in question_by_key.values():
+        among = format_condition_options(question_by_key[question.when], question.among) if question.when else ""
+        condition = _("%(question)s 选%(among)s时作答") % {"question": question.when, "among": among} if among else ""
+        lines.append(f"## {question.key} {question.label}")
         lines.append(
-            " · ".join(filter(None, [kinds[one.kind], one.span if one.kind == SCALE else one.unit, condition]))
+            " · ".join(
+                filter(
+                    None, [kinds[question.kind], question.span if question.kind == SCALE else question.unit, condition]
+                )
+            )
         )
-        lines += [f"- {number} = {option}" for number, option in enumerate(one.offered, 1)]
+        lines += [f"- {number} = {option}" for number, option in enumerate(question.offered, 1)]
         lines.append("")
+
     return "\n".join(lines)

@@ -20,7 +20,7 @@ from mulin.core.publications import priorities
 from mulin.core.publications.priorities import BudgetResult
 from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, RANK, SCALE, Question
 
-WEIGHT_ERROR_THRESHOLD = 10  # thousandths the weights may miss a known figure by without a word
+WEIGHT_ERROR_THRESHOLD = 10  # in thousandths; a larger gap between the weights and a known figure is reported
 
 
 @dataclass(frozen=True)
@@ -75,8 +75,8 @@ class QuestionResult:
     @property
     def bars(self) -> list[tuple[str, ChartBar]]:
         """Return a chart bar for each option that may be shown."""
-        shown = [(line, line.percent) for line in self.lines if line.percent is not None]
-        return [(line.label, ChartBar(10 * percent, percent, line.says)) for line, percent in shown]
+        shown_lines = [(line, line.percent) for line in self.lines if line.percent is not None]
+        return [(line.label, ChartBar(10 * percent, percent, line.says)) for line, percent in shown_lines]
 
 
 def round_permille_to_percent(permille: int) -> int:
@@ -92,11 +92,14 @@ def describe_margin_of_error(row: dict[str, Any]) -> str:
         return _("全部作答，无抽样误差")
     if not row["sure"]:
         return _("样本较少，仅供参考")
+
     share = round_permille_to_percent(row["permille"])
     if row["points"] <= share <= 100 - row["points"]:
         return _("误差 ±%(points)s 个百分点") % {"points": row["points"]}
-    ends = {"low": row["low"] // 10, "high": -(-row["high"] // 10)}
-    return _("在 %(low)s%% 到 %(high)s%% 之间") % ends
+
+    # The lower end is rounded down and the upper end up.
+    interval = {"low": row["low"] // 10, "high": -(-row["high"] // 10)}
+    return _("在 %(low)s%% 到 %(high)s%% 之间") % interval
 
 
 def format_number_band(label: str, unit: str) -> str:
@@ -104,69 +107,76 @@ def format_number_band(label: str, unit: str) -> str:
     low, _dash, high = label.partition("-")
     if high:
         return _("%(low)s 到 %(high)s %(unit)s") % {"low": low, "high": high, "unit": unit}
-    said = {"≤": _("%(n)s %(unit)s及以下"), "≥": _("%(n)s %(unit)s及以上")}.get(label[0], "%(n)s %(unit)s")
-    return (said % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
+    pattern = {"≤": _("%(n)s %(unit)s及以下"), "≥": _("%(n)s %(unit)s及以上")}.get(label[0], "%(n)s %(unit)s")
+    return (pattern % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
 
 
-def _format_option_label(label: str, asked: Question) -> str:
+def _format_option_label(label: str, question: Question) -> str:
     """Format a result row's label: a number range with its unit, a scale step with its words, or an option."""
-    if asked.kind == SCALE:
-        return asked.steps[int(label) - 1]
-    if asked.kind == NUMBER:
-        return format_number_band(label, asked.unit)
-    return label if label in asked.options else _(label)  # the yearly survey's options are translated
+    if question.kind == SCALE:
+        return question.steps[int(label) - 1]
+    if question.kind == NUMBER:
+        return format_number_band(label, question.unit)
+    return label if label in question.options else _(label)  # the yearly survey's options are translated
 
 
-def _build_option_result(row: dict[str, Any], asked: Question) -> OptionResult:
-    label = _format_option_label(row["label"], asked)
+def _build_option_result(row: dict[str, Any], question: Question) -> OptionResult:
+    label = _format_option_label(row["label"], question)
     if row["count"] < 0:
         return OptionResult(label, None, _("人数过少，不予显示"))
     return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
 
-def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: Question) -> list[CrossTable]:
-    names = {"age": _("按年龄"), "place": _("按社区")}
-    found = []
-    for key, table in sorted(plain.get("by", {}).items()):
+def _build_cross_tables(
+    tabulated: dict[str, Any], place_titles: dict[str, str], question: Question
+) -> list[CrossTable]:
+    table_names = {"age": _("按年龄"), "place": _("按社区")}
+    cross_tables = []
+    for key, table in sorted(tabulated.get("by", {}).items()):
         lines = [pair for pair in zip(table["labels"], table["cells"], strict=True) if max(pair[1]) > 0]
-        columns = [at for at in range(len(table["groups"])) if any(cells[at] > 0 for _label, cells in lines)]
+        columns = [
+            column for column in range(len(table["groups"])) if any(cells[column] > 0 for _label, cells in lines)
+        ]
         if not columns:
             continue  # nothing in it can be shown
+
         heads = []
-        for at in columns:
-            group = table["groups"][at]
-            named = rules.format_age_group(group) if key == "age" else places.get(group, group)
-            heads.append((_("人数较少的组合并") if group == MERGED_GROUP else named, table["n"][at]))
+        for column in columns:
+            group = table["groups"][column]
+            group_label = rules.format_age_group(group) if key == "age" else place_titles.get(group, group)
+            heads.append((_("人数较少的组合并") if group == MERGED_GROUP else group_label, table["n"][column]))
+
         rows = [
             (
-                _format_option_label(label, asked),
+                _format_option_label(label, question),
                 [
-                    (None if cells[at] < 0 else round_permille_to_percent(cells[at]), head)
-                    for at, (head, _n) in zip(columns, heads, strict=True)
+                    (None if cells[column] < 0 else round_permille_to_percent(cells[column]), head)
+                    for column, (head, _n) in zip(columns, heads, strict=True)
                 ],
             )
             for label, cells in lines
         ]
-        less = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
-        found.append(CrossTable(names[key], heads, rows, less=less))
-    return found
+        has_omissions = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
+        cross_tables.append(CrossTable(table_names[key], heads, rows, less=has_omissions))
+
+    return cross_tables
 
 
-def _format_agreement_percentages(plain: dict[str, Any]) -> str:
+def _format_agreement_percentages(tabulated: dict[str, Any]) -> str:
     """Format the shares who agree, disagree or are unsure about a survey statement, omitting suppressed ones."""
     said = [
         f"{label} {round_permille_to_percent(row['permille'])}%"
         + (_("（%(doubt)s）") % {"doubt": describe_margin_of_error(row)} if describe_margin_of_error(row) else "")
-        for label, row in zip(agreement.list_agreement_labels(), plain["rows"], strict=False)
+        for label, row in zip(agreement.list_agreement_labels(), tabulated["rows"], strict=False)
         if row["count"] > 0
     ]
     return " · ".join(said)
 
 
 def _group_statements_by_agreement_level(
-    plain: dict[str, Any], asked: Question
+    tabulated: dict[str, Any], question: Question
 ) -> list[tuple[str, list[tuple[str, str]]]]:
-    statements = list(zip(asked.options, plain.get("statements", ()), strict=False))
+    statements = list(zip(question.options, tabulated.get("statements", ()), strict=False))
     found = [
         (heading, [(text, _format_agreement_percentages(one)) for text, one in statements if one["verdict"] == verdict])
         for verdict, heading in agreement.get_agreement_level_headings().items()
@@ -174,111 +184,136 @@ def _group_statements_by_agreement_level(
     return [(heading, those) for heading, those in found if those]
 
 
-def _build_budget_priorities(plain: dict[str, Any], asked: Question) -> BudgetResult:
+def _build_budget_priorities(tabulated: dict[str, Any], question: Question) -> BudgetResult:
     return priorities.build_budget_result(
-        asked.label, asked.options, budget_results.parse_budget_outcome(asked, plain["budget"]), asked.unit
+        question.label,
+        question.options,
+        budget_results.parse_budget_outcome(question, tabulated["budget"]),
+        question.unit,
     )
 
 
 def list_survey_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the published results of a survey's budget questions, for other apps."""
     survey = gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
-    return [one.first for one in list_question_results(survey) if one.first] if survey else []
+    return (
+        [question_result.first for question_result in list_question_results(survey) if question_result.first]
+        if survey
+        else []
+    )
 
 
 def list_question_results(survey: Survey, part: str = "questions") -> list[QuestionResult]:
     """Return each question's results, for the sample (`questions`) or for answers outside it (`others`)."""
-    crossed = Place.objects.filter(kind__in=COMMUNITIES) if part == "questions" else ()  # only the sample is split
-    places = {place.path: place.title for place in crossed}
-    asked = {one.key: (number, one) for number, one in enumerate(list_localized_questions(survey), 1)}
+    communities = Place.objects.filter(kind__in=COMMUNITIES) if part == "questions" else ()  # only the sample is split
+    place_titles = {place.path: place.title for place in communities}
+    numbered_questions = {
+        question.key: (number, question) for number, question in enumerate(list_localized_questions(survey), 1)
+    }
     notes = {
         MANY: _("本题为多选，合计可能超过 100%"),
         BUDGET: _("本题为多选，合计可能超过 100%"),
         AGREE: _("“普遍”指八成以上；“分歧较大”指同意和不同意的均在三成以上。人数过少的不予显示"),
         RANK: _("按排在首位的选项统计"),
     }
-    found = []
-    for plain in survey.published_results.get(part, []):
-        number, one = asked[plain["key"]]
-        n = plain["n"] if plain["n"] >= 0 else None
-        lines = [_build_option_result(row, one) for row in plain["rows"]]
-        if "budget" in plain:
-            found.append(
+
+    question_results = []
+    for tabulated in survey.published_results.get(part, []):
+        number, question = numbered_questions[tabulated["key"]]
+        answer_count = tabulated["n"] if tabulated["n"] >= 0 else None
+        lines = [_build_option_result(row, question) for row in tabulated["rows"]]
+        if "budget" in tabulated:
+            question_results.append(
                 QuestionResult(
                     number,
-                    one.label,
-                    budget_results.describe_budget_rule(one),
-                    n,
+                    question.label,
+                    budget_results.describe_budget_rule(question),
+                    answer_count,
                     [],
                     [],
-                    first=_build_budget_priorities(plain, one),
+                    first=_build_budget_priorities(tabulated, question),
                 )
             )
             continue
-        note = one.span if one.kind == SCALE else notes.get(one.kind, "")
-        crosses = _build_cross_tables(plain, places, one)
-        found.append(
+
+        note = question.span if question.kind == SCALE else notes.get(question.kind, "")
+        crosses = _build_cross_tables(tabulated, place_titles, question)
+        question_results.append(
             QuestionResult(
-                number, one.label, note, n, lines, crosses, verdicts=_group_statements_by_agreement_level(plain, one)
+                number,
+                question.label,
+                note,
+                answer_count,
+                lines,
+                crosses,
+                verdicts=_group_statements_by_agreement_level(tabulated, question),
             )
         )
-    return found
+
+    return question_results
 
 
 def _describe_people_or_household_basis(results: dict[str, Any]) -> list[str]:
     """Explain whether people or households are counted; empty for results published before that was stored."""
-    whole = {"whole": results.get("whole", 0)}
+    placeholders = {"whole": results.get("whole", 0)}
     if results.get("counting") == CountingUnit.HOUSEHOLD:
         return [
-            _("本调查按户统计：名单共 %(whole)s 户，每户一份答卷。百分比均为户数占比。") % whole,
+            _("本调查按户统计：名单共 %(whole)s 户，每户一份答卷。百分比均为户数占比。") % placeholders,
             _("答卷按各地户数加权。"),
         ]
+
     if results.get("counting") == CountingUnit.PERSON:
         return [
             _(
                 "本调查按人统计：名单共 %(whole)s 户，每户由下一个过生日的成员作答，"
                 "代表家中所有符合年龄的成员。百分比均为人数占比。"
             )
-            % whole,
+            % placeholders,
             _("答卷按各地户数、家庭人数和各社区各年龄段人数加权。"),
         ]
+
     return []
 
 
 def describe_survey_methodology(results: dict[str, Any]) -> list[str]:
     """Explain in a few plain sentences how a survey was sampled and weighted."""
-    said = []
+    sentences = []
     if results["n"]:
-        said.append(
+        sentences.append(
             _("共抽取 %(asked)s 户，其中 %(n)s 户作答，%(refused)s 户拒答，%(away)s 户多次不在家。")
             % {name: results[name] for name in ("asked", "n", "refused", "away")}
         )
-        reached = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
-        if results["asked"] > reached:
-            said.append(_("另有 %(n)s 户未访问到，也未交回问卷。") % {"n": results["asked"] - reached})
-        said.extend(_describe_people_or_household_basis(results))
-        said.append(_("加权后的有效样本量相当于 %(worth)s 份。") % {"worth": results["effective_tenths"] // 10})
+        reached_count = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
+        if results["asked"] > reached_count:
+            sentences.append(_("另有 %(n)s 户未访问到，也未交回问卷。") % {"n": results["asked"] - reached_count})
+
+        sentences.extend(_describe_people_or_household_basis(results))
+        sentences.append(_("加权后的有效样本量相当于 %(worth)s 份。") % {"worth": results["effective_tenths"] // 10})
         if results["trimmed"]:
-            said.append(
+            sentences.append(
                 _("有 %(n)s 份答卷权重过高或过低，已限制在平均权重的四分之一至四倍之间。") % {"n": results["trimmed"]}
             )
+
         if results["off_permille"] >= WEIGHT_ERROR_THRESHOLD:
-            said.append(
+            sentences.append(
                 _("部分地区或年龄段的答卷过少，加权后与已知数据仍相差 %(n)s 个百分点。")
                 % {"n": round_permille_to_percent(results["off_permille"])}
             )
-        said.append(
+
+        sentences.append(
             _(
                 "误差范围是指：按同样方法抽样一百次，真实数值约有九十五次落在该范围内。"
                 "未作答住户的看法可能不同，不包含在误差内。"
             )
         )
     else:
-        said.append(_("本调查未抽样，答卷均为自愿填写，不代表全体居民。"))
-    said.append(_("为保护隐私，不足 %(k)s 人的数据不予显示。") % {"k": MIN_CELL_SIZE})
+        sentences.append(_("本调查未抽样，答卷均为自愿填写，不代表全体居民。"))
+
+    sentences.append(_("为保护隐私，不足 %(k)s 人的数据不予显示。") % {"k": MIN_CELL_SIZE})
     if results["n"] and results["sources"]:
-        said.append(_("加权依据：%(sources)s") % {"sources": _("；").join(results["sources"])})
-    return said
+        sentences.append(_("加权依据：%(sources)s") % {"sources": _("；").join(results["sources"])})
+
+    return sentences
 
 
 def build_results_context(survey: Survey) -> dict[str, Any]:

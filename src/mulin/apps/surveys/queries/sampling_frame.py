@@ -22,16 +22,21 @@ OTHER_DWELLING = "other"
 
 def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     """Return the UUIDs of a place's households by stratum; with `last`, only those up to that id."""
-    rows = Household.objects.filter(door__path__startswith=path)
+    households = Household.objects.filter(door__path__startswith=path)
     if last:
-        rows = rows.filter(pk__lte=last)
+        households = households.filter(pk__lte=last)
+
     estates = Place.objects.filter(path__startswith=path, kind__in=[Kind.COMPOUND, Kind.HAMLET])
-    kinds = dict(estates.values_list("path", "kind"))
-    found: dict[str, list[str]] = defaultdict(list)
-    for name, door in rows.order_by("pk").values_list("uuid", "door__path"):
-        part = "/".join(door.split("/")[:3]) + "/"
-        found[f"{get_community_path(door)}|{kinds.get(part, OTHER_DWELLING)}"].append(str(name))
-    return dict(found)
+    kind_by_estate = dict(estates.values_list("path", "kind"))
+
+    frame: dict[str, list[str]] = defaultdict(list)
+    for household_uuid, door_path in households.order_by("pk").values_list("uuid", "door__path"):
+        estate_path = "/".join(door_path.split("/")[:3]) + "/"
+        frame[f"{get_community_path(door_path)}|{kind_by_estate.get(estate_path, OTHER_DWELLING)}"].append(
+            str(household_uuid)
+        )
+
+    return dict(frame)
 
 
 def count_eligible_households(survey: Survey) -> int:
@@ -46,18 +51,18 @@ def get_last_household_id() -> int:
 
 def get_households_by_uuid(names: Collection[str]) -> dict[str, tuple[int, str]]:
     """Return each household's id and the path of its door, keyed by UUID."""
-    found: dict[str, tuple[int, str]] = {}
-    wanted = sorted(names)
-    for start in range(0, len(wanted), 500):
-        rows = Household.objects.filter(uuid__in=wanted[start : start + 500]).values_list("uuid", "pk", "door__path")
-        found |= {str(name): (pk, path) for name, pk, path in rows}
-    return found
+    households: dict[str, tuple[int, str]] = {}
+    uuids = sorted(names)
+    for start in range(0, len(uuids), 500):
+        rows = Household.objects.filter(uuid__in=uuids[start : start + 500]).values_list("uuid", "pk", "door__path")
+        households |= {str(household_uuid): (pk, path) for household_uuid, pk, path in rows}
+    return households
 
 
 def get_stratum_sample_sizes(survey: Survey) -> dict[str, int]:
     """Return the number of households to draw from each stratum of a survey."""
-    found: dict[str, int] = json.loads(survey.sizes) if survey.sizes else {}
-    return found
+    sizes: dict[str, int] = json.loads(survey.sizes) if survey.sizes else {}
+    return sizes
 
 
 def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
@@ -69,8 +74,8 @@ def format_stratum_label(stratum: str, names: dict[str, str]) -> str:
 
 def list_sample_invitations(viewer: Viewer, survey: Survey) -> QuerySet[Invitation]:
     """Return the invitations of a survey's sample where the viewer works, those still waiting first."""
-    rows = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
-    return rows.select_related("household__door").order_by("-outcome", "place_path", "pk")
+    invitations = survey.invitations.exclude(stratum="").filter(viewer.build_scope_filter("voice.record"))
+    return invitations.select_related("household__door").order_by("-outcome", "place_path", "pk")
 
 
 def build_household_disclosure(invitations: QuerySet[Invitation]) -> Disclosure:

@@ -30,19 +30,19 @@ FINALIZED_EVENT = "survey_final"
 
 def list_visible_surveys(viewer: Viewer, purpose: str = "list") -> QuerySet[Survey]:
     """Return the surveys that a viewer may see, open ones first."""
-    rows = gate.filter_visible(Survey.objects.select_related("thread", "place"), viewer, purpose)
-    order = {state: place for place, state in enumerate(("open", "draft", "closed", "published"))}
-    return rows.annotate(rank=_build_state_ordering(order)).order_by("rank", "-closes_on", "-pk")
+    surveys = gate.filter_visible(Survey.objects.select_related("thread", "place"), viewer, purpose)
+    order = {state: position for position, state in enumerate(("open", "draft", "closed", "published"))}
+    return surveys.annotate(rank=_build_state_ordering(order)).order_by("rank", "-closes_on", "-pk")
 
 
 def _build_state_ordering(order: Mapping[str, int]) -> Any:
-    whens = [When(state=state, then=Value(place)) for state, place in order.items()]
+    whens = [When(state=state, then=Value(position)) for state, position in order.items()]
     return Case(*whens, default=Value(9), output_field=IntegerField())
 
 
 def list_survey_questions(survey: Survey) -> list[Question]:
     """Return a survey's questions, in order."""
-    return [parse_stored_question(plain) for plain in json.loads(survey.questions)]
+    return [parse_stored_question(stored) for stored in json.loads(survey.questions)]
 
 
 def list_localized_questions(survey: Survey) -> list[Question]:
@@ -50,8 +50,8 @@ def list_localized_questions(survey: Survey) -> list[Question]:
     if not survey.yearly:
         return list_survey_questions(survey)
     return [
-        replace(one, label=gettext(one.label), options=(*map(gettext, one.options),))
-        for one in list_survey_questions(survey)
+        replace(question, label=gettext(question.label), options=(*map(gettext, question.options),))
+        for question in list_survey_questions(survey)
     ]
 
 
@@ -89,8 +89,8 @@ def find_reopen_deadline(survey: Survey, now: datetime) -> datetime | None:
 
     Nobody sees results meanwhile: two results, before and after one more form, would reveal that form.
     """
-    end = undo_window.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
-    return end if end and not survey.thread.entries.filter(verb=FINALIZED_EVENT).exists() else None
+    deadline = undo_window.find_undo_deadline(survey.closed_at, now) if survey.state == Survey.State.CLOSED else None
+    return deadline if deadline and not survey.thread.entries.filter(verb=FINALIZED_EVENT).exists() else None
 
 
 def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
@@ -99,33 +99,33 @@ def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
 
 
 def _count_invitations_by_outcome(survey: Survey, *fields: str) -> list[dict[str, Any]]:
-    sums = {str(outcome): Count("pk", filter=Q(outcome=outcome)) for outcome in Invitation.Outcome.values}
-    drawn = survey.invitations.filter(~Q(stratum="")).order_by(*fields)
+    outcome_counts = {str(outcome): Count("pk", filter=Q(outcome=outcome)) for outcome in Invitation.Outcome.values}
+    invitations = survey.invitations.filter(~Q(stratum="")).order_by(*fields)
     return (
-        list(drawn.values(*fields).annotate(asked=Count("pk"), **sums))
+        list(invitations.values(*fields).annotate(asked=Count("pk"), **outcome_counts))
         if fields
-        else [drawn.aggregate(asked=Count("pk"), **sums)]
+        else [invitations.aggregate(asked=Count("pk"), **outcome_counts)]
     )
 
 
 def count_survey_responses(survey: Survey) -> ResponseCounts:
     """Count a survey's sampled households by outcome, its answers by channel, and those outside the sample."""
-    row = _count_invitations_by_outcome(survey)[0]
-    doors = (
+    outcome_counts = _count_invitations_by_outcome(survey)[0]
+    channel_counts = (
         list_valid_answers(survey)
         .order_by("door")
         .values_list("door")
         .annotate(n=Count("pk"), apart=Count("pk", filter=Q(stratum="")))
     )
     return ResponseCounts(
-        asked=row["asked"],
-        answered=row["answered"],
-        refused=row["refused"],
-        away=row["away"],
-        empty=row["empty"],
-        waiting=row["waiting"],
-        apart=sum(apart for _door, _n, apart in doors),
-        by_door={door: n for door, n, _apart in doors},
+        asked=outcome_counts["asked"],
+        answered=outcome_counts["answered"],
+        refused=outcome_counts["refused"],
+        away=outcome_counts["away"],
+        empty=outcome_counts["empty"],
+        waiting=outcome_counts["waiting"],
+        apart=sum(apart for _door, _count, apart in channel_counts),
+        by_door={door: count for door, count, _apart in channel_counts},
     )
 
 
@@ -144,69 +144,73 @@ def list_population_figures(survey: Survey) -> list[PopulationFigure]:
     """Return the population figures for a survey's place, unit and ages, as valid on its closing day."""
     day = survey.closes_on
     ages = rules.list_age_groups(survey.youngest, survey.oldest) if survey.counting == CountingUnit.PERSON else [""]
-    rows = PopulationFigure.objects.filter(
+    figures = PopulationFigure.objects.filter(
         place_path__startswith=survey.place_path, counting=survey.counting, age__in=ages, starts_on__lte=day
     )
-    latest = {(row.place_path, row.age): row for row in rows.order_by("starts_on", "pk")}
-    return [latest[key] for key in sorted(latest)]
+    latest_figures = {(figure.place_path, figure.age): figure for figure in figures.order_by("starts_on", "pk")}
+    return [latest_figures[key] for key in sorted(latest_figures)]
 
 
-def _build_answer_for_tabulation(row: SurveyAnswer) -> CountedAnswer:
-    return CountedAnswer(row.place_path, row.stratum, row.age, json.loads(row.values), row.adults)
+def _build_answer_for_tabulation(answer: SurveyAnswer) -> CountedAnswer:
+    return CountedAnswer(answer.place_path, answer.stratum, answer.age, json.loads(answer.values), answer.adults)
 
 
 def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
     """Return the answers from a survey's sample with their weights, and the weighting's diagnostics."""
-    given = [
-        _build_answer_for_tabulation(row) for row in list_valid_answers(survey).exclude(stratum="").order_by("uuid")
+    answers = [
+        _build_answer_for_tabulation(answer)
+        for answer in list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     ]
-    known = {(figure.place_path, figure.age): figure.count for figure in list_population_figures(survey)}
-    weights, unseen = survey_results.compute_answer_weights(given, PopulationTotals(known, survey.frame_counts))
-    done = [
-        replace(one, weight=weight, unseen=part)
-        for one, weight, part in zip(given, weights.weights, unseen, strict=True)
+    known_figures = {(figure.place_path, figure.age): figure.count for figure in list_population_figures(survey)}
+    weights, unseen_shares = survey_results.compute_answer_weights(
+        answers, PopulationTotals(known_figures, survey.frame_counts)
+    )
+    weighted_answers = [
+        replace(answer, weight=weight, unseen=unseen)
+        for answer, weight, unseen in zip(answers, weights.weights, unseen_shares, strict=True)
     ]
-    return done, weights
+    return weighted_answers, weights
 
 
 def build_enough_answers_filter(survey: str = "pk") -> Q:
     """Return the condition that the survey in the column `survey` has enough answers to be published."""
     answers = SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None)
-    last = survey_results.MIN_CELL_SIZE - 1
+    offset = survey_results.MIN_CELL_SIZE - 1
     # A row beyond the offset proves the minimum without counting. The sample and the other answers are published
     # separately, so either must reach it alone.
-    return Q(Exists(answers.filter(stratum="")[last:])) | Q(Exists(answers.exclude(stratum="")[last:]))
+    return Q(Exists(answers.filter(stratum="")[offset:])) | Q(Exists(answers.exclude(stratum="")[offset:]))
 
 
 def compute_survey_results(survey: Survey) -> dict[str, Any]:
     """Compute a survey's publishable results: the sample with margins of error, other answers separately."""
-    given, weights = weight_sample_answers(survey)
-    others = [_build_answer_for_tabulation(row) for row in list_valid_answers(survey).filter(stratum="")]
-    if max(len(given), len(others)) < survey_results.MIN_CELL_SIZE:
+    sample_answers, weights = weight_sample_answers(survey)
+    other_answers = [_build_answer_for_tabulation(answer) for answer in list_valid_answers(survey).filter(stratum="")]
+    if max(len(sample_answers), len(other_answers)) < survey_results.MIN_CELL_SIZE:
         raise Refusal(
             _("答卷不足 %(n)s 份，为保护作答人隐私，不统计也不公布结果。") % {"n": survey_results.MIN_CELL_SIZE}
         )
-    asked = [question for question in list_survey_questions(survey) if question.kind != TEXT]
-    groups = {"age": lambda one: one.age, "place": lambda one: one.place}
-    tally = count_survey_responses(survey)
+
+    questions = [question for question in list_survey_questions(survey) if question.kind != TEXT]
+    groups = {"age": lambda answer: answer.age, "place": lambda answer: answer.place}
+    response_counts = count_survey_responses(survey)
     sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in list_population_figures(survey)})
     return {
         "counting": survey.counting,
         "whole": sum(survey.frame_counts.values()),
-        "n": len(given),
+        "n": len(sample_answers),
         # -1 means that there are answers outside the sample, but too few even to say how many.
-        "apart": len(others) if len(others) >= survey_results.MIN_CELL_SIZE or not others else -1,
-        "asked": tally.asked,
-        "empty": tally.empty,
-        "refused": tally.refused,
-        "away": tally.away,
+        "apart": len(other_answers) if len(other_answers) >= survey_results.MIN_CELL_SIZE or not other_answers else -1,
+        "asked": response_counts.asked,
+        "empty": response_counts.empty,
+        "refused": response_counts.refused,
+        "away": response_counts.away,
         "effective_tenths": weights.effective_tenths,
         "design_permille": weights.design_permille,
         "trimmed": weights.trimmed,
         "off_permille": weights.off_permille,
         "sources": sources,
-        "questions": survey_results.tabulate_all_questions(asked, given, groups, weighted=True),
-        "others": survey_results.tabulate_all_questions(asked, others, {}, weighted=False),
+        "questions": survey_results.tabulate_all_questions(questions, sample_answers, groups, weighted=True),
+        "others": survey_results.tabulate_all_questions(questions, other_answers, {}, weighted=False),
     }
 
 
@@ -222,21 +226,21 @@ def list_paper_batch_answers(viewer: Viewer, survey: Survey, stack: uuid.UUID) -
 
 def find_latest_paper_batch_answer(viewer: Viewer, survey: Survey, *, since: datetime) -> SurveyAnswer | None:
     """Return the answer that the viewer last typed in from a stack of paper forms since a given time, or None."""
-    rows = survey.answers.filter(by=viewer.ref, stack__isnull=False, at__gte=since)
-    return rows.order_by("-pk").first()
+    answers = survey.answers.filter(by=viewer.ref, stack__isnull=False, at__gte=since)
+    return answers.order_by("-pk").first()
 
 
 def get_answer_voice_number(answer: SurveyAnswer | None) -> str:
     """Return the number of the resident's report (voice) made from an answer's free text; empty if none."""
-    found = answer.words.exclude(voice="").values_list("voice", flat=True).first() if answer else None
-    return found or ""
+    voice_number = answer.words.exclude(voice="").values_list("voice", flat=True).first() if answer else None
+    return voice_number or ""
 
 
 def list_readable_comments(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWords]:
     """Return a survey's free-text answers that the viewer may read."""
-    rows = SurveyWords.objects.filter(answer__survey=survey, answer__replaced_at__isnull=True)
+    comments = SurveyWords.objects.filter(answer__survey=survey, answer__replaced_at__isnull=True)
     return (
-        rows.filter(viewer.build_scope_filter("voice.read", "answer__place_path"))
+        comments.filter(viewer.build_scope_filter("voice.read", "answer__place_path"))
         .select_related("answer")
         .order_by("pk")
     )

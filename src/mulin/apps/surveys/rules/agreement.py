@@ -42,7 +42,7 @@ def classify_agreement(answers: Sequence[int], weights: Sequence[int]) -> str:
     ['shared', 'open', 'divides', 'refused']
     """
     yes, no = (sum(weight for one, weight in zip(answers, weights, strict=True) if one == side) for side in (1, 2))
-    whole = sum(weights)
-    if NEARLY_ALL.reached(max(yes, no), whole):
+    total = sum(weights)
+    if NEARLY_ALL.reached(max(yes, no), total):
         return SHARED if yes > no else REFUSED
-    return DIVIDES if MANY.reached(min(yes, no), whole) else OPEN
+    return DIVIDES if MANY.reached(min(yes, no), total) else OPEN

@@ -16,16 +16,17 @@ from mulin.engines import budget
 
 def describe_budget_rule(asked: Question) -> str:
     """Describe how a budget question will be decided, as the survey's page and forms state in advance."""
-    money = {"money": amounts.format_amount(asked.money, asked.unit)}
+    placeholders = {"money": amounts.format_amount(asked.money, asked.unit)}
     if asked.rule == SHARES:
-        how = _(
+        rule_text = _(
             "总额 %(money)s，按“等额分配”确定：总额平分给每份答卷，"
             "每个项目由选择它的人用各自的份额分担；份额足够的项目中，支持人数多、分担均匀的优先。"
             "如有剩余，提高每份的份额后重新计算。条件相同的，按列出顺序确定。"
         )
     else:
-        how = _("总额 %(money)s，按票数从多到少确定，余额不足的项目跳过；票数相同且无法全部安排的，开会决定。")
-    return how % money + _("只统计样本户，每户一份，不加权。")
+        rule_text = _("总额 %(money)s，按票数从多到少确定，余额不足的项目跳过；票数相同且无法全部安排的，开会决定。")
+
+    return rule_text % placeholders + _("只统计样本户，每户一份，不加权。")
 
 
 def allocate_survey_budget(
@@ -34,18 +35,22 @@ def allocate_survey_budget(
     """Allocate a budget by the announced rule, omitting any figure that reveals a suppressed option's votes."""
     prices = {str(number): cost for number, cost in enumerate(asked.costs, 1)}
     rule = budget.equal_shares if asked.rule == SHARES else budget.most_ticks
-    found = rule(prices, [map(str, ballot) for ballot in ballots], asked.money)
-    secret = {line.ticks for line in found.lines if int(line.key) in hidden}
+    outcome = rule(prices, [map(str, ballot) for ballot in ballots], asked.money)
+
+    hidden_counts = {line.ticks for line in outcome.lines if int(line.key) in hidden}
     lines = []
-    for line in found.lines:
-        enough = line.ticks + line.ticks_missing
+    for line in outcome.lines:
+        ticks_needed = line.ticks + line.ticks_missing
         if int(line.key) in hidden:
-            shown = replace(line, ticks=HIDDEN, ticks_missing=0, shares_missing=HIDDEN if line.shares_missing else 0)
+            shown_line = replace(
+                line, ticks=HIDDEN, ticks_missing=0, shares_missing=HIDDEN if line.shares_missing else 0
+            )
         else:
             # The number of ticks that were missing could reveal a suppressed option's count.
-            shown = replace(line, ticks_missing=0) if secret & {enough, enough - 1} else line
-        lines.append(asdict(shown) | {"state": str(line.state)})
-    return {"voters": found.voters, "lines": lines, "ties": [list(tie) for tie in found.ties]}
+            shown_line = replace(line, ticks_missing=0) if hidden_counts & {ticks_needed, ticks_needed - 1} else line
+        lines.append(asdict(shown_line) | {"state": str(line.state)})
+
+    return {"voters": outcome.voters, "lines": lines, "ties": [list(tie) for tie in outcome.ties]}
 
 
 def parse_budget_outcome(asked: Question, plain: dict[str, Any]) -> budget.Outcome:

@@ -10,7 +10,7 @@ from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
 from mulin.core.refusals import Refusal
 
 LONGEST_TEXT = 2_000
-MAX_TYPO_CHARACTERS = 6  # signs that may differ in a correction of wording; more would be another question
+MAX_TYPO_CHARACTERS = 6  # more differing characters would make it another question
 AGES = ((0, 17), (18, 34), (35, 59), (60, 74), (75, 120))
 
 
@@ -67,7 +67,7 @@ def is_typo_correction(was: str, now: str) -> bool:
     >>> is_typo_correction("要不要食堂？", "您最怕什么，为什么怕？")
     False
     """
-    blocks = SequenceMatcher(None, was, now, autojunk=False).get_matching_blocks()
-    return bool(now.strip()) and max(len(was), len(now)) - sum(block.size for block in blocks) <= min(
+    matching_blocks = SequenceMatcher(None, was, now, autojunk=False).get_matching_blocks()
+    return bool(now.strip()) and max(len(was), len(now)) - sum(block.size for block in matching_blocks) <= min(
         MAX_TYPO_CHARACTERS, len(was) // 3
     )

@@ -13,7 +13,7 @@ from mulin.engines import sample
 
 MIN_CELL_SIZE = 10  # fewer people than this are not shown apart
 MERGED_GROUP = "*"  # groups too small to stand alone, taken together
-MAX_UNBANDED_VALUES = 10  # so many different numbers are shown one by one, if enough said each
+MAX_UNBANDED_VALUES = 10  # up to this many different numbers are shown singly, if enough people gave each
 TARGET_BAND_COUNT = 5
 
 
@@ -51,27 +51,39 @@ def compute_answer_weights(given: Sequence[CountedAnswer], known: PopulationTota
     A weight is the stratum's households divided by those that answered, times the people the answer
     represents, raked to the known figures.
     """
-    answered = Counter(one.stratum for one in given)
+    answers_by_stratum = Counter(answer.stratum for answer in given)
     # The least common multiple of the strata's answer counts keeps every base weight an integer.
     scale = 1
-    for count in answered.values():
+    for count in answers_by_stratum.values():
         scale *= count // _compute_gcd(scale, count)
-    base = [known.households.get(one.stratum, 1) * (scale // answered[one.stratum]) * one.adults for one in given]
+
+    base_weights = [
+        known.households.get(answer.stratum, 1) * (scale // answers_by_stratum[answer.stratum]) * answer.adults
+        for answer in given
+    ]
     by_age: Counter[str] = Counter()
     by_place: Counter[str] = Counter()
     for (place, age), count in known.figures.items():
         by_age[age] += count
         by_place[place] += count
+
     margins: list[tuple[list[str], dict[str, int]]] = []
     if any(by_age):
-        margins.append(([one.age for one in given], by_age))
+        margins.append(([answer.age for answer in given], by_age))
     if by_place:
-        margins.append(([one.place for one in given], by_place))
-    unseen = []
-    for one in given:
-        whole = max(known.households.get(one.stratum, 0), answered[one.stratum]) * one.adults
-        unseen.append(-(-sample.MILLION * (whole - answered[one.stratum]) // whole))
-    return sample.weigh(base, margins), unseen
+        margins.append(([answer.place for answer in given], by_place))
+
+    unseen_shares = []
+    for answer in given:
+        represented_count = (
+            max(known.households.get(answer.stratum, 0), answers_by_stratum[answer.stratum]) * answer.adults
+        )
+        # Rounded up.
+        unseen_shares.append(
+            -(-sample.MILLION * (represented_count - answers_by_stratum[answer.stratum]) // represented_count)
+        )
+
+    return sample.weigh(base_weights, margins), unseen_shares
 
 
 def _compute_gcd(first: int, second: int) -> int:
@@ -92,29 +104,30 @@ def tabulate_all_questions(
     The number who answered a conditional question is nearly the number who chose the option it depends on.
     Where that option is suppressed, overall or in a group, so is the conditional question.
     """
-    found: dict[str, dict[str, Any]] = {}
-    for one in asked:
-        plain = tabulate_question(one, given, groups, weighted=weighted)
-        if one.when:
-            plain = _hide_revealing_follow_up_results(plain, found[one.when], one.among)
-        found[one.key] = plain
-    return list(found.values())
+    tabulated_by_key: dict[str, dict[str, Any]] = {}
+    for question in asked:
+        tabulated = tabulate_question(question, given, groups, weighted=weighted)
+        if question.when:
+            tabulated = _hide_revealing_follow_up_results(tabulated, tabulated_by_key[question.when], question.among)
+        tabulated_by_key[question.key] = tabulated
+    return list(tabulated_by_key.values())
 
 
 def _hide_revealing_follow_up_results(
-    plain: dict[str, Any], earlier: dict[str, Any], among: Sequence[int]
+    tabulated: dict[str, Any], condition_result: dict[str, Any], among: Sequence[int]
 ) -> dict[str, Any]:
-    rows = earlier["rows"]
+    rows = condition_result["rows"]
     if not rows or any(rows[number - 1]["count"] < 0 for number in among):
-        return {"key": plain["key"], "kind": plain["kind"], "n": -1, "rows": []}
+        return {"key": tabulated["key"], "kind": tabulated["kind"], "n": -1, "rows": []}
+
     labels = [rows[number - 1]["label"] for number in among]
     open_tables = {
         name: table
-        for name, table in plain.get("by", {}).items()
-        if (before := earlier.get("by", {}).get(name))
+        for name, table in tabulated.get("by", {}).items()
+        if (before := condition_result.get("by", {}).get(name))
         and not any(-1 in before["cells"][before["labels"].index(label)] for label in labels)
     }
-    return plain | ({"by": open_tables} if "by" in plain else {})
+    return tabulated | ({"by": open_tables} if "by" in tabulated else {})
 
 
 Option = tuple[str, Callable[[Sequence[int]], bool]]
@@ -125,27 +138,29 @@ def list_counted_options(asked: Question, answers: Sequence[Sequence[int]]) -> l
     if asked.kind == NUMBER:
         return [
             (label, _make_answer_in_range_predicate(low, high))
-            for label, low, high in group_numbers_into_bands([row[0] for row in answers])
+            for label, low, high in group_numbers_into_bands([values[0] for values in answers])
         ]
+
     if asked.kind == SCALE:
         return [(str(step), _make_option_chosen_predicate(step)) for step in range(1, asked.top + 1)]
-    first = asked.kind == RANK
+
+    is_ranking = asked.kind == RANK
     return [
-        (text, _make_option_ranked_first_predicate(n) if first else _make_option_chosen_predicate(n))
-        for n, text in enumerate(asked.options, 1)
+        (text, _make_option_ranked_first_predicate(number) if is_ranking else _make_option_chosen_predicate(number))
+        for number, text in enumerate(asked.options, 1)
     ]
 
 
 def _make_option_chosen_predicate(number: int) -> Callable[[Sequence[int]], bool]:
-    return lambda row: number in row
+    return lambda values: number in values
 
 
 def _make_option_ranked_first_predicate(number: int) -> Callable[[Sequence[int]], bool]:
-    return lambda row: row[0] == number
+    return lambda values: values[0] == number
 
 
 def _make_answer_in_range_predicate(low: int, high: int) -> Callable[[Sequence[int]], bool]:
-    return lambda row: low <= row[0] <= high
+    return lambda values: low <= values[0] <= high
 
 
 def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE) -> list[tuple[str, int, int]]:
@@ -167,11 +182,13 @@ def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE)
             found[-1][1:] = [number, found[-1][2] + count]
         else:
             found.append([number, number, count])
+
     if len(found) > 1 and found[-1][2] < least:
         _low, high, count = found.pop()
         found[-1][1:] = [high, found[-1][2] + count]
     if len(found) == 1 and len(tally) > 1:
         return []
+
     last = len(found) - 1
     return [
         (_format_band_label(low, high, first=not n, last=n == last), low, high)
@@ -186,20 +203,21 @@ def _format_band_label(low: int, high: int, *, first: bool, last: bool) -> str:
 
 
 def _build_option_percentage_row(
-    label: str, given: Sequence[CountedAnswer], chosen: Sequence[bool], *, weighted: bool
+    label: str, answers: Sequence[CountedAnswer], chosen: Sequence[bool], *, weighted: bool
 ) -> dict[str, Any]:
     count = sum(chosen)
     if not weighted:
-        return {"label": label, "count": count, "permille": (2000 * count + len(given)) // (2 * len(given))}
-    found = sample.share([one.weight for one in given], chosen, [one.unseen for one in given])
+        return {"label": label, "count": count, "permille": (2000 * count + len(answers)) // (2 * len(answers))}
+
+    share = sample.share([answer.weight for answer in answers], chosen, [answer.unseen for answer in answers])
     return {
         "label": label,
         "count": count,
-        "permille": found.permille,
-        "low": found.low,
-        "high": found.high,
-        "points": found.points,
-        "sure": found.sure,
+        "permille": share.permille,
+        "low": share.low,
+        "high": share.high,
+        "points": share.points,
+        "sure": share.sure,
     }
 
 
@@ -218,66 +236,79 @@ def tabulate_question(
 
     With fewer than `MIN_CELL_SIZE` answers the result says only that there were too few.
     """
-    rows = [one for one in given if one.values.get(asked.key)]
-    plain: dict[str, Any] = {
+    answers = [answer for answer in given if answer.values.get(asked.key)]
+    tabulated: dict[str, Any] = {
         "key": asked.key,
         "kind": asked.kind,
-        "n": len(rows) if len(rows) >= MIN_CELL_SIZE else -1,
+        "n": len(answers) if len(answers) >= MIN_CELL_SIZE else -1,
         "rows": [],
     }
-    if len(rows) < MIN_CELL_SIZE:
-        return plain
+    if len(answers) < MIN_CELL_SIZE:
+        return tabulated
+
     if asked.kind == AGREE:
-        return plain | {
+        return tabulated | {
             "statements": [
-                _tabulate_agree_disagree_statement(asked, place, rows, weighted=weighted) for place in range(asked.top)
+                _tabulate_agree_disagree_statement(asked, position, answers, weighted=weighted)
+                for position in range(asked.top)
             ]
         }
+
     if asked.kind == BUDGET:
-        return _tabulate_budget_question(asked, rows, deciding=weighted)
-    counted = [
-        (label, [picks(one.values[asked.key]) for one in rows])
-        for label, picks in list_counted_options(asked, [one.values[asked.key] for one in rows])
+        return _tabulate_budget_question(asked, answers, deciding=weighted)
+
+    choices_by_option = [
+        (label, [is_chosen(answer.values[asked.key]) for answer in answers])
+        for label, is_chosen in list_counted_options(asked, [answer.values[asked.key] for answer in answers])
     ]
     if asked.kind == MANY:
-        off = [not _is_count_safe_to_publish(sum(chosen), len(rows)) for _label, chosen in counted]
+        hidden_flags = [
+            not _is_count_safe_to_publish(sum(chosen), len(answers)) for _label, chosen in choices_by_option
+        ]
     else:
-        off = sample.cover_list([sum(chosen) for _label, chosen in counted], MIN_CELL_SIZE)
-    for (label, chosen), hide in zip(counted, off, strict=True):
-        plain["rows"].append(
+        hidden_flags = sample.cover_list([sum(chosen) for _label, chosen in choices_by_option], MIN_CELL_SIZE)
+
+    for (label, chosen), is_hidden in zip(choices_by_option, hidden_flags, strict=True):
+        tabulated["rows"].append(
             _build_row_with_count_hidden(label)
-            if hide
-            else _build_option_percentage_row(label, rows, chosen, weighted=weighted)
+            if is_hidden
+            else _build_option_percentage_row(label, answers, chosen, weighted=weighted)
         )
+
     if weighted:
-        plain["by"] = {
+        tabulated["by"] = {
             name: table
             for name, group in groups.items()
-            if (table := _tabulate_by_group(asked, rows, counted, off, group)) is not None
+            if (table := _tabulate_by_group(asked, answers, choices_by_option, hidden_flags, group)) is not None
         }
-    return plain
+
+    return tabulated
 
 
 def _tabulate_agree_disagree_statement(
-    asked: Question, place: int, given: Sequence[CountedAnswer], *, weighted: bool
+    question: Question, position: int, answers: Sequence[CountedAnswer], *, weighted: bool
 ) -> dict[str, Any]:
     """Tabulate one agree/disagree statement as a question of its own, never broken down by group."""
-    key = f"{asked.key}.{place + 1}"
-    said = [replace(one, values={key: [answer]}) for one in given if (answer := one.values[asked.key][place])]
-    plain = tabulate_question(Question(key, ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
+    key = f"{question.key}.{position + 1}"
+    said = [replace(one, values={key: [answer]}) for one in answers if (answer := one.values[question.key][position])]
+    tabulated = tabulate_question(Question(key, ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
     found = agreement.classify_agreement(
         [one.values[key][0] for one in said], [one.weight if weighted else 1 for one in said]
     )
-    return plain | {"verdict": found if len(said) >= MIN_CELL_SIZE else agreement.FEW}
+    return tabulated | {"verdict": found if len(said) >= MIN_CELL_SIZE else agreement.FEW}
 
 
-def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *, deciding: bool) -> dict[str, Any]:
+def _tabulate_budget_question(
+    question: Question, answers: Sequence[CountedAnswer], *, deciding: bool
+) -> dict[str, Any]:
     """Tabulate a budget question's ticks as unweighted votes; answers outside the sample decide nothing."""
-    plain = tabulate_question(replace(asked, kind=MANY), given, {}, weighted=False) | {"kind": asked.kind}
+    tabulated = tabulate_question(replace(question, kind=MANY), answers, {}, weighted=False) | {"kind": question.kind}
     if deciding:
-        hidden = {number for number, row in enumerate(plain["rows"], 1) if row["count"] < 0}
-        plain["budget"] = budget_results.allocate_survey_budget(asked, [one.values[asked.key] for one in given], hidden)
-    return plain
+        hidden_options = {number for number, row in enumerate(tabulated["rows"], 1) if row["count"] < 0}
+        tabulated["budget"] = budget_results.allocate_survey_budget(
+            question, [answer.values[question.key] for answer in answers], hidden_options
+        )
+    return tabulated
 
 
 def _is_count_safe_to_publish(count: int, whole: int) -> bool:
@@ -286,55 +317,66 @@ def _is_count_safe_to_publish(count: int, whole: int) -> bool:
 
 
 def _tabulate_by_group(
-    asked: Question,
-    rows: Sequence[CountedAnswer],
-    counted: Sequence[tuple[str, Sequence[bool]]],
-    off: Sequence[bool],
+    question: Question,
+    answers: Sequence[CountedAnswer],
+    choices_by_option: Sequence[tuple[str, Sequence[bool]]],
+    hidden_options: Sequence[bool],
     group: Callable[[CountedAnswer], str],
 ) -> dict[str, Any] | None:
     """Tabulate weighted shares by group, with suppressed cells as -1; None if nothing can be shown."""
-    merged = merge_small_groups([group(one) for one in rows])
-    names = sorted(set(merged), key=lambda name: (name == MERGED_GROUP, name))
+    answer_groups = merge_small_groups([group(answer) for answer in answers])
+    names = sorted(set(answer_groups), key=lambda name: (name == MERGED_GROUP, name))
     if len(names) < 2:
         return None
-    lines = [(label, chosen) for (label, chosen), hide in zip(counted, off, strict=True) if not hide]
-    members = [[place for place, its in enumerate(merged) if its == name] for name in names]
-    table = [[sum(chosen[place] for place in mine) for mine in members] for _label, chosen in lines]
-    sizes = [len(mine) for mine in members]
-    if asked.kind == MANY:
-        hidden: list[list[bool]] | None = [_mask_multi_select_cells(line, sizes) for line in table]
+
+    lines = [
+        (label, chosen)
+        for (label, chosen), is_hidden in zip(choices_by_option, hidden_options, strict=True)
+        if not is_hidden
+    ]
+    indices_by_group = [
+        [index for index, answer_group in enumerate(answer_groups) if answer_group == name] for name in names
+    ]
+    counts = [[sum(chosen[index] for index in indices) for indices in indices_by_group] for _label, chosen in lines]
+    sizes = [len(indices) for indices in indices_by_group]
+
+    if question.kind == MANY:
+        masks: list[list[bool]] | None = [_mask_multi_select_cells(line, sizes) for line in counts]
     else:
-        rest = [size - sum(line[c] for line in table) for c, size in enumerate(sizes)]
-        covered = sample.cover_table([*table, rest] if any(rest) else table, MIN_CELL_SIZE)
-        hidden = covered[: len(table)] if covered is not None else None
-    if hidden is None:
+        remainders = [size - sum(line[column] for line in counts) for column, size in enumerate(sizes)]
+        covered_cells = sample.cover_table([*counts, remainders] if any(remainders) else counts, MIN_CELL_SIZE)
+        masks = covered_cells[: len(counts)] if covered_cells is not None else None
+
+    if masks is None:
         return None
+
     cells = []
-    for (_label, chosen), mask in zip(lines, hidden, strict=True):
+    for (_label, chosen), mask in zip(lines, masks, strict=True):
         line = []
-        for mine, hide in zip(members, mask, strict=True):
-            found = sample.share([rows[place].weight for place in mine], [chosen[place] for place in mine])
-            line.append(-1 if hide else found.permille)
+        for indices, is_hidden in zip(indices_by_group, mask, strict=True):
+            share = sample.share([answers[index].weight for index in indices], [chosen[index] for index in indices])
+            line.append(-1 if is_hidden else share.permille)
         cells.append(line)
+
     return {"groups": names, "n": sizes, "labels": [label for label, _chosen in lines], "cells": cells}
 
 
 def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[bool]:
     """Choose a multi-select option's cells to suppress: small ones, and more so that none can be derived."""
-    hidden = {place for place, count in enumerate(line) if not _is_count_safe_to_publish(count, sizes[place])}
-    others = sorted((count, place) for place, count in enumerate(line) if place not in hidden and count > 0)
-    while hidden and others and _can_derive_hidden_cells(line, sizes, hidden):
-        hidden.add(others.pop(0)[1])
+    hidden = {column for column, count in enumerate(line) if not _is_count_safe_to_publish(count, sizes[column])}
+    candidates = sorted((count, column) for column, count in enumerate(line) if column not in hidden and count > 0)
+    while hidden and candidates and _can_derive_hidden_cells(line, sizes, hidden):
+        hidden.add(candidates.pop(0)[1])
     if hidden and _can_derive_hidden_cells(line, sizes, hidden):
         hidden = set(range(len(line)))
-    return [place in hidden for place in range(len(line))]
+    return [column in hidden for column in range(len(line))]
 
 
 def _can_derive_hidden_cells(line: Sequence[int], sizes: Sequence[int], hidden: set[int]) -> bool:
     """Return whether an option's total reveals its suppressed cells: a lone one, or too few people in all."""
-    yes = sum(line[place] for place in hidden)
-    whole = sum(sizes[place] for place in hidden)
-    return len(hidden) == 1 or min(yes, whole - yes) < MIN_CELL_SIZE
+    chosen_count = sum(line[column] for column in hidden)
+    total = sum(sizes[column] for column in hidden)
+    return len(hidden) == 1 or min(chosen_count, total - chosen_count) < MIN_CELL_SIZE
 
 
 def merge_small_groups(groups: Sequence[str]) -> list[str]:
@@ -344,8 +386,8 @@ def merge_small_groups(groups: Sequence[str]) -> list[str]:
     ['a', '*', '*']
     """
     sizes = Counter(groups)
-    small = {name for name, size in sizes.items() if size < MIN_CELL_SIZE}
-    others = sorted((size, name) for name, size in sizes.items() if size >= MIN_CELL_SIZE)
-    while small and others and sum(sizes[name] for name in small) < MIN_CELL_SIZE:
-        small.add(others.pop(0)[1])
-    return [MERGED_GROUP if name in small else name for name in groups]
+    small_groups = {name for name, size in sizes.items() if size < MIN_CELL_SIZE}
+    candidates = sorted((size, name) for name, size in sizes.items() if size >= MIN_CELL_SIZE)
+    while small_groups and candidates and sum(sizes[name] for name in small_groups) < MIN_CELL_SIZE:
+        small_groups.add(candidates.pop(0)[1])
+    return [MERGED_GROUP if name in small_groups else name for name in groups]
