@@ -35,9 +35,8 @@ def _select_replies(person: Person) -> QuerySet[Reply]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     section_name = _("上门任务")
-    stops = list(
-        (Stop.objects.filter(person=person) | _select_shared_stops(person)).select_related("round").order_by("pk")
-    )
+    own_stops = Stop.objects.filter(person=person)
+    stops = list((own_stops | _select_shared_stops(person)).select_related("round").order_by("pk"))
     facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
 
     for progress in load_progress(stops).values():
@@ -74,7 +73,8 @@ def _erase_round_data(person: Person, by: Viewer, now: datetime) -> ErasureResul
         }
         Answer.objects.filter(at_door, contains_name).update(**redacted_columns)
 
-    return ErasureResult(deleted_count, ((shared_count, str(SHARED)),) if shared_count else ())
+    kept_counts = ((shared_count, str(SHARED)),) if shared_count else ()
+    return ErasureResult(deleted_count, kept_counts)
 
 
 def register_personal_data() -> None:

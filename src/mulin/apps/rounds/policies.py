@@ -22,12 +22,15 @@ class StopPolicy:
 
         of_person = viewer.build_scope_filter(ROUND_PERMISSION, "person__place_path")
         of_round = viewer.build_scope_filter(ROUND_PERMISSION, "round__place_path")
-        return rows.filter(of_round, Q(person=None) | of_person if of_person else Q())
+        # An empty `Q` means that the viewer's scope is unlimited.
+        of_target = (Q(person=None) | of_person) if of_person else Q()
+        return rows.filter(of_round, of_target)
 
     def _build_own_filter(self, viewer: Viewer) -> Q:
         at_door = list_current_residents().filter(uuid=viewer.person, place=OuterRef("place"), place__kind=Kind.DOOR)
         of_door = Q(household=None) & Exists(at_door)
-        return Q(person__uuid=viewer.person) | of_door | Exists(at_door.filter(household=OuterRef("household")))
+        of_household = Exists(at_door.filter(household=OuterRef("household")))
+        return Q(person__uuid=viewer.person) | of_door | of_household
 
     def may(self, viewer: Viewer, verb: str, row: Stop) -> bool:  # noqa: ARG002
         """Allow anything to the workers who see the stop."""

@@ -16,7 +16,8 @@ TWO_YEARS = 731
 
 
 def _select_expired_rounds(now: datetime, days: int) -> QuerySet[Round]:
-    return Round.objects.filter(keep_until__lte=to_local_date(compute_retention_cutoff(now, days))).order_by("pk")
+    cutoff = to_local_date(compute_retention_cutoff(now, days))
+    return Round.objects.filter(keep_until__lte=cutoff).order_by("pk")
 
 
 def _select_expired_earlier_rounds(now: datetime, days: int) -> QuerySet[Round]:

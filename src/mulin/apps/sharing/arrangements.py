@@ -45,20 +45,19 @@ def _build_obstacle_message(text: str, headline: str, title: str) -> MessageWord
 
 
 def _list_borrowers(station: Station) -> list[Person]:
-    return list(
-        Person.with_guests.filter(pk__in=Loan.objects.filter(station=station, state__in=OPEN_STATES).values("person"))
-    )
+    open_loans = Loan.objects.filter(station=station, state__in=OPEN_STATES)
+    return list(Person.with_guests.filter(pk__in=open_loans.values("person")))
 
 
 def _has_active_station_keeper(group: Group, offices: Sequence[Office], day: date) -> bool:
     if group.ended_on and group.ended_on <= day:
         return False
-    if (
-        group.kind not in VOLUNTEER_GROUP_KINDS or not offices
-    ):  # without any, the community's workers have always kept it
+    # A group without any office has always been served by the community's workers.
+    if group.kind not in VOLUNTEER_GROUP_KINDS or not offices:
         return True
-    held = (one for one in offices if one.starts_on <= day <= (one.ends_on or day))
-    return any(not (one.person and one.person.left_on) for one in held)
+
+    current_offices = (office for office in offices if office.starts_on <= day <= (office.ends_on or day))
+    return any(not (office.person and office.person.left_on) for office in current_offices)
 
 
 def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
@@ -68,52 +67,46 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
         .annotate(Count("series", distinct=True), Min("due_on"))
     )
     totals_by_station = {
-        station: (request_count, first_due_on) for station, request_count, first_due_on in open_loan_totals
+        station_id: (request_count, first_due_on) for station_id, request_count, first_due_on in open_loan_totals
     }
     if not totals_by_station:
         return
 
     stations = list(Station.objects.filter(pk__in=totals_by_station).select_related("facility", "group").order_by("pk"))
     offices_by_group = defaultdict(list)
-    for office in Office.objects.filter(group__in={one.group_id for one in stations}).select_related("person"):
+    group_ids = {station.group_id for station in stations}
+    for office in Office.objects.filter(group__in=group_ids).select_related("person"):
         offices_by_group[office.group_id].append(office)
 
     for station in stations:
         station_name = station.facility.name
-        (request_count, first_due_on) = totals_by_station[station.pk]
+        request_count, first_due_on = totals_by_station[station.pk]
         offices = offices_by_group[station.group_id]
-        text = f"{station_name}已停用，请暂勿前往。如需归还或领取，请致电社区。"
+
         obstacle = None
         if is_permanently_closed(station.facility, today):
-            obstacle = Obstacle(
-                Cause.STATION_CLOSED, _build_obstacle_message(text, "已停用，借还请先致电社区", station_name)
-            )
+            text = f"{station_name}已停用，请暂勿前往。如需归还或领取，请致电社区。"
+            message = _build_obstacle_message(text, "已停用，借还请先致电社区", station_name)
+            obstacle = Obstacle(Cause.STATION_CLOSED, message)
         elif not _has_active_station_keeper(station.group, offices, today + DAY):
             text = f"{station_name}暂时无人值守，借还前请先致电社区。"
-            obstacle = Obstacle(
-                Cause.NO_KEEPER, _build_obstacle_message(text, "暂无人值守，前往前请先来电", station_name)
-            )
+            message = _build_obstacle_message(text, "暂无人值守，前往前请先来电", station_name)
+            obstacle = Obstacle(Cause.NO_KEEPER, message)
 
+        view_name = "sharing:rules" if obstacle and obstacle.cause == Cause.NO_KEEPER else "sharing:loans"
+        office_keys = {(Office, office.pk) for office in offices}
+        all_clear_text = f"{station_name}已恢复开放，可正常借还。"
         yield Arrangement(
             key=f"station/{station.uuid}",
             title=station_name,
             detail=format_lazy("{} {}", _("未结束的借用"), request_count),
             day=max(first_due_on, today),
             place_path=station.place_path,
-            url=reverse(
-                "sharing:rules" if obstacle and obstacle.cause == Cause.NO_KEEPER else "sharing:loans",
-                args=[station.uuid],
-            ),
-            rests_on={
-                (Facility, station.facility_id),
-                (Group, station.group_id),
-                *((Office, one.pk) for one in offices),
-            },
+            url=reverse(view_name, args=[station.uuid]),
+            rests_on={(Facility, station.facility_id), (Group, station.group_id), *office_keys},
             obstacle=obstacle,
             people=partial(_list_borrowers, station),
-            all_clear=_build_obstacle_message(
-                f"{station_name}已恢复开放，可正常借还。", "已恢复开放，可正常借还", station_name
-            ),
+            all_clear=_build_obstacle_message(all_clear_text, "已恢复开放，可正常借还", station_name),
             link=reverse("sharing:mine"),
         )
 
@@ -147,7 +140,8 @@ def _load_requested_items() -> list[_ItemStock]:
 def _build_loan_arrangement(
     loan: Loan, title: str, day: date, obstacle: Obstacle | None, all_clear: MessageWording | None, *, today: date
 ) -> Arrangement:
-    is_closed = is_permanently_closed(loan.station.facility, today)  # then the station's own arrangement says all
+    # A closed station is reported once, by its own arrangement.
+    is_closed = is_permanently_closed(loan.station.facility, today)
     people = [loan.person] if loan.person else []
     return Arrangement(
         key=str(loan.series),
@@ -219,16 +213,12 @@ def _list_book_arrangements(stock: _ItemStock, today: date) -> Iterator[Arrangem
             all_clear = _build_obstacle_message(
                 f"您在{station_name}预约的书已恢复借阅，轮到您时将为您预留。", "您预约的书已恢复借阅", station_name
             )
-            yield replace(
-                _build_loan_arrangement(loan, station_name, loan.due_on, obstacle, all_clear, today=today),
-                detail=_("排队中"),
-            )
+            arrangement = _build_loan_arrangement(loan, station_name, loan.due_on, obstacle, all_clear, today=today)
+            yield replace(arrangement, detail=_("排队中"))
         elif loan.state == State.READY:
             obstacle = Obstacle(Cause.NOT_BROUGHT) if loan.to_door and loan.due_on < today else None
-            yield replace(
-                _build_loan_arrangement(loan, station_name, loan.due_on, obstacle, None, today=today),
-                detail=_("待取书"),
-            )
+            arrangement = _build_loan_arrangement(loan, station_name, loan.due_on, obstacle, None, today=today)
+            yield replace(arrangement, detail=_("待取书"))
 
 
 def _find_reservation_obstacle(
@@ -239,7 +229,9 @@ def _find_reservation_obstacle(
     station_name = loan.station.facility.name
     today = to_local_date(now)
     lendable_count = sum(copy.state == Copy.State.KEPT for copy in item_stock.copies)
-    first_day = to_local_date(get_requested_loan_period(loan)[0])
+    starts_at, _ends_at = get_requested_loan_period(loan)
+    first_day = to_local_date(starts_at)
+
     if count_spare_copies(lendable_count, loans_ahead, *get_item_unavailable_period(loan), now) <= 0:
         text = f"您预约的“{title}”因损坏、遗失或下架，可能无法借出。前来领取前请先致电{station_name}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "可能无法借出，请先来电确认", title))
@@ -254,8 +246,10 @@ def _find_reservation_obstacle(
         count_spare_copies(lendable_count, [*loans_ahead, *lent_to_others], *get_item_unavailable_period(loan), now)
         <= 0
     ):
-        text = f"您预约{format_chinese_date(first_day)}使用的“{title}”仍被他人借用，可能无法按时还回{station_name}。"
-        text += "前来领取前请先电话确认。"
+        text = (
+            f"您预约{format_chinese_date(first_day)}使用的“{title}”仍被他人借用，可能无法按时还回{station_name}。"
+            "前来领取前请先电话确认。"
+        )
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "他人尚未归还，请先来电确认", title))
 
     fetch_on = loan.fetch_on
@@ -280,32 +274,34 @@ def _list_reservation_arrangements(
     loans_ahead: list[Loan] = []
     checks_by_series: dict[object, tuple[Loan, Obstacle | None]] = {}
     for loan in stock.loans:
-        if loan.state == State.READY and get_requested_loan_period(loan)[1] > now:
-            obstacle = _find_reservation_obstacle(stock, loan, loans_ahead, now, open_days)
-            if obstacle is None or obstacle.cause != Cause.NO_COPY:
-                loans_ahead.append(loan)
+        if loan.state != State.READY:
+            continue
+        starts_at, ends_at = get_requested_loan_period(loan)
+        if ends_at <= now:
+            continue
 
-            if (
-                obstacle is None
-                and room
-                and history.is_now_outside_hours(room, *get_requested_loan_period(loan), arranged_at=loan.asked_at)
-            ):
-                obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
+        obstacle = _find_reservation_obstacle(stock, loan, loans_ahead, now, open_days)
+        if obstacle is None or obstacle.cause != Cause.NO_COPY:
+            loans_ahead.append(loan)
+        if (
+            obstacle is None
+            and room
+            and history.is_now_outside_hours(room, starts_at, ends_at, arranged_at=loan.asked_at)
+        ):
+            obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
 
-            if loan.series not in checks_by_series or (obstacle and not checks_by_series[loan.series][1]):
-                checks_by_series[loan.series] = loan, obstacle
+        # A series is represented by its first date with an obstacle, or else by its first date.
+        _first_loan, first_obstacle = checks_by_series.setdefault(loan.series, (loan, obstacle))
+        if obstacle and not first_obstacle:
+            checks_by_series[loan.series] = loan, obstacle
 
     for loan, obstacle in checks_by_series.values():
         all_clear = _build_obstacle_message(
             f"您预约的“{title}”已可借用，请按预约日期领取。", "已可借用，请按预约日期领取", title
         )
+        starts_at, _ends_at = get_requested_loan_period(loan)
         arrangement = _build_loan_arrangement(
-            loan,
-            title,
-            to_local_date(get_requested_loan_period(loan)[0]),
-            obstacle,
-            all_clear,
-            today=to_local_date(now),
+            loan, title, to_local_date(starts_at), obstacle, all_clear, today=to_local_date(now)
         )
         places = {(Facility, loan.station.facility_id), (Facility, stock.item.facility_id)}
         yield replace(arrangement, detail=_("已预约"), rests_on={*arrangement.rests_on, *places})

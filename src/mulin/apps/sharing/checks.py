@@ -54,14 +54,13 @@ def _verify_room_bookings() -> Iterator[int | Finding]:
     room_loans = Loan.objects.filter(item__kind=ItemKind.ROOM, state__in=HOLDING_STATES)
     loan_uuids = {str(uuid) for uuid in room_loans.values_list("uuid", flat=True)}
     if loan_uuids:
-        for room, taken in bookings.group_bookings_by_room(
-            room_titles, **room_loans.aggregate(first=Min("starts_at"), last=Max("ends_at"))
-        ).items():
-            for one, other in combinations(taken, 2):
-                if one.overlaps(other) and loan_uuids & {one.what, other.what}:
+        period = room_loans.aggregate(first=Min("starts_at"), last=Max("ends_at"))
+        for room_id, room_bookings in bookings.group_bookings_by_room(room_titles, **period).items():
+            for booking, other in combinations(room_bookings, 2):
+                if booking.overlaps(other) and loan_uuids & {booking.what, other.what}:
                     yield Finding(
-                        room_titles[room],
-                        f"同一时段重复预约：{bookings.describe_booking(one)}；{bookings.describe_booking(other)}",
+                        room_titles[room_id],
+                        f"同一时段重复预约：{bookings.describe_booking(booking)}；{bookings.describe_booking(other)}",
                     )
 
     yield len(room_titles)

@@ -93,11 +93,9 @@ class ScanForm(forms.Form):
     def clean(self) -> dict[str, Any]:
         """Add `scans` to the cleaned data: first the typed codes, then those read from the photo."""
         cleaned_data = super().clean() or {}
-        scans = self.split_input(cleaned_data.get("code", "")) + (
-            _parse_or_raise_validation_error(scanning.read_barcodes_from_photo, cleaned_data["photo"])
-            if cleaned_data.get("photo")
-            else []
-        )
+        scans = self.split_input(cleaned_data.get("code", ""))
+        if photo := cleaned_data.get("photo"):
+            scans = scans + _parse_or_raise_validation_error(scanning.read_barcodes_from_photo, photo)
         if len(scans) > MOST_SCANS:
             raise forms.ValidationError(_("每次最多 300 个条码，请分批保存。"))
 
@@ -138,9 +136,13 @@ class ItemForm(QuerysetChoiceForm):
     def __init__(self, *args: Any, book: bool, rooms: QuerySet[Any] | None = None, new: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.set_queryset("facility", rooms)
-        unasked = ["kind", "about"] if book else ["author", "publisher", "year", "call_number", "isbn"]
-        unasked += ["picture"] if book and new else []
-        for name in {*unasked, *(() if new else ("kind", "barcode", "count"))}:
+
+        unused_fields = {"kind", "about"} if book else {"author", "publisher", "year", "call_number", "isbn"}
+        if book and new:
+            unused_fields.add("picture")
+        if not new:
+            unused_fields |= {"kind", "barcode", "count"}
+        for name in unused_fields:
             del self.fields[name]
 
         if book:
@@ -159,7 +161,7 @@ class CopyForm(QuerysetChoiceForm):
     copy = _build_uuid_choice_field(_("条码"), None)
     state = forms.ChoiceField(
         label=_("馆藏状态"),
-        choices=[("", _("不变")), *(one for one in COPY_STATES.items() if one[0] != "travelling")],
+        choices=[("", _("不变")), *((state, label) for state, label in COPY_STATES.items() if state != "travelling")],
         required=False,
     )
     barcode = ParsedTextField(_("新条码"), 60, codes.parse_barcode)
@@ -186,16 +188,30 @@ class LoanRequestForm(QuerysetChoiceForm):
 
     def __init__(self, *args: Any, item: Item, keeper: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        dated = {"key", "first", "last", "weeks", "group", "words", *(["anyway"] if keeper and self.is_bound else [])}
-        asked = {"station", "to_door"} if item.is_book else dated | ({"begins", "ends"} if item.facility_id else set())
-        for name in set(self.fields) - asked - ({"reader"} if keeper else set()):
+
+        if item.is_book:
+            used_fields = {"station", "to_door"}
+        else:
+            used_fields = {"key", "first", "last", "weeks", "group", "words"}
+            if item.facility_id:
+                used_fields |= {"begins", "ends"}
+            if keeper and self.is_bound:
+                used_fields.add("anyway")
+        if keeper:
+            used_fields.add("reader")
+
+        for name in set(self.fields) - used_fields:
             del self.fields[name]
 
     def to_requested_period(self) -> RequestedPeriod:
         """Return the cleaned dates and hours as a requested period."""
-        data = self.cleaned_data
+        values = self.cleaned_data
         return RequestedPeriod(
-            data["first"], data["last"] or data["first"], data.get("begins"), data.get("ends"), data["weeks"] or 1
+            first=values["first"],
+            last=values["last"] or values["first"],
+            begins=values.get("begins"),
+            ends=values.get("ends"),
+            weeks=values["weeks"] or 1,
         )
 
 

@@ -53,12 +53,9 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
 
     for loan in {loan.series: loan for loan in waiting_loans}.values():
         if group := loan.group:
+            office_holders = list_office_holders(group, to_local_date(work.now)).select_related("person")
             work.notify_affected(
-                [
-                    one.person
-                    for one in list_office_holders(group, to_local_date(work.now)).select_related("person")
-                    if one.person
-                ],
+                [office.person for office in office_holders if office.person],
                 f"代“{group.name}”借用{loan.item}的经办人已无法办理，预约已取消。如仍需使用，请另派一人重新预约。",
                 undone=f"此前通知有误：“{group.name}”借用{loan.item}的预约仍然有效。",
                 subject=str(loan.series),
@@ -75,7 +72,8 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
 def _restore_reservations(work: DepartureUndoContext) -> None:
     for loan_id, state, promised_ids in work.notes:
         dropped_loan = Loan.objects.filter(pk=loan_id, state=State.DROPPED, why=Loan.Why.LEFT, person__left_on=None)
-        if (item_id := dropped_loan.values_list("item", flat=True).first()) is None:
+        item_id = dropped_loan.values_list("item", flat=True).first()
+        if item_id is None:
             continue
 
         lock_item(item_id)
@@ -115,8 +113,8 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
 def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready: bool, promised: list[int]) -> None:
     """Restore a reader's held copy or queue position after the reader was wrongly recorded as having left.
 
-    A copy now held for somebody behind her goes back to her, unless it has been lent. If she was only
-    queueing, it goes back only while the other reader has not heard of it.
+    A copy now held for somebody later in the queue goes back to the reader, unless it has been lent. If the reader
+    was only queueing, it goes back only as long as the other reader has not been notified.
     """
     today = to_local_date(work.now)
     kept_until = loan.due_on
@@ -139,11 +137,8 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
     )
 
     if loan_behind and not is_copy_free:
-        was_notified = (
-            delivery_records.list_delivered_notifications([notices.format_loan_reference(loan_behind)])
-            .filter(at__gte=work.since)
-            .exists()
-        )
+        deliveries = delivery_records.list_delivered_notifications([notices.format_loan_reference(loan_behind)])
+        was_notified = deliveries.filter(at__gte=work.since).exists()
         if was_ready or not was_notified:
             loan.copy_id = loan_behind.copy_id
             is_copy_free = was_ready

@@ -62,7 +62,8 @@ class Item(models.Model):
 
     def __str__(self) -> str:
         """Return the title in the quotation marks that suit a book or a thing."""
-        return (gettext("《%(title)s》") if self.is_book else gettext("“%(title)s”")) % {"title": self.title}
+        pattern = gettext("《%(title)s》") if self.is_book else gettext("“%(title)s”")
+        return pattern % {"title": self.title}
 
     @property
     def is_book(self) -> bool:

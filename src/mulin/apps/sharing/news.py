@@ -23,8 +23,11 @@ def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
         return
 
     latest_copies = list(new_copies[: 10 * TITLES_NAMED])
-    titles = "".join(list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest_copies))[:TITLES_NAMED])
-    stations_text = "、".join(sorted(set(new_copies.order_by().values_list("station__facility__name", flat=True))))
+    distinct_titles = list(dict.fromkeys(f"《{copy.item.title}》" for copy in latest_copies))
+    titles = "".join(distinct_titles[:TITLES_NAMED])
+    station_names = set(new_copies.order_by().values_list("station__facility__name", flat=True))
+    stations_text = "、".join(sorted(station_names))
+
     text = (
         f"{stations_text}新上架{format_chinese_count(count)}本书，有{titles}。",
         "凭邻里卡或报姓名、门牌即可借阅。出行不便的居民可来电预约，由邻居送书上门。",
@@ -34,9 +37,8 @@ def list_new_book_stories(span: NewsPeriod) -> Iterator[Story]:
 
 
 def _count_publishable_loans(place: str, since: date, until: date) -> int | None:
-    return yearly_totals.suppress_small_count(
-        yearly_totals.list_loans_in_period(since, until).filter(from_path__startswith=place).count()
-    )
+    loans = yearly_totals.list_loans_in_period(since, until).filter(from_path__startswith=place)
+    return yearly_totals.suppress_small_count(loans.count())
 
 
 def register_news() -> None:

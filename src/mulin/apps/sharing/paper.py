@@ -45,9 +45,8 @@ def _render_list_pdf(
 
 def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
     """Render the PDF of overdue loans, one row per borrower; only a worker's copy has telephone numbers."""
-    overdue_loans = gate.filter_visible(
-        Loan.objects.filter(loans.build_overdue_filter(to_local_date(now)), station=station), viewer, "desk"
-    )
+    is_overdue = loans.build_overdue_filter(to_local_date(now))
+    overdue_loans = gate.filter_visible(Loan.objects.filter(is_overdue, station=station), viewer, "desk")
     loans_by_person: dict[Person, list[Loan]] = {}
     for loan in overdue_loans.select_related("item", "person").order_by("due_on", "pk")[:MOST_ROWS]:
         if loan.person:
@@ -55,31 +54,25 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
 
     require(loans_by_person, _("暂无逾期未还的记录。"))
     shows_phones = viewer.can(stations.LEND_PERMISSION, station.place_path)
-    table = [
-        (
-            " ".join(
-                [
-                    person.name,
-                    get_community_title(person.place_path),
-                    _("（已不在本地居住）") if person.left_on else "",
-                ]
-            ),
-            (person.phone or _("未留电话")) if shows_phones else "",
-            " ".join(str(loan.item) for loan in hers)[:2000],
-            format_short_date(hers[0].due_on),
-            "",
-        )
-        for person, hers in loans_by_person.items()
-    ]
+    table = []
+    for person, person_loans in loans_by_person.items():
+        left_remark = _("（已不在本地居住）") if person.left_on else ""
+        borrower = " ".join([person.name, get_community_title(person.place_path), left_remark])
+        phone = (person.phone or _("未留电话")) if shows_phones else ""
+        titles = " ".join(str(loan.item) for loan in person_loans)[:2000]
+        table.append((borrower, phone, titles, format_short_date(person_loans[0].due_on), ""))
+
     heads = ((_("借用人"), 5), (_("电话"), 6), (_("图书或物品"), 9), (_("到期日"), 4), (_("催还结果"), 4))
     intro = [_("仅作提醒，不收罚款。借用内容只告知本人，本名单用后请销毁。")]
-    intro += [] if shows_phones else [_("电话号码仅在社工打印的名单上显示。")]
+    if not shows_phones:
+        intro.append(_("电话号码仅在社工打印的名单上显示。"))
+
     disclosure = Disclosure(
         [person.uuid for person in loans_by_person],
         "phone" if shows_phones else "loans",
         gettext_noop("打电话提醒归还"),
     )
-    columns = [Column(*head) for head in heads]
+    columns = [Column(heading, width) for heading, width in heads]
     return _render_list_pdf(
         station,
         "late",
@@ -96,11 +89,16 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
 
 def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
-        when = _("%(day)s前归还") % {"day": format_short_date(loan.due_on)}
-    else:
-        day = "" if loan.item.is_book else format_short_date(to_local_date(get_requested_loan_period(loan)[0]))
-        when = " ".join([day, str(loan.get_state_display()), f"×{times}" if times > 1 else ""]).strip()
-    return typeset.Step(str(loan.item), when, "line")
+        status = _("%(day)s前归还") % {"day": format_short_date(loan.due_on)}
+        return typeset.Step(str(loan.item), status, "line")
+
+    day = ""
+    if not loan.item.is_book:
+        starts_at, _ends_at = get_requested_loan_period(loan)
+        day = format_short_date(to_local_date(starts_at))
+    repeats = f"×{times}" if times > 1 else ""
+    status = " ".join([day, str(loan.get_state_display()), repeats]).strip()
+    return typeset.Step(str(loan.item), status, "line")
 
 
 def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
@@ -120,13 +118,17 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
 
     first_station = next(iter(steps_by_station), None)
     path = first_station.place_path if first_station else person.place_path
+    community_title = get_community_title(path)
+    if first_station:
+        phone = stations.get_station_phone(first_station)
+    else:
+        phone = choose_duty_phone(find_community_of_path(path), find_subdistrict())
+
     receipt = typeset.LargePrint(
         title=_("借书条"),
         blocks=blocks,
-        community=get_community_title(path),
-        phone=stations.get_station_phone(first_station)
-        if first_station
-        else choose_duty_phone(find_community_of_path(path), find_subdistrict()),
+        community=community_title,
+        phone=phone,
         printed=to_local_date(now),
         english=is_english_active(),
     )
@@ -146,12 +148,8 @@ def render_copy_labels(copies: Sequence[Copy], station: Station) -> HttpResponse
 
 def render_box_labels(box: Box, station: Station) -> HttpResponse:
     """Render a PDF with two barcode labels for the sides of a book box."""
-    return render_pdf_response(
-        "label",
-        [typeset.Label(title=_("书箱"), owner=str(station), code=box.barcode)] * 2,
-        file="box",
-        discloses=NOBODY,
-    )
+    label = typeset.Label(title=_("书箱"), owner=str(station), code=box.barcode)
+    return render_pdf_response("label", [label] * 2, file="box", discloses=NOBODY)
 
 
 def render_new_books_poster(station: Station, address: str, now: datetime) -> HttpResponse:

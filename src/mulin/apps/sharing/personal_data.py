@@ -54,7 +54,9 @@ def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureR
         assign_free_copies(item, now)
 
     private_notices.delete_notifications_about([notices.format_loan_reference(loan) for loan in own_loans])
-    return ErasureResult(own_loans.update(**ANONYMIZED_FIELDS) + Turn.objects.filter(person=person).delete()[0])
+    anonymized_count = own_loans.update(**ANONYMIZED_FIELDS)
+    deleted_count, _counts_by_model = Turn.objects.filter(person=person).delete()
+    return ErasureResult(anonymized_count + deleted_count)
 
 
 def _list_expired_loans(now: datetime, days: int) -> QuerySet[Loan]:

@@ -21,8 +21,11 @@ from mulin.core.refusals import require
 
 
 def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
-    back = {"closed_at": _("归还时间")} if loan.state == Loan.State.BACK else {}
-    return list_column_dates(loan, out_at=_("借出时间"), **back) if loan.state in LENT_STATES else []
+    if loan.state not in LENT_STATES:
+        return []
+
+    return_label = {"closed_at": _("归还时间")} if loan.state == Loan.State.BACK else {}
+    return list_column_dates(loan, out_at=_("借出时间"), **return_label)
 
 
 def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
@@ -39,13 +42,14 @@ def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterW
         if loan.starts_at == was["out_at"]:
             loan.starts_at = lent_at
 
-        if loan.item.is_book and not loan.renewals:  # the days of other things were agreed, and a renewal counts anew
-            last = get_lending_terms(loan.item, loan.station, to_local_date(lent_at)).compute_last_day(
-                to_local_date(lent_at)
-            )
-            if (due := compute_due_date(loan.station, last, lent_at)) != loan.due_on:
+        # The days of other things were agreed with the borrower, and a renewal has started a new period.
+        if loan.item.is_book and not loan.renewals:
+            lent_on = to_local_date(lent_at)
+            last_day = get_lending_terms(loan.item, loan.station, lent_on).compute_last_day(lent_on)
+            due_on = compute_due_date(loan.station, last_day, lent_at)
+            if due_on != loan.due_on:
                 reminders.withdraw_loan_reminder(loan, writer.now)
-                loan.due_on = due
+                loan.due_on = due_on
                 loan.reminder = Loan.Reminder.NONE
 
     loan.save()

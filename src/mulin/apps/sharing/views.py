@@ -61,17 +61,15 @@ def show_catalogue(request: Request) -> HttpResponse:
     kind = query["kind"] if query.get("kind") in ItemKind.values else ""
     letter = query["class"] if query.get("class") in CLASSES else ""
 
-    items = gate.filter_visible(
-        catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=chosen_station), viewer, "search"
-    )
+    items = catalogue_queries.search_catalogue(words, kind=kind, letter=letter, station=chosen_station)
+    items = gate.filter_visible(items, viewer, "search")
     page = Paginator(items[:MOST_FOUND] if words else items, ROWS).get_page(query.get("page"))
+    shown_stations = [chosen_station] if chosen_station else active_stations
+
     context = {
         "page": page,
         "rows": catalogue_queries.pair_items_with_stations(list(page), active_stations),
-        "stations": [
-            _describe_station_hours(station, now)
-            for station in ([chosen_station] if chosen_station else active_stations)
-        ],
+        "stations": [_describe_station_hours(station, now) for station in shown_stations],
         "choices": {"serving": active_stations, "kinds": ItemKind.choices, "classes": CLASSES.items()},
         "asked": {"words": words, "kind": kind, "letter": letter, "at": chosen_station},
         "more": "+" if words and page.paginator.count == MOST_FOUND else "",
@@ -85,10 +83,13 @@ def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]
     """Return the periods in the next two months for which an item is already reserved."""
     if item.facility_id:
         return bookings.group_bookings_by_room([item.facility_id], now, now + BOOKINGS_SHOWN_AHEAD)[item.facility_id]
-    rows = item.loans.filter(
+    if item.is_book:
+        return []
+
+    upcoming_loans = item.loans.filter(
         state__in=HOLDING_STATES, starts_at__lt=now + BOOKINGS_SHOWN_AHEAD, ends_at__gt=now
-    ).order_by("starts_at")
-    return [] if item.is_book else [bookings.Booking(0, *get_requested_loan_period(loan)) for loan in rows]
+    )
+    return [bookings.Booking(0, *get_requested_loan_period(loan)) for loan in upcoming_loans.order_by("starts_at")]
 
 
 def _build_request_form(
@@ -139,17 +140,16 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
     )
 
     missed_loans = [loan for loan in requested_loans if loan.state == State.MISSED]
-    days = _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in missed_loans)
-    missed_message = " ".join(
-        [_("%(days)s已被占用，未能预约。") % {"days": days}, *(loan.answer for loan in missed_loans[:3])]
-    )
-    if (
-        missed_loans
-        and item.facility
-        and (free := bookings.list_free_rooms(*get_requested_loan_period(missed_loans[0]), near=item.facility))
-    ):
-        rooms = _("、").join(room.title for room in free[: bookings.MOST_OFFERED])
-        missed_message = f"{missed_message} {_('该时段空闲的场地：%(rooms)s。') % {'rooms': rooms}}"
+    missed_periods = [get_requested_loan_period(loan) for loan in missed_loans]
+    days = _("、").join(format_short_date(to_local_date(starts_at)) for starts_at, _ends_at in missed_periods)
+    clashes = [loan.answer for loan in missed_loans[:3]]
+    missed_message = " ".join([_("%(days)s已被占用，未能预约。") % {"days": days}, *clashes])
+
+    if missed_loans and item.facility:
+        free_rooms = bookings.list_free_rooms(*missed_periods[0], near=item.facility)
+        if free_rooms:
+            room_titles = _("、").join(room.title for room in free_rooms[: bookings.MOST_OFFERED])
+            missed_message += " " + _("该时段空闲的场地：%(rooms)s。") % {"rooms": room_titles}
 
     if len(missed_loans) == len(requested_loans):
         form.add_error(None, missed_message)
@@ -201,6 +201,7 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
             if item.is_book or _submit_reservation(request, item, person, form, now):
                 return redirect(request.path if typed_reader else "sharing:mine")
 
+    lending_station = copies[0].station if copies else item.station
     context = {
         "item": item,
         "copies": copies,
@@ -208,7 +209,7 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
         "main_class_name": CLASSES.get(item.call_number[:1], ""),
         "owner": get_community_title(item.place_path),
         "taken": _list_upcoming_bookings(item, now),
-        "terms": stations.get_lending_terms(item, copies[0].station if copies else item.station, to_local_date(now)),
+        "terms": stations.get_lending_terms(item, lending_station, to_local_date(now)),
         "may_edit": any(copy.home in managed_stations for copy in all_copies),
     }
     return render(request, "sharing/item.html", context, status=get_form_status_code(request))
@@ -231,16 +232,15 @@ def list_my_loans(request: Request) -> HttpResponse:
     queued_book_ids = {loan.item_id for loan in own_loans if loan.state == State.ASKED and loan.item.is_book}
     queue_positions = loans.compute_queue_positions(queued_book_ids)
     retention_category = retention.find_retention_category("sharing.borrowers")
+    open_requests = loans.group_loans_by_request(loan for loan in own_loans if loan.state in OPEN_STATES)
+    ended_requests = loans.group_loans_by_request(loan for loan in reversed(own_loans) if loan.state not in OPEN_STATES)
+
+    today = to_local_date(now)
     context = {
-        "live": [
-            (loan, date_count, queue_positions.get(loan.pk))
-            for loan, date_count in loans.group_loans_by_request(one for one in own_loans if one.state in OPEN_STATES)
-        ],
-        "ended": loans.group_loans_by_request(one for one in reversed(own_loans) if one.state not in OPEN_STATES)[
-            :ROWS
-        ],
-        "today": to_local_date(now),
-        "days": retention.get_retention_days(retention_category, on=to_local_date(now)) if retention_category else 0,
+        "live": [(loan, date_count, queue_positions.get(loan.pk)) for loan, date_count in open_requests],
+        "ended": ended_requests[:ROWS],
+        "today": today,
+        "days": retention.get_retention_days(retention_category, on=today) if retention_category else 0,
     }
     return render(request, "sharing/mine.html", context)
 
@@ -253,12 +253,13 @@ def show_lending_totals(request: Request) -> HttpResponse:
     year = next(
         (candidate for candidate in range(this_year - 50, this_year) if str(candidate) == asked_year), this_year
     )
+
     context = {
         "year": year,
         "this": this_year,
         "sums": yearly_totals.compute_annual_lending_totals(year),
         "least": yearly_totals.MIN_PUBLISHED_COUNT,
+        "ways": (_("城区借给农村"), _("农村借给城区")),
+        "heads": (_("本地借用"), _("借给其他社区"), _("从其他社区借入"), _("未借到")),
     }
-    context["ways"] = (_("城区借给农村"), _("农村借给城区"))
-    context["heads"] = (_("本地借用"), _("借给其他社区"), _("从其他社区借入"), _("未借到"))
     return render(request, "sharing/fair.html", context)

@@ -128,9 +128,8 @@ def _fill_record_sheet(data: bytes, row: SourceRow) -> tuple[bytes, str, list[tu
         form = read_form(data)
         require(not isinstance(form, Layout), _("这是多行汇总表，请在“填表”中填写。"))
         blanks = [blank for blank in form.blanks if not blank.reserved]
-        values = {
-            blank.key: row.values.get(KEYS_BY_HEADING.get(normalize_heading(blank.heading), "")) for blank in blanks
-        }
+        column_keys = {blank.key: KEYS_BY_HEADING.get(normalize_heading(blank.heading), "") for blank in blanks}
+        values = {blank_key: row.values.get(column_key) for blank_key, column_key in column_keys.items()}
         answers = {key: value for key, value in values.items() if value is not None}
         require(answers, _("未识别到可填写的栏目。表中须有“活动主题”“时间”“地点”等栏目名。"))
         filled = fill_document(data, answers)

@@ -82,7 +82,7 @@ class RankField(forms.MultiValueField):
 def _build_question_field(question: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
     choices = [(str(number), option) for number, option in enumerate(question.offered, 1)]
     if question.kind == TEXT:
-        text_widget = forms.Textarea(attrs={"rows": 3}) if not typed else forms.TextInput()
+        text_widget = forms.TextInput() if typed else forms.Textarea(attrs={"rows": 3})
         return WordsField(label=label, help_text=hint, required=False, widget=text_widget, fit=rules.clean_free_text)
 
     if typed:

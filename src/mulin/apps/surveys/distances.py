@@ -48,40 +48,48 @@ def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
 
 def _find_suspiciously_rapid_answers(came: Sequence[tuple[str, datetime]]) -> set[int]:
     """Return the indices of questionnaires that arrived in an hour with too many from one worker or place."""
-    sources = defaultdict(list)
-    found = set[int]()
-    for at in sorted(range(len(came)), key=lambda at: came[at][1]):
-        sources[came[at][0]].append(at)
+    arrivals_by_source = defaultdict(list)
+    for index, (source, arrived_at) in enumerate(came):
+        arrivals_by_source[source].append((arrived_at, index))
 
-    for forms in sources.values():
-        for start in range(len(forms) - BURST + 1):
-            if came[forms[start + BURST - 1]][1] - came[forms[start]][1] <= HOUR:
-                found.update(forms[start : start + BURST])
+    rushed_indices = set[int]()
+    for arrivals in arrivals_by_source.values():
+        arrivals.sort()
+        for start in range(len(arrivals) - BURST + 1):
+            burst = arrivals[start : start + BURST]
+            first_at, _first_index = burst[0]
+            last_at, _last_index = burst[-1]
+            if last_at - first_at <= HOUR:
+                rushed_indices.update(index for _arrived_at, index in burst)
 
-    return found
+    return rushed_indices
 
 
 def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
     """Return each sampled household's answers, if any, with its observation for the yearly indicators."""
-    rows = (
-        survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
-    )  # as in `weight_sample_answers`
-    how = list(rows.values_list("by", "place_path", "at", "proxy"))
-    rushed = _find_suspiciously_rapid_answers([(by or path, at) for by, path, at, _proxy in how])
-    found: list[tuple[CountedAnswer | None, Observation]] = []
-    for at, one in enumerate(survey_queries.weight_sample_answers(survey)[0] if how else ()):
-        groups = tuple(
-            name
-            for name, of in ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
-            if _answered_yes(one, of.key)
+    # In the same order as in `weight_sample_answers`, so that the two lists can be read by one index.
+    sample_answers = survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
+    entries = list(sample_answers.values_list("by", "place_path", "at", "proxy"))
+    rushed_indices = _find_suspiciously_rapid_answers([(by or path, at) for by, path, at, _proxy in entries])
+    proxy_flags = [proxy for _by, _path, _at, proxy in entries]
+    weighted_answers = survey_queries.weight_sample_answers(survey)[0] if entries else ()
+
+    group_questions = ((NEWCOMERS, yearly.RESIDENCE_QUESTION), (LANDLESS, yearly.LAND_QUESTION))
+    observations: list[tuple[CountedAnswer | None, Observation]] = []
+    for index, answer in enumerate(weighted_answers):
+        observation = Observation(
+            answer.place,
+            0,
+            noted=proxy_flags[index],
+            rushed=index in rushed_indices,
+            weight=answer.weight,
+            unseen=answer.unseen,
+            groups=tuple(group for group, question in group_questions if _answered_yes(answer, question.key)),
         )
-        case = Observation(
-            one.place, 0, noted=how[at][3], rushed=at in rushed, weight=one.weight, unseen=one.unseen, groups=groups
-        )
-        found.append((one, case))
+        observations.append((answer, observation))
 
     unanswered = survey.invitations.exclude(stratum="").exclude(outcome=Invitation.Outcome.ANSWERED)
-    return found + [(None, Observation(path, None)) for path in unanswered.values_list("place_path", flat=True)]
+    return observations + [(None, Observation(path, None)) for path in unanswered.values_list("place_path", flat=True)]
 
 
 def _answered_yes(answer: CountedAnswer, key: str) -> bool:
@@ -90,19 +98,23 @@ def _answered_yes(answer: CountedAnswer, key: str) -> bool:
 
 def _list_question_indicator_observations(key: str, span: MonthRange) -> Iterator[Observation]:
     survey = _find_yearly_survey(span)
-    for given, case in span.memoize(
-        "yearly forms", lambda: _list_sampled_household_observations(survey) if survey else []
-    ):
-        said = given and given.values.get(key)
-        yield case._replace(good=int(_answered_yes(given, key)) if given and said else None, silent=not said)
+    observations = span.memoize("yearly forms", lambda: _list_sampled_household_observations(survey) if survey else [])
+    for answer, observation in observations:
+        if answer and answer.values.get(key):
+            yield observation._replace(good=int(_answered_yes(answer, key)), silent=False)
+        else:
+            yield observation._replace(good=None, silent=True)
 
 
 def _list_unreached_household_observations(span: MonthRange) -> Iterator[Observation]:
     survey = _find_yearly_survey(span)
-    outcome = Invitation.Outcome
-    drawn = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=outcome.EMPTY)
-    for path, how in drawn.values_list("place_path", "outcome") if survey else ():
-        yield Observation(path, int(how in {outcome.WAITING, outcome.AWAY}), weight=1)
+    if not survey:
+        return
+
+    invitations = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=Invitation.Outcome.EMPTY)
+    for path, outcome in invitations.values_list("place_path", "outcome"):
+        is_unreached = outcome in {Invitation.Outcome.WAITING, Invitation.Outcome.AWAY}
+        yield Observation(path, int(is_unreached), weight=1)
 
 
 def register_survey_indicators() -> None:

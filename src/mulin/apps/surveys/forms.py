@@ -169,18 +169,20 @@ class QuestionForm(forms.Form):
 
         has_options = values["kind"] in {ONE, MANY, RANK, AGREE}
         condition_question = self.before.get(values["when"])
-        among = (
-            parse_question_answer(Question("", MANY, "", options=("",) * condition_question.top), values["among"])
-            if condition_question
-            else []
-        )
+
+        among = []
+        if condition_question:
+            # The typed option numbers are parsed like an answer to a question with as many options.
+            stand_in = Question("", MANY, "", options=("",) * condition_question.top)
+            among = parse_question_answer(stand_in, values["among"])
+
         ends = values["low"], values["high"]
         question = Question(
             key="",
             kind=values["kind"],
             label=values["label"].strip(),
             options=options if has_options else (),
-            most=values["most"] or 0 if values["kind"] in MULTI_SELECT_KINDS else 0,
+            most=(values["most"] or 0) if values["kind"] in MULTI_SELECT_KINDS else 0,
             unit=values["unit"].strip() if values["kind"] == NUMBER else "",
             when=values["when"],
             among=tuple(among),
@@ -196,9 +198,8 @@ class QuestionForm(forms.Form):
         total, area_count = AREA.subn("", values["money"])
         unit = SQUARE_METRES if area_count else ""
         money = amounts.parse_amount(total, unit)
-        costed_options = amounts.parse_costed_options(
-            AREA.sub("", values["options"]) if area_count else values["options"], money, unit
-        )
+        options_text = AREA.sub("", values["options"]) if area_count else values["options"]
+        costed_options = amounts.parse_costed_options(options_text, money, unit)
         names, prices = zip(*costed_options, strict=True)
         return replace(question, options=names, costs=prices, money=money, unit=unit, rule=values["rule"])
 

@@ -78,36 +78,32 @@ def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | 
     if survey.named:
         fields.append(typeset.Blank(_("您的称呼")))
 
-    last = [typeset.Choice(_("您的留言是否需要答复"), [_("需要，请给我编号和回执"), _("不用")])]
     for number, question in enumerate(questions, 1):
-        fields += (
-            _build_agree_disagree_fields(question, number)
-            if question.kind == AGREE
-            else [_build_printed_question_field(question, number, number_and_kind_by_key)]
-        )
+        if question.kind == AGREE:
+            fields += _build_agree_disagree_fields(question, number)
+        else:
+            fields.append(_build_printed_question_field(question, number, number_and_kind_by_key))
 
-    return [*fields, *(last if any(question.kind == TEXT for question in questions) else [])]
+    if any(question.kind == TEXT for question in questions):
+        fields.append(typeset.Choice(_("您的留言是否需要答复"), [_("需要，请给我编号和回执"), _("不用")]))
+    return fields
 
 
 def _build_intro_paragraphs(survey: Survey) -> list[str]:
-    private = (
-        _("本问卷为实名填写，姓名仅调查人员可见。")
-        if survey.named
-        else _("本问卷不记名，调查结束后无法查到答卷由谁填写。")
-    )
-    once = _("每户限答一份，可通过纸质问卷、手机、电话或窗口作答。不想回答的题可以不填。")
-    who = (
-        [rules.describe_who_should_answer(survey.youngest, survey.oldest)]
-        if survey.counting == CountingUnit.PERSON
-        else []
-    )
-    about = [
-        _("第 %(n)s 题：%(text)s")
-        % {"n": n, "text": budget_results.describe_budget_rule(one) if one.kind == BUDGET else one.label}
-        for n, one in enumerate(list_survey_questions(survey), 1)
-        if one.kind in {BUDGET, AGREE}
-    ]
-    return [survey.purpose, *who, once, private, *about]
+    paragraphs = [survey.purpose]
+    if survey.counting == CountingUnit.PERSON:
+        paragraphs.append(rules.describe_who_should_answer(survey.youngest, survey.oldest))
+    paragraphs.append(_("每户限答一份，可通过纸质问卷、手机、电话或窗口作答。不想回答的题可以不填。"))
+    if survey.named:
+        paragraphs.append(_("本问卷为实名填写，姓名仅调查人员可见。"))
+    else:
+        paragraphs.append(_("本问卷不记名，调查结束后无法查到答卷由谁填写。"))
+
+    for number, question in enumerate(list_survey_questions(survey), 1):
+        if question.kind in {BUDGET, AGREE}:
+            text = budget_results.describe_budget_rule(question) if question.kind == BUDGET else question.label
+            paragraphs.append(_("第 %(n)s 题：%(text)s") % {"n": number, "text": text})
+    return paragraphs
 
 
 def _to_large_print_question(field: typeset.Blank | typeset.Choice) -> typeset.Question:
@@ -196,16 +192,27 @@ def render_questionnaires_pdf(
 def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
     """Build the results poster's content: each question with its bars, then the methodology."""
     blocks: list[typeset.Block] = [typeset.Paragraph(survey.purpose)]
-    for one in results.list_question_results(survey, "questions" if survey.published_results["n"] else "others"):
-        few = [_("以下选项因选择人数过少不予显示：%(few)s") % {"few": one.few}] if one.few else []
-        answered = [_("本题 %(n)s 份作答") % {"n": one.n} if one.n else _("作答人数过少，不予显示。")]
-        note = " · ".join([*answered, *([one.note] if one.note else []), *few])
-        rows = [(line.label, line.percent, line.says) for line in one.lines if line.percent is not None]
-        blocks.append(typeset.Heading(f"{one.number}. {one.label}"))
-        blocks += [typeset.Paragraph(note)] if one.first or one.verdicts else [typeset.Bars(rows, note)]
-        blocks += one.first.blocks() if one.first else []
-        for heading, statements in one.verdicts:
-            blocks += [typeset.Heading(heading), typeset.Points([typeset.Point(*two) for two in statements])]
+    part = "questions" if survey.published_results["n"] else "others"
+    for question in results.list_question_results(survey, part):
+        note_parts = [_("本题 %(n)s 份作答") % {"n": question.n} if question.n else _("作答人数过少，不予显示。")]
+        if question.note:
+            note_parts.append(question.note)
+        if question.few:
+            note_parts.append(_("以下选项因选择人数过少不予显示：%(few)s") % {"few": question.few})
+        note = " · ".join(note_parts)
+
+        blocks.append(typeset.Heading(f"{question.number}. {question.label}"))
+        if question.first or question.verdicts:
+            blocks.append(typeset.Paragraph(note))
+        else:
+            bars = [(line.label, line.percent, line.says) for line in question.lines if line.percent is not None]
+            blocks.append(typeset.Bars(bars, note))
+
+        if question.first:
+            blocks += question.first.blocks()
+        for heading, statements in question.verdicts:
+            points = [typeset.Point(statement, figures) for statement, figures in statements]
+            blocks += [typeset.Heading(heading), typeset.Points(points)]
 
     methodology = results.describe_survey_methodology(survey.published_results)
     return [*blocks, typeset.Heading(_("调查和统计方法")), typeset.Paragraph("".join(methodology))]

@@ -21,13 +21,14 @@ class SurveyPolicy:
             return rows.filter(viewer.build_scope_filter("survey.run"), state=Survey.State.PUBLISHED)
 
         if purpose == "desk":
-            inside = Q(pk__in=[])
-            for grant in viewer.grants:  # a street's survey is also gone round with in each community
+            # A survey of the whole sub-district is also carried out by the workers of each community.
+            encloses_own_place = Q(pk__in=[])
+            for grant in viewer.grants:
                 if grant.verb == "voice.record":
-                    inside |= Q(place_path__in=list_path_prefixes(grant.path))
-            return rows.filter(
-                viewer.build_scope_filter("survey.run") | (inside | viewer.build_scope_filter("voice.record")) & ~_DRAFT
-            )
+                    encloses_own_place |= Q(place_path__in=list_path_prefixes(grant.path))
+
+            collects_answers = (encloses_own_place | viewer.build_scope_filter("voice.record")) & ~_DRAFT
+            return rows.filter(viewer.build_scope_filter("survey.run") | collects_answers)
 
         return rows.filter(thread__public=True)
 

@@ -126,9 +126,11 @@ class AnswersForm(forms.Form):
         choices = list_fact_choices(fact) if fact else _name_words(*question.options)
         other_choices = _name_words(*question.other_answers)
         if fact and key in self.sheet.known:
-            other_choices = []  # one press declines all that is listed
+            other_choices = []  # one button declines all of the known facts together
+        elif fact and fact.type is FactType.TEXT:
+            other_choices = _name_words(NOTHING, UNSURE, DECLINED)
         elif fact:
-            other_choices = _name_words(*([NOTHING] if fact.type is FactType.TEXT else []), UNSURE, DECLINED)
+            other_choices = _name_words(UNSURE, DECLINED)
 
         if question.kind == MANY and not fact:
             self.fields[key] = TickedKeysField(label=question.title, required=False, widget=AnswerCheckboxes)
@@ -211,7 +213,9 @@ class AnswersForm(forms.Form):
     def read_text(self, name: str) -> str:
         """Return what was sent for a field, whether or not the form is valid."""
         value = self[name].value() if name in self.fields else None
-        return collapse_whitespace(SEPARATOR.join(value) if isinstance(value, list) else value or "")
+        if isinstance(value, list):
+            value = SEPARATOR.join(value)
+        return collapse_whitespace(value or "")
 
     def clean(self) -> dict[str, Any]:
         """Ask which is meant if a question has both an answer and 不愿回答 or the like."""
@@ -226,8 +230,8 @@ class AnswersForm(forms.Form):
             question.key: self.read_text(f"{question.key}-other") or self.read_text(question.key)
             for question in self.sheet.questions
         }
-        listed_keys = [question.key for question in self.sheet.questions if question.fact]
-        listed_keys = [key for key in listed_keys if key in self.read_text("listed").split()]
+        fact_keys = [question.key for question in self.sheet.questions if question.fact]
+        listed_keys = [key for key in fact_keys if key in self.read_text("listed").split()]
 
         confirmation = self.read_text("facts")
         if confirmation != DECLINED:

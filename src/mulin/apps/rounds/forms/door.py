@@ -100,11 +100,8 @@ def build_sections(
             if question.key in stop_progress.current
         }
         own_data = data if stop.uuid.hex in sent_stop_uuids else None
-        sections.append(
-            DoorSection(
-                stop, AnswersForm(own_data, sheet=replace(sheet, earlier=earlier_answers), prefix=stop.uuid.hex)
-            )
-        )
+        form = AnswersForm(own_data, sheet=replace(sheet, earlier=earlier_answers), prefix=stop.uuid.hex)
+        sections.append(DoorSection(stop, form))
     return sections
 
 
@@ -114,7 +111,8 @@ class SentDoor:
     def __init__(self, data: QueryDict, files: Any) -> None:
         self.pressed = data.get("do", "")
         self.visit_form = VisitForm(data)
-        self.stop_uuids = list(dict.fromkeys(filter(None, map(parse_uuid, data.getlist("stop")))))[:MOST_SECTIONS]
+        sent_uuids = filter(None, map(parse_uuid, data.getlist("stop")))
+        self.stop_uuids = list(dict.fromkeys(sent_uuids))[:MOST_SECTIONS]
 
         stops = list(Stop.objects.filter(uuid__in=self.stop_uuids).select_related(*RELATED).order_by("pk"))
         facts = get_asked_facts(question for stop in stops for question in stop.round.questions)

@@ -175,7 +175,8 @@ class RoundForm(TokenForm):
         if question.fact:
             return question
 
-        label, kind, typed_options = (self.cleaned_data[field.name] for field in self._list_edit_fields(question))
+        edit_fields = self._list_edit_fields(question)
+        label, kind, typed_options = (self.cleaned_data[field.name] for field in edit_fields)
         is_untouched = typed_options == OPTION_SEPARATOR.join(question.options)
         options = question.options if is_untouched else split_options(typed_options)
 
@@ -191,8 +192,11 @@ class RoundForm(TokenForm):
     def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
         """Return a typed question under a key of its own; one that names a fact of the roll asks for that fact."""
         question = replace(self._read_question(blank), key=f"q{uuid4().hex[:6]}")
-        fact = find_fact_by_heading(question.label.rstrip("？?"), filter(is_editable_fact, self.choices.facts))
-        return replace(question, kind=TEXT, fact=fact.key) if fact and not question.options else question
+        editable_facts = filter(is_editable_fact, self.choices.facts)
+        fact = find_fact_by_heading(question.label.rstrip("？?"), editable_facts)
+        if fact and not question.options:
+            return replace(question, kind=TEXT, fact=fact.key)
+        return question
 
     def _read_questions(self) -> list[RoundQuestion]:
         if not self.cleaned_data["has_questions"]:

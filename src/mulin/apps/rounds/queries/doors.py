@@ -124,9 +124,9 @@ class Walk:
         stops = self._select_door_stops(stops)
         if self.scope == EVERYBODYS:
             return stops
-        return stops.filter(
-            self._own_filter if self.scope == MINE else self.grid_map.build_condition(self.scope, "path")
-        )
+        if self.scope == MINE:
+            return stops.filter(self._own_filter)
+        return stops.filter(self.grid_map.build_condition(self.scope, "path"))
 
     def list_doors(self) -> list[Door]:
         """Return the doors of the rounds that are under way."""
@@ -137,7 +137,8 @@ class Walk:
         doors: dict[tuple[str, int | None], Door] = {}
         for *stop_values, path, person_id, place_kind in stops.order_by("pk").values_list(*columns):
             door_key = (path, None if place_kind == Kind.DOOR else person_id)
-            doors.setdefault(door_key, Door(*door_key)).stops.append(DoorStop(*stop_values))
+            door = doors.setdefault(door_key, Door(*door_key))
+            door.stops.append(DoorStop(*stop_values))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
     def count_waiting_doors(self) -> int:
@@ -147,9 +148,11 @@ class Walk:
 
     def find_next_door(self, after: Stop) -> Door | None:
         """Return the next door on the way that is in the state being worked through."""
-        position = Door(after.home.path, after.door_key[1]).walking_key
+        _door_id, person_id = after.door_key
+        position = Door(after.home.path, person_id).walking_key
         state = MISSED if self.state == MISSED else WAITING
-        return next((door for door in self.list_doors() if door.state == state and door.walking_key > position), None)
+        doors_ahead = (door for door in self.list_doors() if door.state == state and door.walking_key > position)
+        return next(doors_ahead, None)
 
     def build_query(self, **changes: object) -> dict[str, str]:
         """Return the parameters that continue this walk; an empty change drops one."""
@@ -168,8 +171,11 @@ class Walk:
 def list_stops_at_door(stop: Stop, viewer: Viewer) -> list[Stop]:
     """Return the stops at the same door as this one, of all rounds that were not closed, and this one in any case."""
     door_id, person_id = stop.door_key
-    at_door = Q(person=person_id) if person_id else Q(place=door_id) | Q(person__in=stop.home.people.values("pk"))
-    if not person_id and stop.home.kind != Kind.DOOR:
+    if person_id:
+        at_door = Q(person=person_id)
+    elif stop.home.kind == Kind.DOOR:
+        at_door = Q(place=door_id) | Q(person__in=stop.home.people.values("pk"))
+    else:
         at_door = Q(place=door_id)
 
     stops = select_stops(viewer).filter(at_door, Q(round__closed_at=None) | Q(pk=stop.pk))
@@ -188,7 +194,12 @@ def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
 
 def group_stops_by_door(stops: Iterable[Stop]) -> list[list[Stop]]:
     """Group stops by their door, in walking order."""
-    by_door = defaultdict[tuple[int, int | None], list[Stop]](list)
-    for stop in sorted(stops, key=lambda stop: Door(stop.home.path, stop.door_key[1]).walking_key):
-        by_door[stop.door_key].append(stop)
-    return [sort_stops_at_door(at_door) for at_door in by_door.values()]
+
+    def get_walking_key(stop: Stop) -> tuple[list[str], int]:
+        _door_id, person_id = stop.door_key
+        return Door(stop.home.path, person_id).walking_key
+
+    stops_by_door = defaultdict[tuple[int, int | None], list[Stop]](list)
+    for stop in sorted(stops, key=get_walking_key):
+        stops_by_door[stop.door_key].append(stop)
+    return [sort_stops_at_door(door_stops) for door_stops in stops_by_door.values()]

@@ -46,7 +46,8 @@ def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> st
         return str(choices[value])
     if question.kind == MANY:
         return SEPARATOR.join(map(translate_wording, value.split(SEPARATOR)))
-    return translate_wording(value) if question.kind == ONE or question.fact or value in NO_VALUE else value
+    is_ready_made = question.kind == ONE or question.fact or value in NO_VALUE
+    return translate_wording(value) if is_ready_made else value
 
 
 def describe_answers(round_: Round, answers: Iterable[Answer], facts: Mapping[str, Fact]) -> str:
@@ -85,7 +86,9 @@ class RollValues:
         value = answer.value if answer else ""
         if question.fact not in self.facts or value in NO_VALUE:
             return value
-        return self.get_masked_text(stop, question) or (value if value in {NO, NOTHING} else "")
+        if roll_text := self.get_masked_text(stop, question):
+            return roll_text
+        return value if value in {NO, NOTHING} else ""
 
     def describe(self, question: RoundQuestion, value: str) -> str:
         """Return a question's value in the reader's language."""

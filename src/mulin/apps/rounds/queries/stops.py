@@ -35,9 +35,8 @@ def _build_present_filter() -> Q:
 def select_stops(viewer: Viewer) -> QuerySet[Stop]:
     """Return the visible stops with `path` and `is_open`; a target that left stays only if settled or partly done."""
     is_present = _build_present_filter()
-    is_looked_after = Q(round__kind=Round.Kind.PAIRING) & profile.build_care_recipient_filter(
-        "person", "round__made_at"
-    )
+    is_care_recipient = profile.build_care_recipient_filter("person", "round__made_at")
+    is_looked_after = Q(round__kind=Round.Kind.PAIRING) & is_care_recipient
     is_open = Case(
         When(Q(outcome__in=SETTLED) | is_looked_after, then=False),
         When(is_present, then=True),

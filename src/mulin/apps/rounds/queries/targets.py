@@ -62,9 +62,8 @@ def require_permitted_selection(selection: Selection) -> None:
     codes = {key.split(".")[1] for key in keys if key.startswith(f"{PREFIX}.")}
     codes |= {code for condition in selection.conditions if condition.key == PREFIX for code in condition.values}
     if codes - BUILTIN_KINDS.keys():
-        require_no_ethnic_group(
-            *(kind.name for code, kind in get_resident_mark_kinds_by_code().items() if code in codes)
-        )
+        mark_kinds = get_resident_mark_kinds_by_code()
+        require_no_ethnic_group(*(kind.name for code, kind in mark_kinds.items() if code in codes))
 
 
 def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
@@ -82,7 +81,9 @@ def _run_selection(query: str, areas: Sequence[str], viewer: Viewer, now: dateti
 def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) -> QuerySet[Place]:
     kind = Kind.BUILDING if target == Round.Target.BUILDINGS else Kind.DOOR
     places = Place.objects.filter(_build_area_filter(viewer, areas, "path"), kind=kind)
-    return gate.filter_visible(places.filter(dwelling__use=use) if use else places, viewer, "list")
+    if use:
+        places = places.filter(dwelling__use=use)
+    return gate.filter_visible(places, viewer, "list")
 
 
 def _select_households(people: QuerySet[Person]) -> QuerySet[Any, Any]:
@@ -96,7 +97,9 @@ def count_targets(target: str, selection: str, viewer: Viewer, now: datetime) ->
         return _select_places(target, selection, (), viewer).count()
 
     people = _run_selection(selection, (), viewer, now).unlogged_people
-    return (people if target == Round.Target.PEOPLE else _select_households(people)).count()
+    if target == Round.Target.PEOPLE:
+        return people.count()
+    return _select_households(people).count()
 
 
 def list_person_targets(people: QuerySet[Person]) -> list[Target]:

@@ -29,7 +29,8 @@ class StopProgress:
     @cached_property
     def receipts(self) -> list[Answer]:
         """The answers that say that something was handed out, one for each attempt."""
-        return list({answer.attempt_id: answer for answer in self.answers if answer.value == RECEIVED}.values())
+        receipt_by_attempt = {answer.attempt_id: answer for answer in self.answers if answer.value == RECEIVED}
+        return list(receipt_by_attempt.values())
 
     @property
     def unresolved(self) -> list[Answer]:

@@ -85,16 +85,19 @@ class RoundQuestion(Question):
     @property
     def other_answers(self) -> list[str]:
         """The answers that the question allows besides its own."""
-        is_plain = not self.optional and not self.consequences - {Consequence.FAULT}
-        words = [UNSURE, DECLINED] if is_plain else [DECLINED]
+        other_consequences = self.consequences - {Consequence.FAULT}
+        allows_unsure = not self.optional and not other_consequences
+        words = [UNSURE, DECLINED] if allows_unsure else [DECLINED]
         return [word for word in words if word not in self.options]
 
     def list_consequences(self, value: str) -> set[Consequence]:
         """Return what an answer to this question sets off; typed text sets off nothing."""
         if self.kind == MANY:
             chosen_options = [option for option in self.options if f"、{option}、" in f"、{value}、"]
+        elif self.kind == ONE and not self.fact:
+            chosen_options = [value]
         else:
-            chosen_options = [value] if self.kind == ONE and not self.fact else []
+            chosen_options = []
         return set(filter(None, map(find_consequence, chosen_options)))
 
 

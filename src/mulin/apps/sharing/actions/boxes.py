@@ -63,10 +63,12 @@ def create_book_box(
         )
 
         copy_id_by_item: dict[int, int] = {}
-        for item, copy in candidates.values_list("item", "pk") if fill else ():
-            copy_id_by_item.setdefault(item, copy)  # one of each title
+        if fill:
+            for item_id, copy_id in candidates.values_list("item", "pk"):
+                copy_id_by_item.setdefault(item_id, copy_id)  # one of each title
 
-        Copy.objects.filter(pk__in=list(copy_id_by_item.values())[:fill]).update(box=box)
+        copy_ids = list(copy_id_by_item.values())[:fill]
+        Copy.objects.filter(pk__in=copy_ids).update(box=box)
         idempotency.store_form_token_result(key, str(box.uuid))
 
     return box
@@ -115,7 +117,8 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
         if box.sent_at is None:  # also where the sender forgot to scan it
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
 
-        route = {"source": box.station.facility.name, "target": (box.target if is_leaving else station).facility.name}  # type: ignore[union-attr]
+        destination = box.target if is_leaving else station
+        route = {"source": box.station.facility.name, "target": destination.facility.name}  # type: ignore[union-attr]
         if is_leaving:
             book_count = box.copies.update(state=Copy.State.TRAVELLING)
             box.sent_at = now

@@ -89,7 +89,8 @@ def add_copies_to_catalogue(
     with transaction.atomic():
         label_counts = Counter(line.station for line in lines if not line.barcode)
         labels_by_station = {
-            one: iter(allocate_barcodes(one, label_counts[one])) for one in sorted(stations, key=lambda one: one.pk)
+            station: iter(allocate_barcodes(station, label_counts[station]))
+            for station in sorted(stations, key=lambda station: station.pk)
         }
 
         items_by_key: dict[str, Item] = {}
@@ -144,9 +145,8 @@ def add_catalogue_item(
     A room can be listed only once, and must lie in the station's community.
     """
     require_station_keeper(by, station, now)
-    require(
-        1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能对应一件。登记多件时，请将条码留空。")
-    )
+    is_valid_count = 1 <= count <= MOST_COPIES and (count == 1 or not barcode)
+    require(is_valid_count, _("一个条码只能对应一件。登记多件时，请将条码留空。"))
     require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地须选择对应的设施，其他类别无需选择。"))
 
     with open_lending_register_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
@@ -158,7 +158,9 @@ def add_catalogue_item(
             same_rooms = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
             require(count == 1 and not same_rooms.exists(), _("该场地已登记，不能重复登记。"))
 
-        copy = add_copies_to_catalogue(lines=[NewCopy(facts, station, barcode)] * count, by=by, now=now)[1][0]
+        lines = [NewCopy(facts, station, barcode)] * count
+        _new_items, copies = add_copies_to_catalogue(lines=lines, by=by, now=now)
+        copy = copies[0]
         if picture:
             _replace_item_picture(copy.item, picture, by, now)
 
@@ -183,12 +185,14 @@ def _replace_item_picture(item: Item, photo: bytes, by: Viewer, now: datetime) -
 
 def update_catalogue_item(*, item: Item, facts: ItemDetails, by: Viewer, now: datetime, picture: bytes = b"") -> None:
     """Correct an item's details; any keeper of a station that owns a copy may do so."""
-    if not item.copies.filter(home__in=list_managed_stations(by, to_local_date(now)).values("pk")).exists():
+    managed_stations = list_managed_stations(by, to_local_date(now))
+    if not item.copies.filter(home__in=managed_stations.values("pk")).exists():
         raise Http404
 
     with open_lending_register_transaction(item.place_path, by=by, now=now):
         item = lock_item(item.pk)
-        Item.objects.filter(pk=item.pk).update(**facts.build_field_values(facts.compute_key(item.station)))
+        item_key = facts.compute_key(item.station)
+        Item.objects.filter(pk=item.pk).update(**facts.build_field_values(item_key))
         search.refresh_search_index(ITEM, [item.pk])
         if picture:
             _replace_item_picture(item, picture, by, now)
@@ -219,9 +223,8 @@ def delete_imported_copies(*, copies: Sequence[Copy], by: Viewer, now: datetime)
     for station in Station.objects.filter(pk__in={copy.home_id for copy in copies}):
         require_station_keeper(by, station, now)
 
-    requested_items = Loan.objects.filter(
-        item__in={copy.item_id for copy in copies}, state__in=OPEN_STATES, copy=None
-    ).values("item")
+    item_ids = {copy.item_id for copy in copies}
+    requested_items = Loan.objects.filter(item__in=item_ids, state__in=OPEN_STATES, copy=None).values("item")
     imported_copies = Copy.objects.filter(pk__in=[copy.pk for copy in copies])
     used_ids = set(
         imported_copies.filter(Q(loans__isnull=False) | Q(item__in=requested_items)).values_list("pk", flat=True)

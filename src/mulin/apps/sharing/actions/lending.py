@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 from django.db import transaction
 from django.db.models import Q
@@ -87,13 +87,19 @@ def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
     copy.save(update_fields=["state", "station", "box", "seen_at"])
 
 
+def _is_reserved_for_later(loan: Loan, now: datetime) -> bool:
+    starts_at, _ends_at = get_requested_loan_period(loan)
+    return starts_at > now
+
+
 def _end_loan(loan: Loan, now: datetime) -> None:
     """Close a returned loan; a room's key returned before the booked time leaves the room reserved."""
-    if loan.item.kind == ItemKind.ROOM and get_requested_loan_period(loan)[0] > now:
+    if loan.item.kind == ItemKind.ROOM and _is_reserved_for_later(loan, now):
+        _starts_at, ends_at = get_requested_loan_period(loan)
         loan.state = State.READY
         loan.copy = None
         loan.out_at = None
-        loan.due_on = to_deadline_day(get_requested_loan_period(loan)[1])
+        loan.due_on = to_deadline_day(ends_at)
         loan.save()
     else:
         close_loan(loan, State.BACK, now)
@@ -122,9 +128,8 @@ def return_copy(*, copy: Copy, station: Station, by: Viewer, now: datetime) -> R
         assign_free_copies(copy.item, now)
         recheck_item_reservations(copy.item, now)
         reserved_for = copy.loans.filter(state=State.READY).select_related("person").first()
-        return ReturnResult(
-            copy, loan, was_lost, reserved_for, None if reserved_for else loans.find_request_at_home_station(copy)
-        )
+        home_request = None if reserved_for else loans.find_request_at_home_station(copy)
+        return ReturnResult(copy, loan, was_lost, reserved_for, home_request)
 
 
 def _list_item_and_borrower_loans(item: Item, person: Person) -> list[Loan]:
@@ -199,18 +204,15 @@ def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], no
         return None
 
     tomorrow = to_local_date(now) + DAY
-    latest_start = max(
-        end_of_day(tomorrow), start_of_day(OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow)
-    )
-    return min(
-        (
-            loan
-            for loan in reservations
-            if get_requested_loan_period(loan)[0] < latest_start and now < get_requested_loan_period(loan)[1]
-        ),
-        key=get_requested_loan_period,
-        default=None,
-    )
+    next_open_day = OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow
+    latest_start = max(end_of_day(tomorrow), start_of_day(next_open_day))
+
+    due_reservations = []
+    for reservation in reservations:
+        starts_at, ends_at = get_requested_loan_period(reservation)
+        if starts_at < latest_start and now < ends_at:
+            due_reservations.append(reservation)
+    return min(due_reservations, key=get_requested_loan_period, default=None)
 
 
 def _handle_simultaneous_scan(
@@ -219,9 +221,9 @@ def _handle_simultaneous_scan(
     """Handle a copy that somebody else just borrowed: join the waiting list for a book, refuse other items."""
     if not item.is_book:
         return LendResult(objections=[_("刚被他人借走。")], cannot_override=True)
-    loan = next(iter(_list_borrower_requests(item, person, open_loans)), None) or build_loan_request(
-        item, person, station, now
-    )
+
+    own_requests = _list_borrower_requests(item, person, open_loans)
+    loan = own_requests[0] if own_requests else build_loan_request(item, person, station, now)
     loan.save()
     assign_free_copies(item, now)
     return LendResult(loan)
@@ -241,14 +243,24 @@ def _list_reasons_against_lending(
     send_home_message = (
         _("%(station)s有读者预约了此书，请送回。") % {"station": home_request.station} if home_request else ""
     )
-    reasons = (
-        send_home_message if home_request and home_request.person_id != person.pk else "",
-        "" if has_reservation else terms.describe_quantity_objection(borrowed_count),
-        _("档案显示%(name)s已不在本地居住。") % {"name": person.name} if person.left_on else "",
-        _("此书已为排队在前的读者预留。") if held_for_another else "",
-        _("该件损坏待修。") if copy.state == Copy.State.BROKEN else "",
-    )
+
+    reasons = []
+    if home_request and home_request.person_id != person.pk:
+        reasons.append(send_home_message)
+    if not has_reservation:
+        reasons.append(terms.describe_quantity_objection(borrowed_count))
+    if person.left_on:
+        reasons.append(_("档案显示%(name)s已不在本地居住。") % {"name": person.name})
+    if held_for_another:
+        reasons.append(_("此书已为排队在前的读者预留。"))
+    if copy.state == Copy.State.BROKEN:
+        reasons.append(_("该件损坏待修。"))
     return list(filter(None, reasons))
+
+
+def _get_last_reserved_day(reservation: Loan) -> date:
+    _starts_at, ends_at = get_requested_loan_period(reservation)
+    return to_deadline_day(ends_at)
 
 
 def _check_out_copy(
@@ -273,10 +285,10 @@ def _check_out_copy(
     if item.kind == ItemKind.ROOM and reservation is None:
         return LendResult(objections=[_("场地须先预约，再领取钥匙。")], cannot_override=True)
 
-    objections = [
-        *filter(None, [age_objection]),
-        *_list_reasons_against_lending(copy, person, terms, open_loans, has_reservation=reservation is not None),
-    ]
+    objections = [age_objection] if age_objection else []
+    objections += _list_reasons_against_lending(
+        copy, person, terms, open_loans, has_reservation=reservation is not None
+    )
 
     existing_request = (
         next(iter(_list_borrower_requests(item, person, open_loans)), None) if item.is_book else reservation
@@ -284,15 +296,16 @@ def _check_out_copy(
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
 
-    last_day = (
-        to_deadline_day(get_requested_loan_period(reservation)[1]) if reservation else terms.compute_last_day(today)
-    )
+    last_day = _get_last_reserved_day(reservation) if reservation else terms.compute_last_day(today)
     due_on = compute_due_date(station, last_day, now)
     # Tools and vehicles are reserved by date, so the loan is shortened to end before the next reservation.
     if item.kind in (ItemKind.TOOL, ItemKind.VEHICLE):
-        if not (fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now)):
+        if fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now):
+            due_on, last_day = fitted_dates
+        else:
             objections.append(_("今天已被他人预约。"))
-        due_on, last_day = fitted_dates or ((due_on, last_day) if reservation else (today, today))
+            if not reservation:
+                due_on = last_day = today
         loan.starts_at = now
         loan.ends_at = end_of_day(last_day)
 
@@ -409,13 +422,14 @@ def record_return_condition(
         loan = lock_loan(loan, by, now)
         require(loan.copy and loan.state in (State.OUT, State.BACK), _("该件尚未借出。"))
         assert loan.copy  # noqa: S101 - checked above; narrows the type
-        require(not broken or collapse_whitespace(condition_note) or photo, _("请填写损坏情况，或上传照片。"))
-        changes: dict[str, object] = (
-            {"look_back": collapse_whitespace(condition_note)} if collapse_whitespace(condition_note) else {}
-        )
+        condition_note = collapse_whitespace(condition_note)
+        require(not broken or condition_note or photo, _("请填写损坏情况，或上传照片。"))
+
+        changes: dict[str, object] = {"look_back": condition_note} if condition_note else {}
         if photo and loan.photo_id is None:
-            changes["photo"] = file = attachments.create_attachment(entries.thread, photo, role="damage", now=now)
-            entries.add_entry("thing_photographed", name=loan.station.facility.name, file=file.sha256)
+            attachment = attachments.create_attachment(entries.thread, photo, role="damage", now=now)
+            changes["photo"] = attachment
+            entries.add_entry("thing_photographed", name=loan.station.facility.name, file=attachment.sha256)
         if broken:
             Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
         if loan.state == State.OUT:

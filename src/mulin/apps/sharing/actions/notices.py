@@ -59,13 +59,14 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
             "why": loan.get_why_display(),
             "answer": loan.answer,
         }
-        headline = (
-            "书已留好，将由邻居送上门"
-            if text is WILL_BE_DELIVERED
-            else "预留的书不在架，请先来电"
-            if text is NO_LONGER_THERE
-            else ""
-        )
+
+        if text is WILL_BE_DELIVERED:
+            headline = "书已留好，将由邻居送上门"
+        elif text is NO_LONGER_THERE:
+            headline = "预留的书不在架，请先来电"
+        else:
+            headline = ""
+
         short_message = ShortMessage(headline, title=loan.station.facility.name) if headline else None
         note = private_notices.PersonalNote(
             loan.person,

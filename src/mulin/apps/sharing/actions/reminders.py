@@ -39,49 +39,56 @@ def _format_reminder_reference(loan: Loan) -> str:
 
 
 def _group_loans_by_reminder(loans: Iterable[Loan]) -> dict[tuple[str, int | None], list[Loan]]:
-    found = defaultdict(list)
+    groups = defaultdict(list)
     for loan in loans:
-        found[_format_reminder_reference(loan), loan.person_id].append(loan)
-    return found
+        groups[_format_reminder_reference(loan), loan.person_id].append(loan)
+    return groups
 
 
 def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWording:
-    due = loans[0].due_on
-    station = loans[0].station.facility.name
-    books = sum(loan.item.is_book for loan in loans)
-    things = [
+    due_on = loans[0].due_on
+    station_name = loans[0].station.facility.name
+    book_count = sum(loan.item.is_book for loan in loans)
+    thing_names = [
         f"“{loan.item.title}”{'的钥匙' if loan.item.kind == ItemKind.ROOM else ''}"
         for loan in loans
         if not loan.item.is_book
     ]
-    what = "、".join([*([f"{books}本书"] if books else []), *dict.fromkeys(things)])
-    if due < today:
-        text = f"您在{station}借的{what}已于{format_chinese_date(due)}到期，请尽快归还。如有困难，请来电告知。"
-        return MessageWording(
-            text,
-            ShortMessage(
-                f"{format_chinese_date(due)}已到期，请尽快归还", TemplateKind.DUE, what, "已经到期", due, place=station
-            ),
+    book_names = [f"{book_count}本书"] if book_count else []
+    borrowed_text = "、".join([*book_names, *dict.fromkeys(thing_names)])
+
+    due_day = format_chinese_date(due_on)
+    if due_on < today:
+        text = f"您在{station_name}借的{borrowed_text}已于{due_day}到期，请尽快归还。如有困难，请来电告知。"
+        short_message = ShortMessage(
+            f"{due_day}已到期，请尽快归还", TemplateKind.DUE, borrowed_text, "已经到期", due_on, place=station_name
         )
-    moved = "因原定日期不开放，改为" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
-    text = f"您在{station}借的{what}，{moved}{format_chinese_date(due)}到期，请在当天关门前归还。"
-    return MessageWording(
-        text,
-        ShortMessage(f"请在{format_chinese_date(due)}前归还", TemplateKind.DUE, what, "请归还", due, place=station),
+        return MessageWording(text, short_message)
+
+    moved_remark = "因原定日期不开放，改为" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
+    text = f"您在{station_name}借的{borrowed_text}，{moved_remark}{due_day}到期，请在当天关门前归还。"
+    short_message = ShortMessage(
+        f"请在{due_day}前归还", TemplateKind.DUE, borrowed_text, "请归还", due_on, place=station_name
     )
+    return MessageWording(text, short_message)
 
 
 def _list_reminded_loans(people: Iterable[int | None]) -> QuerySet[Loan]:
-    rows = Loan.objects.filter(state=State.OUT, person__in=set(people), reminder__gt=Reminder.NONE)
-    return rows.select_related(*JOINS).order_by("pk")
+    loans = Loan.objects.filter(state=State.OUT, person__in=set(people), reminder__gt=Reminder.NONE)
+    return loans.select_related(*JOINS).order_by("pk")
 
 
 def _update_loan_reminder_texts(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     today = to_local_date(now)
-    out = _list_reminded_loans(message.person_id for message in messages)
-    groups = _group_loans_by_reminder(loan for loan in out if not is_permanently_closed(loan.station.facility, today))
-    found = {message.pk: groups.get((message.about, message.person_id)) for message in messages}
-    return {key: _build_reminder_wording(loans, today) if loans else None for key, loans in found.items()}
+    reminded_loans = _list_reminded_loans(message.person_id for message in messages)
+    groups = _group_loans_by_reminder(
+        loan for loan in reminded_loans if not is_permanently_closed(loan.station.facility, today)
+    )
+    loans_by_message = {message.pk: groups.get((message.about, message.person_id)) for message in messages}
+    return {
+        message_id: _build_reminder_wording(loans, today) if loans else None
+        for message_id, loans in loans_by_message.items()
+    }
 
 
 def _list_unsent_reminders(loan: Loan) -> QuerySet[Notification]:
@@ -94,30 +101,33 @@ def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
     """Queue one reminder for each borrower, station and due day, replacing any that is still unsent."""
     groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
     notes = []
-    for key, (first, *_more) in _group_loans_by_reminder(loans).items():
-        if first.person and key in groups:
-            delivery_records.expire_pending_notifications(_list_unsent_reminders(first), now)
-            wording = _build_reminder_wording(groups[key], to_local_date(now))
+    for group_key, (loan, *_others) in _group_loans_by_reminder(loans).items():
+        if loan.person and group_key in groups:
+            delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
+
+            reference, _person_id = group_key
+            wording = _build_reminder_wording(groups[group_key], to_local_date(now))
             link = reverse("sharing:mine")
-            late = first.due_on < to_local_date(now)
-            until = None if late else end_of_day(first.due_on)
+            is_overdue = loan.due_on < to_local_date(now)
+            until = None if is_overdue else end_of_day(loan.due_on)
             notes.append(
                 private_notices.PersonalNote(
-                    first.person, key[0], wording.text, kind=DUE, short=wording.short, link=link, until=until
+                    loan.person, reference, wording.text, kind=DUE, short=wording.short, link=link, until=until
                 )
             )
+
     private_notices.queue_personal_notes(notes, now=now)
 
 
 def withdraw_loan_reminder(loan: Loan, now: datetime) -> None:
     """Withdraw a loan's unsent reminder, unless the reminder also covers another loan."""
     if loan.reminder and loan.person_id:
-        others = (
+        other_loans = (
             _list_reminded_loans([loan.person_id])
             .filter(station=loan.station_id, due_on=loan.due_on)
             .exclude(pk=loan.pk)
         )
-        if not others.exists():
+        if not other_loans.exists():
             delivery_records.expire_pending_notifications(_list_unsent_reminders(loan), now)
 
 
@@ -131,28 +141,36 @@ def delete_loan_reminders(loans: Sequence[Loan]) -> None:
 def _get_due_reminder_stage(loan: Loan, today: date, open_days: OpenDays) -> int:
     if loan.due_on < today:
         return Reminder.AGAIN if loan.due_on + SECOND_REMINDER_AFTER < today else Reminder.AFTER
-    first = open_days.calendar.subtract_working_days(loan.due_on, 1)  # so that there is a working day on which to ring
+
+    # A working day earlier, so that a worker can telephone the borrower.
+    remind_from = open_days.calendar.subtract_working_days(loan.due_on, 1)
     if loan.item.is_book:
-        first = min(first, loan.due_on - BOOK_NOTICE)
-    return Reminder.BEFORE if first <= today and loan.out_at and loan.out_at < start_of_day(today) else Reminder.NONE
+        remind_from = min(remind_from, loan.due_on - BOOK_NOTICE)
+
+    if remind_from <= today and loan.out_at and loan.out_at < start_of_day(today):
+        return Reminder.BEFORE
+    return Reminder.NONE
 
 
 def send_loan_reminders(now: datetime, open_days: OpenDays) -> None:
     """Remind borrowers shortly before the due day, on the day after it, and once more two weeks later."""
     today = to_local_date(now)
-    behind = (
+    may_need_reminder = (
         Q(reminder__lt=Reminder.BEFORE, due_on__lte=today + LONGEST_BREAK)
         | Q(reminder__lt=Reminder.AFTER, due_on__lt=today)
         | Q(reminder__lt=Reminder.AGAIN, due_on__lt=today - SECOND_REMINDER_AFTER)
     )
-    rows = Loan.objects.filter(behind, state=State.OUT, person__isnull=False, person__left_on=None)
-    rows = rows.exclude(station__facility__ends_on__lt=today).select_related(*JOINS).order_by("pk")
-    steps = [(loan, step) for loan in rows if (step := _get_due_reminder_stage(loan, today, open_days)) > loan.reminder]
-    if steps:
-        with transaction.atomic():
-            _queue_reminders(
-                [loan for loan, step in steps if _select_loan_if_unchanged(loan).update(reminder=step)], now
-            )
+    loans = Loan.objects.filter(may_need_reminder, state=State.OUT, person__isnull=False, person__left_on=None)
+    loans = loans.exclude(station__facility__ends_on__lt=today).select_related(*JOINS).order_by("pk")
+
+    stages = [(loan, _get_due_reminder_stage(loan, today, open_days)) for loan in loans]
+    new_stages = [(loan, stage) for loan, stage in stages if stage > loan.reminder]
+    if not new_stages:
+        return
+
+    with transaction.atomic():
+        updated_loans = [loan for loan, stage in new_stages if _select_loan_if_unchanged(loan).update(reminder=stage)]
+        _queue_reminders(updated_loans, now)
 
 
 def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
@@ -162,33 +180,40 @@ def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
 
 def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
     """Return the loans whose due or collection day falls on a day when their station is shut."""
-    kept = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
+    held_books = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
     # A day that has just passed counts too: the hours may have been put right only afterwards.
-    rows = Loan.objects.filter(
-        Q(state=State.OUT) | kept | DAILY_RESERVATIONS, state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK
+    loans = Loan.objects.filter(
+        Q(state=State.OUT) | held_books | DAILY_RESERVATIONS, state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK
     )
-    days = list(rows.values_list("station", "due_on", "fetch_on").distinct())
-    if not days:
+    loan_days = list(loans.values_list("station", "due_on", "fetch_on").distinct())
+    if not loan_days:
         return []
-    places = {one.pk: one.facility for one in Station.objects.select_related("facility")}
-    shut = DAILY_RESERVATIONS & Q(fetch_on=None)
-    for station, one in {(station, one) for station, *both in days for one in both if one}:
-        if (
-            not open_days.is_open_on(places[station], one)
-            and (open_days.find_next_open_day(places[station], one) or one) >= today
-        ):
-            shut |= Q(Q(due_on=one) | Q(fetch_on=one), station=station)
-    rows = rows.filter(shut).exclude(station__facility__ends_on__lt=today)
-    return list(rows.select_related(*JOINS).order_by("item", "due_on", "pk"))
+
+    facilities = {station.pk: station.facility for station in Station.objects.select_related("facility")}
+    station_days = {
+        (station_id, day) for station_id, due_on, fetch_on in loan_days for day in (due_on, fetch_on) if day
+    }
+
+    on_closed_day = DAILY_RESERVATIONS & Q(fetch_on=None)
+    for station_id, day in station_days:
+        if open_days.is_open_on(facilities[station_id], day):
+            continue
+        next_open_day = open_days.find_next_open_day(facilities[station_id], day) or day
+        if next_open_day >= today:
+            on_closed_day |= Q(Q(due_on=day) | Q(fetch_on=day), station=station_id)
+
+    loans = loans.filter(on_closed_day).exclude(station__facility__ends_on__lt=today)
+    return list(loans.select_related(*JOINS).order_by("item", "due_on", "pk"))
 
 
 def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
     facility = loan.station.facility
     fetch_on = loan.fetch_on
     if loan.state != State.OUT and not loan.item.is_book:
-        first = to_local_date(get_requested_loan_period(loan)[0])
+        starts_at, _ends_at = get_requested_loan_period(loan)
+        first_day = to_local_date(starts_at)
         if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
-            fetch_on = open_days.find_last_open_day(facility, today, first) or fetch_on or first
+            fetch_on = open_days.find_last_open_day(facility, today, first_day) or fetch_on or first_day
     return fetch_on, open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
@@ -197,78 +222,98 @@ def preview_loan_date_changes(now: datetime) -> Iterator[calendar.MovedDay]:
     today = to_local_date(now)
     open_days = OpenDays()
     for loan in _list_loans_on_closed_days(today, open_days):
-        for was, becomes in zip(
-            (loan.fetch_on, loan.due_on), _compute_pickup_and_due_days(loan, today, open_days), strict=True
-        ):
-            if was and becomes and was != becomes:
-                yield calendar.MovedDay(loan.station.facility.name, was, becomes)
+        old_days = (loan.fetch_on, loan.due_on)
+        new_days = _compute_pickup_and_due_days(loan, today, open_days)
+        for old_day, new_day in zip(old_days, new_days, strict=True):
+            if old_day and new_day and old_day != new_day:
+                yield calendar.MovedDay(loan.station.facility.name, old_day, new_day)
 
 
 def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
     """Move due days later and collection days earlier after hours or holidays changed; tell the borrowers."""
     today = to_local_date(now)
-    found = [
-        (loan, *_compute_pickup_and_due_days(loan, today, open_days))
-        for loan in _list_loans_on_closed_days(today, open_days)
-    ]
-    found = [(loan, fetch_on, due) for loan, fetch_on, due in found if (fetch_on, due) != (loan.fetch_on, loan.due_on)]
-    if not found:
+    moves = []
+    for loan in _list_loans_on_closed_days(today, open_days):
+        fetch_on, due_on = _compute_pickup_and_due_days(loan, today, open_days)
+        if (fetch_on, due_on) != (loan.fetch_on, loan.due_on):
+            moves.append((loan, fetch_on, due_on))
+    if not moves:
         return
+
     with transaction.atomic():
-        locked = Item.objects.select_for_update(no_key=True).filter(pk__in={loan.item_id for loan, *_days in found})
+        locked_items = Item.objects.select_for_update(no_key=True).filter(
+            pk__in={loan.item_id for loan, *_days in moves}
+        )
         # Lock all the items first, in key order, to avoid deadlocks.
-        list(locked.order_by("pk").values_list("pk"))
-        moved = [loan for loan, fetch_on, due in found if _store_rescheduled_loan_dates(loan, fetch_on, due, now)]
-        _queue_reminders([loan for loan in moved if loan.state == State.OUT], now)
-        requests = defaultdict(list)
-        for loan in moved:
+        list(locked_items.order_by("pk").values_list("pk"))
+
+        moved_loans = [
+            loan for loan, fetch_on, due_on in moves if _store_rescheduled_loan_dates(loan, fetch_on, due_on, now)
+        ]
+        _queue_reminders([loan for loan in moved_loans if loan.state == State.OUT], now)
+
+        loans_by_series = defaultdict(list)
+        for loan in moved_loans:
             can_fetch = loan.fetch_on is None or open_days.is_open_on(loan.station.facility, loan.fetch_on)
             if loan.state == State.READY and can_fetch:  # otherwise it is a setback
-                requests[loan.series].append(loan)
-        private_notices.queue_personal_notes(
-            [note for rows in requests.values() for note in _build_rescheduled_pickup_messages(rows)], now=now
-        )
+                loans_by_series[loan.series].append(loan)
+
+        notes = [
+            note
+            for series_loans in loans_by_series.values()
+            for note in _build_rescheduled_pickup_messages(series_loans)
+        ]
+        private_notices.queue_personal_notes(notes, now=now)
 
 
-def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due: date, now: datetime) -> bool:
+def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due_on: date, now: datetime) -> bool:
     """Store a loan's new collection and due days; return whether the borrower needs to be told."""
     if not _select_loan_if_unchanged(loan).exists():
         return False
-    before = (loan.fetch_on or (fetch_on and to_local_date(get_requested_loan_period(loan)[0])), loan.due_on)
+
+    old_fetch_on = loan.fetch_on
+    if old_fetch_on is None and fetch_on:
+        starts_at, _ends_at = get_requested_loan_period(loan)
+        old_fetch_on = to_local_date(starts_at)
+    old_days = (old_fetch_on, loan.due_on)
+
     if loan.state == State.OUT:
         withdraw_loan_reminder(loan, now)
         loan.reminder = Reminder.MOVED
         if loan.ends_at and loan.item.kind != ItemKind.ROOM:
-            loan.ends_at = max(loan.ends_at, start_of_day(due))
+            loan.ends_at = max(loan.ends_at, start_of_day(due_on))
     elif loan.item.is_book:
         notices.withdraw_loan_notices(loan, now)
+
     loan.fetch_on = fetch_on
-    loan.due_on = due
+    loan.due_on = due_on
     loan.save(update_fields=["fetch_on", "due_on", "ends_at", "reminder"])
-    return before != (fetch_on, due)
+    return old_days != (fetch_on, due_on)
 
 
-def _build_rescheduled_pickup_messages(rows: Sequence[Loan]) -> list[private_notices.PersonalNote]:
-    first = rows[0]
-    station = rows[0].station.facility.name
-    if first.person is None:
+def _build_rescheduled_pickup_messages(loans: Sequence[Loan]) -> list[private_notices.PersonalNote]:
+    first_loan = loans[0]
+    station_name = loans[0].station.facility.name
+    if first_loan.person is None:
         return []
-    if first.item.is_book:
-        wording = response_deadlines.build_deadline_wording(first, first.due_on)
+
+    if first_loan.item.is_book:
+        wording = response_deadlines.build_deadline_wording(first_loan, first_loan.due_on)
     else:
-        fetch_on = first.fetch_on or first.due_on
-        more = "后续预约也有调整，请查看“我的借用”。" if len(rows) > 1 else ""
-        days = f"{format_chinese_date(fetch_on)}领取，{format_chinese_date(first.due_on)}归还"
+        fetch_on = first_loan.fetch_on or first_loan.due_on
+        later_dates_remark = "后续预约也有调整，请查看“我的借用”。" if len(loans) > 1 else ""
+        days_text = f"{format_chinese_date(fetch_on)}领取，{format_chinese_date(first_loan.due_on)}归还"
         wording = MessageWording(
-            f"您在{station}预约的“{first.item.title}”，请于{days}。{more}",
-            ShortMessage(days, title=first.item.title, note=more),
+            f"您在{station_name}预约的“{first_loan.item.title}”，请于{days_text}。{later_dates_remark}",
+            ShortMessage(days_text, title=first_loan.item.title, note=later_dates_remark),
         )
-    until = end_of_day(rows[-1].due_on)
+
+    until = end_of_day(loans[-1].due_on)
     text = f"开放时间有调整。{wording.text}"
     return [
         private_notices.PersonalNote(
-            first.person,
-            notices.format_loan_reference(first),
+            first_loan.person,
+            notices.format_loan_reference(first_loan),
             text,
             short=wording.short,
             link=reverse("sharing:mine"),

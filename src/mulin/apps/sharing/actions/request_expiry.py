@@ -77,7 +77,9 @@ def _reopen_room_booking_requests(now: datetime) -> None:
             reopenable.filter(item=item_id).update(
                 state=State.ASKED, why="", answer="", closed_at=None, confirm_by=None, reminded=False, untold=False
             )
-            for loan in {loan.series: loan for loan in reopened_loans}.values():
+
+            loan_by_series = {loan.series: loan for loan in reopened_loans}
+            for loan in loan_by_series.values():
                 notices.notify_borrower(loan, notices.REOPENED, now)
 
 

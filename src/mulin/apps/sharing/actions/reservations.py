@@ -84,18 +84,20 @@ def format_replacement_borrower_key(group: int, item: int) -> str:
 
 
 def list_unavailable_reservation_dates(
-    item: Item, wanted: list[Loan], live: list[Loan], now: datetime
+    item: Item, requested_loans: list[Loan], open_loans: list[Loan], now: datetime
 ) -> list[tuple[Loan, str]]:
     """Return the requested dates that are taken; for a room, each with the clashing booking from any app."""
     if item.facility_id is None:
         stock = loans.count_lendable_copies(item)
         return [
             (loan, "")
-            for loan in wanted
-            if count_spare_copies(stock, live, *get_item_unavailable_period(loan), now) <= 0
+            for loan in requested_loans
+            if count_spare_copies(stock, open_loans, *get_item_unavailable_period(loan), now) <= 0
         ]
 
-    loan_by_booking = {bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in wanted}
+    loan_by_booking = {
+        bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in requested_loans
+    }
     with override("zh-hans"):
         return [
             (loan_by_booking[booking], bookings.describe_booking(clashing_booking)[:200])
@@ -109,10 +111,10 @@ def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, a
         return
 
     facility = loan.station.facility
-    first_day = to_local_date(get_requested_loan_period(loan)[0])
-    loan.fetch_on = open_days.find_last_open_day(facility, today, first_day) or (
-        today if at_counter and first_day == today else None
-    )
+    starts_at, _ends_at = get_requested_loan_period(loan)
+    first_day = to_local_date(starts_at)
+    same_day_pickup = today if at_counter and first_day == today else None
+    loan.fetch_on = open_days.find_last_open_day(facility, today, first_day) or same_day_pickup
     if loan.fetch_on is None:
         placeholders = {
             "station": loan.station,
@@ -156,7 +158,8 @@ def reserve_item(
         item = lock_item(item.pk)
         require(not item.is_book and loans.count_lendable_copies(item), _("目前暂不可借。"))
         closing_day = item.facility.ends_on if item.facility else None
-        require(closing_day is None or spans[-1][1] <= end_of_day(closing_day), str(notices.CLOSED))
+        _last_start, last_end = spans[-1]
+        require(closing_day is None or last_end <= end_of_day(closing_day), str(notices.CLOSED))
 
         terms = get_lending_terms(item, station, today)
         open_loans = loans.list_open_loans(item)
@@ -267,18 +270,15 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 requested.save()
                 approval.given.append(requested)
 
-        for competitor in {
+        competitors = {
             competitor
-            for requested in approval.given
-            for competitor in loans.list_competing_requests(requested, open_loans, now)
-        }:
+            for approved in approval.given
+            for competitor in loans.list_competing_requests(approved, open_loans, now)
+        }
+        for competitor in competitors:
             if count_spare_copies(stock, open_loans, *get_item_unavailable_period(competitor), now) <= 0:
-                close_loan(
-                    competitor,
-                    State.MISSED,
-                    now,
-                    Why.TURN if use_counts[competitor.taker] > use_counts[loan.taker] else Why.EARLIER,
-                )
+                why = Why.TURN if use_counts[competitor.taker] > use_counts[loan.taker] else Why.EARLIER
+                close_loan(competitor, State.MISSED, now, why)
                 notices.notify_borrower(competitor, notices.MISSED, now)
 
         if approval.given:
@@ -321,7 +321,7 @@ def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date
         weekly_dates = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
         if weekly_dates.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)
-        require(
-            weekly_dates.update(confirm_by=confirm_by, reminded=False, untold=False), _("已没有后续预约，请重新预约。")
-        )
+
+        confirmed_count = weekly_dates.update(confirm_by=confirm_by, reminded=False, untold=False)
+        require(confirmed_count, _("已没有后续预约，请重新预约。"))
     return confirm_by

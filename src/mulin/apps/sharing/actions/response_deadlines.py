@@ -38,39 +38,28 @@ def compute_response_deadline(
 ) -> date:
     """Return the last day to collect or confirm a reservation if the borrower is told now."""
     allowance = COLLECTION_ALLOWANCE if loan.confirm_by is None else CONFIRMATION_ALLOWANCE
-    end = deadlines.compute_response_deadline(
+    deadline = deadlines.compute_response_deadline(
         allowance, now, rung=rung, place=loan.station.facility, open_days=open_days
     )
-    return max(to_deadline_day(end), loan.confirm_by or date.min)
+    return max(to_deadline_day(deadline), loan.confirm_by or date.min)
 
 
-def build_deadline_wording(loan: Loan, last: date) -> MessageWording:
+def build_deadline_wording(loan: Loan, last_day: date) -> MessageWording:
     """Build the message that says by when to collect or confirm; it never names a book's title."""
-    station = loan.station.facility.name
+    station_name = loan.station.facility.name
+    deadline = format_chinese_date(last_day)
     if loan.confirm_by is None:
-        short = ShortMessage(
-            f"书已留好，请{format_chinese_date(last)}前领取",
-            TemplateKind.ANSWER,
-            "您预约的书",
-            "请领取",
-            last,
-            place=station,
+        text = f"您预约的书已在{station_name}留好，请在{deadline}前领取。"
+        short_message = ShortMessage(
+            f"书已留好，请{deadline}前领取", TemplateKind.ANSWER, "您预约的书", "请领取", last_day, place=station_name
         )
-        return MessageWording(f"您预约的书已在{station}留好，请在{format_chinese_date(last)}前领取。", short)
-    text = (
-        f"您每周预约的“{loan.item.title}”如需继续使用，请在{format_chinese_date(last)}前告知{station}，否则将让给他人。"
+        return MessageWording(text, short_message)
+
+    text = f"您每周预约的“{loan.item.title}”如需继续使用，请在{deadline}前告知{station_name}，否则将让给他人。"
+    short_message = ShortMessage(
+        f"续用请在{deadline}前确认", TemplateKind.ANSWER, loan.item.title, "请确认", last_day, place=station_name
     )
-    return MessageWording(
-        text,
-        ShortMessage(
-            f"续用请在{format_chinese_date(last)}前确认",
-            TemplateKind.ANSWER,
-            loan.item.title,
-            "请确认",
-            last,
-            place=station,
-        ),
-    )
+    return MessageWording(text, short_message)
 
 
 def notify_of_deadline(loan: Loan, now: datetime, *, by: Viewer = SYSTEM) -> None:
@@ -101,30 +90,30 @@ def _index_unnotified_loans() -> dict[str, Loan]:
     }
 
 
-def _store_deadline(loan: Loan, last: date, *, untold: bool) -> None:
+def _store_deadline(loan: Loan, last_day: date, *, untold: bool) -> None:
     column = "due_on" if loan.confirm_by is None else "confirm_by"
-    setattr(loan, column, last)
-    _list_unnotified_loans().filter(series=loan.series).update(untold=untold, **{column: last})
+    setattr(loan, column, last_day)
+    _list_unnotified_loans().filter(series=loan.series).update(untold=untold, **{column: last_day})
 
 
 def _reword_deadline_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    loans = _index_unnotified_loans()
+    loans_by_reference = _index_unnotified_loans()
     open_days = OpenDays()
-    worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
+    wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
-        if (loan := loans.get(message.about)) and not is_permanently_closed(loan.station.facility, to_local_date(now)):
-            last = compute_response_deadline(
-                loan, now, rung=deadlines.is_delivered_by_worker(message), open_days=open_days
-            )
-            worded[message.pk] = build_deadline_wording(loan, last)
-    return worded
+        loan = loans_by_reference.get(message.about)
+        if loan and not is_permanently_closed(loan.station.facility, to_local_date(now)):
+            by_worker = deadlines.is_delivered_by_worker(message)
+            last_day = compute_response_deadline(loan, now, rung=by_worker, open_days=open_days)
+            wordings[message.pk] = build_deadline_wording(loan, last_day)
+
+    return wordings
 
 
 def _start_borrower_response_period(message: Notification, now: datetime) -> None:
     if loan := _index_unnotified_loans().get(message.about):
-        _store_deadline(
-            loan, compute_response_deadline(loan, now, rung=deadlines.is_delivered_by_worker(message)), untold=False
-        )
+        last_day = compute_response_deadline(loan, now, rung=deadlines.is_delivered_by_worker(message))
+        _store_deadline(loan, last_day, untold=False)
 
 
 def extend_unnotified_borrower_deadlines(now: datetime, open_days: OpenDays) -> None:
@@ -133,24 +122,28 @@ def extend_unnotified_borrower_deadlines(now: datetime, open_days: OpenDays) -> 
     A book at a station that has been closed is held in the same way.
     """
     today = to_local_date(now)
-    kept = Loan.objects.filter(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
-    if (stranded := kept.filter(station__facility__ends_on__lt=today)).exists():
-        stranded.update(untold=True)
-    loans = _index_unnotified_loans()
-    on_its_way = {
-        kind: deadlines.list_undelivered_recipients(kind) for kind in set(map(_get_notification_kind, loans.values()))
-    }
-    for reference, loan in loans.items():
-        last = compute_response_deadline(loan, now, open_days=open_days)
-        reachable = loan.person and not loan.person.left_on and not is_permanently_closed(loan.station.facility, today)
-        silent = reachable and (reference, loan.person_id) not in on_its_way[_get_notification_kind(loan)]
-        if silent or last != (loan.confirm_by or loan.due_on):
+    held_books = Loan.objects.filter(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
+    stranded_books = held_books.filter(station__facility__ends_on__lt=today)
+    if stranded_books.exists():
+        stranded_books.update(untold=True)
+
+    loans_by_reference = _index_unnotified_loans()
+    kinds_in_use = set(map(_get_notification_kind, loans_by_reference.values()))
+    undelivered = {kind: deadlines.list_undelivered_recipients(kind) for kind in kinds_in_use}
+
+    for reference, loan in loans_by_reference.items():
+        last_day = compute_response_deadline(loan, now, open_days=open_days)
+        is_reachable = (
+            loan.person and not loan.person.left_on and not is_permanently_closed(loan.station.facility, today)
+        )
+        needs_message = is_reachable and (reference, loan.person_id) not in undelivered[_get_notification_kind(loan)]
+        if needs_message or last_day != (loan.confirm_by or loan.due_on):
             with transaction.atomic():
                 Item.objects.select_for_update(no_key=True).get(pk=loan.item_id)
                 # Check again under the item's lock: the loan may have changed since it was read.
                 if _list_unnotified_loans().filter(pk=loan.pk).exists():
-                    _store_deadline(loan, last, untold=True)
-                    if silent:
+                    _store_deadline(loan, last_day, untold=True)
+                    if needs_message:
                         notify_of_deadline(loan, now)
 
 

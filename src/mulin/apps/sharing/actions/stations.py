@@ -42,12 +42,16 @@ def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: d
     """Open a lending station run by a group at a facility, or hand an existing station over to that group."""
     require_permission_at(by, LEND_PERMISSION, facility.place_path)
     with open_lending_register_transaction(facility.place_path, by=by, now=now) as entries:
-        station = Station.objects.filter(facility=facility).first() or Station(
-            uuid=facility.uuid,
-            facility=facility,
-            place_path=get_community_path(facility.place_path),
-            number=(Station.objects.aggregate(last=Max("number"))["last"] or STATION_NUMBER_BASE) + 1,
-        )
+        station = Station.objects.filter(facility=facility).first()
+        if station is None:
+            last_number = Station.objects.aggregate(last=Max("number"))["last"] or STATION_NUMBER_BASE
+            station = Station(
+                uuid=facility.uuid,
+                facility=facility,
+                place_path=get_community_path(facility.place_path),
+                number=last_number + 1,
+            )
+
         if station.group_id != group.pk:
             station.group = group
             station.save(update_fields=["group"] if station.pk else None)
@@ -62,9 +66,8 @@ def allocate_barcodes(station: Station, count: int) -> list[str]:
     # The update locks the station's row, so concurrent callers get different numbers.
     this_station.update(labels=F("labels") + count)
     last_serial = this_station.values_list("labels", flat=True).get()
-    return [
-        codes.format_label_barcode(station.number, serial) for serial in range(last_serial - count + 1, last_serial + 1)
-    ]
+    serials = range(last_serial - count + 1, last_serial + 1)
+    return [codes.format_label_barcode(station.number, serial) for serial in serials]
 
 
 def set_lending_rule(

@@ -27,6 +27,11 @@ def _lock_running_stocktake(station: Station) -> Stocktake | None:
     return stocktaking.find_running_stocktake(station)
 
 
+def _is_unknown_barcode(text: str) -> bool:
+    """Return whether a scan that matches no copy is not a link, a reader's card or a box either."""
+    return "://" not in text and not scanning.find_card_holder(text) and not scanning.find_box_by_barcode(text)
+
+
 def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer, now: datetime) -> list[Copy]:
     """Record the barcodes scanned on a shelf; the first scan begins a stocktake.
 
@@ -42,26 +47,26 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
             code = codes.normalize_code(text)[: codes.LONGEST]
             seen_ids = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
             if not copies:
-                if (
-                    not seen_ids
-                    and "://" not in text
-                    and not scanning.find_card_holder(text)
-                    and not scanning.find_box_by_barcode(text)
-                ):
+                if not seen_ids and _is_unknown_barcode(text):
                     Sighting.objects.create(stocktake=stocktake, barcode=code)
                 continue
 
             seen_ids |= set(stocktake.sightings.filter(copy__in=copies).values_list("copy", flat=True))
             lent_ids = set(Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).values_list("copy", flat=True))
-            # among several alike, one that is lent is not the one on the shelf
-            left = [one for one in copies if one.pk not in seen_ids and (len(copies) == 1 or one.pk not in lent_ids)]
-            for copy in left[:1]:
-                if (copy.item.is_book or copy.home_id == station.pk) and (
-                    copy.pk in lent_ids or copy.state in ABSENT_STATES
-                ):
-                    returned_copies.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
-                stocktake.sightings.filter(barcode=code, copy=None).delete()  # it was listed since
-                Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)
+            # Of several copies with one code, those that are lent cannot be the one on the shelf.
+            candidates = [
+                copy for copy in copies if copy.pk not in seen_ids and (len(copies) == 1 or copy.pk not in lent_ids)
+            ]
+            if not candidates:
+                continue
+
+            copy = candidates[0]
+            can_return_here = copy.item.is_book or copy.home_id == station.pk
+            if can_return_here and (copy.pk in lent_ids or copy.state in ABSENT_STATES):
+                returned_copies.append(return_copy(copy=copy, station=station, by=by, now=now).copy)
+
+            stocktake.sightings.filter(barcode=code, copy=None).delete()  # scanned before it was catalogued
+            Sighting.objects.create(stocktake=stocktake, barcode=code, copy=copy)
 
     return returned_copies
 

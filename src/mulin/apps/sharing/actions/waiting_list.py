@@ -40,10 +40,8 @@ def lock_loan(loan: Loan, by: Viewer, now: datetime, *, allow_borrower: bool = F
     """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, if allowed, the borrower."""
     lock_item(loan.item_id)
     locked_loan = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
-    if not (
-        (allow_borrower and is_actor_this_person(locked_loan.person, by))
-        or is_station_keeper(by, locked_loan.station, now)
-    ):
+    is_allowed_borrower = allow_borrower and is_actor_this_person(locked_loan.person, by)
+    if not (is_allowed_borrower or is_station_keeper(by, locked_loan.station, now)):
         raise Http404
     return locked_loan
 
@@ -109,9 +107,8 @@ def request_book(
             terms = get_lending_terms(item, station, to_local_date(now))
             objection = terms.describe_age_objection(person.birth_year, to_local_date(now), person.birth_date)
             if not objection and not is_station_keeper(by, station, now):
-                objection = terms.describe_quantity_objection(
-                    sum(other.state in WAITING_STATES for other in borrower_loans)
-                )
+                waiting_count = sum(other.state in WAITING_STATES for other in borrower_loans)
+                objection = terms.describe_quantity_objection(waiting_count)
             require(not objection, objection)
             loan = build_loan_request(item, person, station, now)
 
@@ -139,11 +136,9 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
         return
 
     lendable_copies = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
-    station_by_free_copy = dict(
-        lendable_copies.exclude(pk__in=[other.copy_id for other in open_loans if other.state == State.OUT]).values_list(
-            "pk", "station"
-        )
-    )
+    lent_copy_ids = [loan.copy_id for loan in open_loans if loan.state == State.OUT]
+    station_by_free_copy = dict(lendable_copies.exclude(pk__in=lent_copy_ids).values_list("pk", "station"))
+
     holding_a_copy = [loan for loan in waiting_loans if loan.copy_id]
     for loan in holding_a_copy:
         if loan.copy_id and station_by_free_copy.get(loan.copy_id) == loan.station_id:
@@ -158,9 +153,8 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
             _cancel_home_delivery(loan, now)
 
     for loan in waiting_loans:
-        copy_id = next(
-            (free_copy_id for free_copy_id, station in station_by_free_copy.items() if station == loan.station_id), None
-        )
+        free_ids = (free_id for free_id, station_id in station_by_free_copy.items() if station_id == loan.station_id)
+        copy_id = next(free_ids, None)
         if loan.state == State.ASKED and copy_id:
             del station_by_free_copy[copy_id]
             loan.due_on = response_deadlines.compute_response_deadline(loan, now)
@@ -196,9 +190,11 @@ def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
     """Cancel a borrower's home delivery unless another loan from the same station still needs it."""
     if not loan.to_door or loan.person is None:
         return
-    if not Loan.objects.filter(
+
+    deliveries = Loan.objects.filter(
         person=loan.person, station=loan.station_id, to_door=True, state__in=HOLDING_STATES
-    ).exists():
+    )
+    if not deliveries.exists():
         publish_event(BringingCalledOff(str(loan.person.uuid), loan.station.facility.name, now))
 
 
@@ -222,21 +218,18 @@ def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
     _cancel_home_delivery(loan, now)
 
 
-def require_no_competing_request(rows: list[Loan], by: Viewer, now: datetime) -> None:
+def require_no_competing_request(ended_loans: list[Loan], by: Viewer, now: datetime) -> None:
     """Refuse if the keeper who ends somebody's reservation has a request of their own for the same dates."""
-    own_requests = (
-        [loan for loan in loans.list_open_loans(rows[0].item) if is_actor_this_person(loan.person, by)] if rows else []
-    )
-    require(
-        not any(loans.list_competing_requests(loan, own_requests, now) for loan in rows),
-        _("您也申请了同一天，须由其他人审核。"),
-    )
+    open_loans = loans.list_open_loans(ended_loans[0].item) if ended_loans else []
+    own_requests = [loan for loan in open_loans if is_actor_this_person(loan.person, by)]
+    is_competing = any(loans.list_competing_requests(loan, own_requests, now) for loan in ended_loans)
+    require(not is_competing, _("您也申请了同一天，须由其他人审核。"))
 
 
 def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: bool = False) -> None:
     """Cancel one date of a loan request, or with `whole_series` every date that is still to come.
 
-    The borrower is notified if a keeper cancels on her behalf.
+    The borrower is notified if a keeper cancels on their behalf.
     """
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)

@@ -51,9 +51,9 @@ JOINS = ("station__facility", "target__facility")
 def _build_box_state_cell(box: Box) -> Cell:
     if box.sent_at:
         return Cell(_("运送中"), style="state state--doing")
-    return (
-        Cell(_("装箱中"), style="state state--waiting") if box.target else Cell(_("已到站"), style="state state--done")
-    )
+    if box.target:
+        return Cell(_("装箱中"), style="state state--waiting")
+    return Cell(_("已到站"), style="state state--done")
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -68,15 +68,18 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
         form.set_queryset("target", stations.list_active_stations(to_local_date(now)).exclude(pk=station.pk))
         return form
 
+    def create_box(form: BoxForm) -> str:
+        box = boxes.create_book_box(station=station, by=viewer, now=now, **form.cleaned_data)
+        return reverse("sharing:box", args=[box.uuid])
+
     create_action = Action(
         _("新建书箱"),
-        lambda form: reverse(
-            "sharing:box", args=[boxes.create_book_box(station=station, by=viewer, now=now, **form.cleaned_data).uuid]
-        ),
+        create_box,
         build_form,
         note=_("装箱后，在“借还登记”扫描箱码即可发出，对方再次扫码即为签收。"),
         icon="plus",
     )
+
     station_boxes = gate.filter_visible(Box.objects.filter(Q(station=station) | Q(target=station)), viewer, "list")
     is_coming = Q(target=station, sent_at__isnull=False)
     shown_boxes = station_boxes.filter(is_coming) if request.GET.get("view") == "coming" else station_boxes
@@ -124,9 +127,8 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     box = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
-    managed_ends = [
-        one for one in stations.list_managed_stations(viewer, to_local_date(now)) if one in (box.station, box.target)
-    ]
+    managed_stations = stations.list_managed_stations(viewer, to_local_date(now))
+    managed_ends = [end for end in managed_stations if end in (box.station, box.target)]
     if not managed_ends:
         raise Http404
 
@@ -143,9 +145,8 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         return form
 
     def dispatch_or_receive_box(_form: object) -> str:
-        messages.success(
-            request, describe_box_status(*boxes.send_or_receive_book_box(box=box, station=station, by=viewer, now=now))
-        )
+        moved_box, book_count = boxes.send_or_receive_book_box(box=box, station=station, by=viewer, now=now)
+        messages.success(request, describe_box_status(moved_box, book_count))
         return list_url
 
     actions = {
@@ -200,6 +201,12 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, record, actions, next_step="move" if box.target else "target", links=links)
 
 
+def _list_missing_requested_items(stocktake: Stocktake) -> set[Item]:
+    """Return the items that somebody is waiting for and of which the stocktake has not seen a copy."""
+    missing_items = stocktaking_queries.list_missing_copies(stocktake).values("item")
+    return set(Item.objects.filter(pk__in=missing_items, loans__state__in=WAITING_STATES))
+
+
 @declare_page_access(signed_in=True, post=True)
 def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
     """Take shelf scans for a stocktake, over several days if needed, and show what is missing or misplaced."""
@@ -220,33 +227,22 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             layout=choose_base_template(viewer),
         )
         running = stocktaking_queries.find_running_stocktake(station)
-        unseen = (
-            Item.objects.filter(
-                pk__in=stocktaking_queries.list_missing_copies(running).values("item"), loans__state__in=WAITING_STATES
-            )
-            if running
-            else ()
-        )
-        return serve_action(request, subject, add_dependency_check(request, finish_action, *set(unseen)), "finish")
+        affected_items = _list_missing_requested_items(running) if running else set()
+        return serve_action(request, subject, add_dependency_check(request, finish_action, *affected_items), "finish")
 
-    form = BulkScanForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
+    form = BulkScanForm(request.POST, request.FILES) if request.method == "POST" else BulkScanForm()
     if form.is_valid():
         with refusal_as_form_error(form):
             scans = form.cleaned_data["scans"]
-            for copy in (
-                stocktaking.record_stocktake_scans(station=station, scans=scans, by=viewer, now=now) if scans else []
-            ):
-                messages.info(request, _("%(thing)s实际在架，已更正记录。") % {"thing": copy.item})
+            if scans:
+                for copy in stocktaking.record_stocktake_scans(station=station, scans=scans, by=viewer, now=now):
+                    messages.info(request, _("%(thing)s实际在架，已更正记录。") % {"thing": copy.item})
             return redirect("sharing:stocktake", uuid)
 
     stocktakes = list(Stocktake.objects.filter(station=station).select_related("station").order_by("-pk")[:5])
     running = next((stocktake for stocktake in stocktakes if stocktake.ended_at is None), None)
-    context = {
-        "station": station,
-        "form": form,
-        "running": running,
-        "past": [stocktake for stocktake in stocktakes if stocktake.ended_at],
-    }
+    finished = [stocktake for stocktake in stocktakes if stocktake.ended_at]
+    context = {"station": station, "form": form, "running": running, "past": finished}
     if running:
         missing_copies = stocktaking_queries.list_missing_copies(running)
         context |= {

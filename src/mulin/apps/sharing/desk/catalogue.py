@@ -65,7 +65,8 @@ def _flash_copy_added_message(request: Request, copy: Copy) -> None:
 
 
 def _warn_of_duplicate_barcode(request: Request, copy_id: int) -> None:
-    duplicates = Copy.objects.filter(barcode__in=Copy.objects.filter(pk=copy_id).values("barcode")).exclude(pk=copy_id)
+    barcode = Copy.objects.filter(pk=copy_id).values("barcode")
+    duplicates = Copy.objects.filter(barcode__in=barcode).exclude(pk=copy_id)
     if duplicate := duplicates.select_related("item").first():
         message = _("该条码与%(thing)s重复，扫码时会同时列出，建议更换其中一件的条码。")
         messages.warning(request, message % {"thing": duplicate.item})
@@ -74,18 +75,16 @@ def _warn_of_duplicate_barcode(request: Request, copy_id: int) -> None:
 def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: datetime) -> dict[str, Any] | None:
     """Add a copy for a known ISBN and return None; otherwise return initial values for the book form."""
     scans = form.cleaned_data["scans"]
-    text = next((scan for scan in scans if codes.parse_isbn(scan)), scans[0] if scans else "")
+    first_scan = scans[0] if scans else ""
+    text = next((scan for scan in scans if codes.parse_isbn(scan)), first_scan)
     isbn = codes.parse_isbn(text)
 
     known_items = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []
     if len(known_items) == 1:
         key = form.cleaned_data["key"]
-        _flash_copy_added_message(
-            request,
-            cataloguing.add_catalogue_item(
-                facts=get_item_details(known_items[0]), station=station, by=request.viewer, now=now, key=key
-            ),
-        )
+        details = get_item_details(known_items[0])
+        copy = cataloguing.add_catalogue_item(facts=details, station=station, by=request.viewer, now=now, key=key)
+        _flash_copy_added_message(request, copy)
         return None
 
     if known_items:
@@ -112,11 +111,9 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
 
     form: ScanForm | ItemForm
     if form_kind in ("book", "thing"):
-        rooms = (
-            None
-            if form_kind == "book"
-            else bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=station.place_path)
-        )
+        rooms = None
+        if form_kind == "thing":
+            rooms = bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=station.place_path)
         form = ItemForm(*form_args, book=form_kind == "book", rooms=rooms, new=True)
         if form.is_valid():
             with refusal_as_form_error(form, files="picture"):
@@ -125,16 +122,11 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                     for name in ("barcode", "count", "picture", "key")
                     if name in form.fields
                 }
-                _flash_copy_added_message(
-                    request,
-                    cataloguing.add_catalogue_item(
-                        facts=ItemDetails(**form.get_catalogue_details()),
-                        station=station,
-                        by=viewer,
-                        now=now,
-                        **copy_options,
-                    ),
+                details = ItemDetails(**form.get_catalogue_details())
+                copy = cataloguing.add_catalogue_item(
+                    facts=details, station=station, by=viewer, now=now, **copy_options
                 )
+                _flash_copy_added_message(request, copy)
                 return redirect("sharing:add", uuid)
     else:
         form_kind = ""
@@ -148,12 +140,15 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                 context = {"form": ItemForm(book=True, new=True, initial=initial), "what": "book"}
                 return render(request, "sharing/add.html", {"station": station, "classes": CLASSES, **context})
 
-    own_copies = (
-        gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related("item").order_by("-pk")
-    )
-    context = {"form": form, "what": form_kind, "latest": own_copies[:LATEST], "classes": CLASSES}
-    context |= {"station": station}
-    context["may_import"] = viewer.can(stations.LEND_PERMISSION, station.place_path)
+    own_copies = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list")
+    context = {
+        "form": form,
+        "what": form_kind,
+        "latest": own_copies.select_related("item").order_by("-pk")[:LATEST],
+        "classes": CLASSES,
+        "station": station,
+        "may_import": viewer.can(stations.LEND_PERMISSION, station.place_path),
+    }
     return render(request, "sharing/add.html", context, status=get_form_status_code(request))
 
 
@@ -175,7 +170,7 @@ def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list
 def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) -> str:
     values = form.cleaned_data
     copy = form.cleaned_data["copy"]
-    barcode = "" if values["relabel"] else values["barcode"] or copy.barcode
+    barcode = "" if values["relabel"] else (values["barcode"] or copy.barcode)
     cataloguing.update_copy_state_and_barcode(
         copy=copy, state=values["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
     )
@@ -195,9 +190,10 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     item = gate.get_visible_or_404(Item.objects.select_related("facility"), viewer, "read", uuid=uuid)
+    managed_stations = stations.list_managed_stations(viewer, to_local_date(now))
     own_copies = (
         catalogue.list_item_copies([item])
-        .filter(home__in=stations.list_managed_stations(viewer, to_local_date(now)).values("pk"))
+        .filter(home__in=managed_stations.values("pk"))
         .select_related("item", "home__facility")
     )
     copies = list(own_copies)

@@ -118,10 +118,10 @@ class LendingCounter:
     def _return_copy(self, copy: Copy) -> None:
         outcome = lending.return_copy(copy=copy, station=self.station, by=self.request.viewer, now=self.now)
         placeholders = {"thing": copy.item}
-        if outcome.loan or outcome.was_lost:
-            messages.success(
-                self.request, (_("已归还：%(thing)s。") if outcome.loan else _("已找回：%(thing)s。")) % placeholders
-            )
+        if outcome.loan:
+            messages.success(self.request, _("已归还：%(thing)s。") % placeholders)
+        elif outcome.was_lost:
+            messages.success(self.request, _("已找回：%(thing)s。") % placeholders)
         else:
             messages.info(self.request, _("%(thing)s未借出。如需办理借出，请先扫卡。") % placeholders)
 
@@ -171,16 +171,15 @@ class LendingCounter:
             self.reader = None
 
         for handled_count, text in enumerate(scans, 1):
-            unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {
-                "rest": " ".join(scans[handled_count:])[:200]
-            }
+            remaining_scans = scans[handled_count:]
+            unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {"rest": " ".join(remaining_scans)[:200]}
             try:
                 self.handle_scan(text)
             except Refusal as refusal:
-                raise Refusal(f"{refusal} {unhandled_message}" if scans[handled_count:] else str(refusal)) from refusal
+                raise Refusal(f"{refusal} {unhandled_message}" if remaining_scans else str(refusal)) from refusal
 
             if self.choices:
-                if scans[handled_count:]:
+                if remaining_scans:
                     messages.warning(self.request, unhandled_message)
                 return
 
@@ -202,14 +201,9 @@ def show_lending_counter(request: Request) -> HttpResponse:
     if not managed_stations and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")
 
-    station = next(
-        (
-            candidate
-            for candidate in managed_stations
-            if request.GET.get("at", str(candidate.uuid)) == str(candidate.uuid)
-        ),
-        None,
-    )
+    chosen_uuid = request.GET.get("at")
+    candidates = (candidate for candidate in managed_stations if chosen_uuid in (None, str(candidate.uuid)))
+    station = next(candidates, None)
     if station is None:
         raise Http404
 
@@ -227,9 +221,15 @@ def show_lending_counter(request: Request) -> HttpResponse:
         if not errors and not counter.choices:
             return redirect(f"{request.path}?{counter.build_query_string()}")
 
-    reader_loans = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES).select_related(
-        "item"
-    )
+    today = to_local_date(now)
+    reader_loans = Loan.objects.filter(person=counter.reader, station=station, state__in=OPEN_STATES)
+    reader_loans = reader_loans.select_related("item").order_by("-out_at", "due_on")
+    reader_rows = [
+        (loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, today))
+        for loan, _count in loans.group_loans_by_request(reader_loans if counter.reader else [])
+    ]
+    coming_boxes = Box.objects.filter(target=station, sent_at__isnull=False).select_related("station__facility")
+
     context = {
         "station": station,
         "others": [candidate for candidate in managed_stations if candidate != station],
@@ -237,16 +237,9 @@ def show_lending_counter(request: Request) -> HttpResponse:
         "action": f"{request.path}?{counter.build_query_string()}",
         "form": ScanForm(),  # always empty, or the next scan would be added to the last
         "wrong": errors,
-        "hers": [
-            (loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, to_local_date(now)))
-            for loan, _count in loans.group_loans_by_request(
-                reader_loans.order_by("-out_at", "due_on") if counter.reader else []
-            )
-        ],
+        "hers": reader_rows,
         "look": parse_uuid(request.GET.get("look", "")),
-        "piles": [] if counter.reader else loans.count_loans_per_tab(station, to_local_date(now)),
-        "boxes": []
-        if counter.reader
-        else Box.objects.filter(target=station, sent_at__isnull=False).select_related("station__facility"),
+        "piles": [] if counter.reader else loans.count_loans_per_tab(station, today),
+        "boxes": [] if counter.reader else coming_boxes,
     }
     return render(request, "sharing/counter.html", context, status=get_form_status_code(request))

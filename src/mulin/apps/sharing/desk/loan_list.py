@@ -66,19 +66,22 @@ class LoanRow:
 def build_loan_state_cell(loan: Loan) -> Cell:
     """Build the table cell that shows a loan's state in the keepers' wording."""
     label, tone = STATES.get(loan.state, ("", ""))
-    queued = loan.state == State.ASKED and loan.item.is_book
-    return Cell(_("排队中") if queued else label, style=f"state state--{tone}" if tone else "state")
+    if loan.state == State.ASKED and loan.item.is_book:
+        label = _("排队中")
+    return Cell(label, style=f"state state--{tone}" if tone else "state")
 
 
 def _build_item_cell(row: LoanRow) -> Cell:
     loan = row.loan
-    note = f"{loan.item.call_number} {loan.copy.barcode if loan.copy else ''}".strip()
+    barcode = loan.copy.barcode if loan.copy else ""
+    note = f"{loan.item.call_number} {barcode}".strip()
     if loan.starts_at:
         span = render_to_string("sharing/span.html", {"loan": loan, "starts": loan.starts_at, "ends": loan.ends_at})
         note = collapse_whitespace(span)
 
     tags = [(_("每周一次，%(times)s 次") % {"times": row.times}, "lake")] if row.times > 1 else []
-    tags += [(_("送上门"), "lake")] if loan.to_door else []
+    if loan.to_door:
+        tags.append((_("送上门"), "lake"))
     return Cell(loan.item.title, reverse("sharing:loan", args=[loan.uuid]), note, tags=tuple(tags))
 
 
@@ -91,12 +94,12 @@ def _build_borrower_cell(row: LoanRow) -> Cell:
 
 def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
     def renew_selected_loans(_form: object) -> None:
-        for loan in (row.loan for row in rows):
+        for row in rows:
+            loan = row.loan
             with catch_refusal() as attempt:
                 due_on = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
-                messages.success(
-                    request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": format_short_date(due_on)}
-                )
+                message = _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": format_short_date(due_on)}
+                messages.success(request, message)
             if attempt.refusal:
                 messages.warning(request, _("%(name)s：%(why)s") % {"name": loan.item, "why": attempt.why})
 
@@ -115,7 +118,8 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
 
     tabs = loans.build_loan_list_tabs(today)
     tab = request.GET["pile"] if request.GET.get("pile") in tabs else "out"
-    tab_loans = gate.filter_visible(Loan.objects.filter(tabs[tab][1], station=station), viewer, "desk")
+    _tab_title, tab_filter = tabs[tab]
+    tab_loans = gate.filter_visible(Loan.objects.filter(tab_filter, station=station), viewer, "desk")
     tab_loans = tab_loans.select_related("item", "copy", "person", "group").order_by("due_on", "asked_at", "pk")
 
     columns = [
@@ -131,11 +135,17 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
             exported=False,
         ),
     ]
+
+    export = Export(
+        lambda rows: Disclosure(
+            [row.loan.person.uuid for row in rows if row.loan.person], "loans", gettext_noop("导出借用记录")
+        )
+    )
     listing = Listing(
         title=gettext_lazy("借用记录"),
         parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=[LoanRow(*pair) for pair in loans.group_loans_by_request(tab_loans)],
+        rows=[LoanRow(loan, date_count) for loan, date_count in loans.group_loans_by_request(tab_loans)],
         views=[
             ListTab(title, "?" if code == tab and "pile" not in request.GET else f"?pile={code}", count)
             for code, title, count in loans.count_loans_per_tab(station, today)
@@ -148,13 +158,8 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
         columns=columns,
         key="loan__uuid" if tab in {"out", "late"} else "",
         bulk={"renew": BulkAction(_("批量续借"), partial(_build_bulk_renewal_action, request), icon="history")},
-        export=Export(
-            lambda rows: Disclosure(
-                [row.loan.person.uuid for row in rows if row.loan.person], "loans", gettext_noop("导出借用记录")
-            )
-        )
-        if request.viewer.grants  # a volunteer keeper sees who borrowed what, but takes no list of it home
-        else None,
+        # A volunteer keeper, who has no grants, sees who borrowed what but may not export it.
+        export=export if request.viewer.grants else None,
         primary=build_station_pdf_link(_("打印催还名单"), station, "late") if tab == "late" else "",
     )
     return serve_list(request, listing)

@@ -38,11 +38,9 @@ NEXT_STEPS: dict[str, str] = {State.ASKED: "agree", State.READY: "hand", State.O
 
 
 def _format_loan_days(requested_dates: list[Loan]) -> dict[str, str]:
-    return {
-        "days": _("、").join(
-            format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in requested_dates
-        )
-    }
+    periods = map(get_requested_loan_period, requested_dates)
+    days = [format_short_date(to_local_date(starts_at)) for starts_at, _ends_at in periods]
+    return {"days": _("、").join(days)}
 
 
 def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> None:
@@ -70,9 +68,8 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
                 waiting_list.cancel_loan_request(whole_series=button == "give_up_all", **action_kwargs)
                 message = _("已取消。")
             case "confirm":
-                message = _("已确认。请在%(day)s前再次确认。") % {
-                    "day": format_short_date(reservations.confirm_weekly_reservation(**action_kwargs))
-                }
+                confirm_by = reservations.confirm_weekly_reservation(**action_kwargs)
+                message = _("已确认。请在%(day)s前再次确认。") % {"day": format_short_date(confirm_by)}
             case _:
                 raise Refusal(_("请选择操作。"))
 
@@ -91,16 +88,15 @@ def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]
         for request in reversed(own_dates)
         for other in loans.list_competing_requests(request, open_loans, now)
     }
-    turn_counts = (
-        loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year)
-        if competitors_by_series
-        else loans.TurnCounts()
-    )
+    if not competitors_by_series:
+        return []
+
+    turn_counts = loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year)
     ranked_requests = sorted(
         [loan, *competitors_by_series.values()],
         key=lambda request: loans.compute_request_priority(request, turn_counts),
     )
-    return [(request, turn_counts[request.taker]) for request in ranked_requests] if competitors_by_series else []
+    return [(request, turn_counts[request.taker]) for request in ranked_requests]
 
 
 def _list_reservations_of_unusable_item(loan: Loan) -> list[tuple[Loan, int]]:
@@ -133,7 +129,10 @@ def _list_loan_history(loan: Loan) -> list[TimelineItem]:
 def _build_hand_over_form(loan: Loan, *form_args: Any) -> HandOverForm:
     form = HandOverForm(*form_args)
     copies = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
-    form.set_queryset("copy", copies.filter(pk=loan.copy_id) if loan.copy_id else copies.filter(~scanning.is_out))
+    if loan.copy_id:
+        form.set_queryset("copy", copies.filter(pk=loan.copy_id))
+    else:
+        form.set_queryset("copy", copies.filter(~scanning.is_out))
     return form
 
 
@@ -271,14 +270,12 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
         _handle_borrower_button(request, loan, now)
         return redirect("sharing:mine")
 
-    series = (
-        []
-        if loan.item.is_book
-        else list(Loan.objects.filter(series=loan.series).select_related("item").order_by("starts_at"))
-    )
-    actions = _build_request_actions(request, loan, now, weekly=len(series) > 1) | _build_loan_actions(
-        request, loan, now
-    )
+    series: list[Loan] = []
+    if not loan.item.is_book:
+        series = list(Loan.objects.filter(series=loan.series).select_related("item").order_by("starts_at"))
+
+    actions = _build_request_actions(request, loan, now, weekly=len(series) > 1)
+    actions |= _build_loan_actions(request, loan, now)
     actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
 
     posted_key = request.POST.get("do", "")
@@ -312,7 +309,8 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True)
 def download_damage_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Serve the photo taken when an item was returned, to the station's keepers."""
-    photo = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid).photo
+    loan = gate.get_visible_or_404(Loan.objects.select_related("photo"), request.viewer, "desk", uuid=uuid)
+    photo = loan.photo
     if photo is None or (content := storage.read_file(photo.path)) is None:
         raise Http404
 

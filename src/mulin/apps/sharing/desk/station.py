@@ -62,24 +62,24 @@ def set_up_lending_station(request: Request) -> HttpResponse:
         form.set_queryset("group", Group.objects.filter(in_scope, ended_on=None).order_by("-place_path", "name"))
         return form
 
+    def open_station(form: StationForm) -> str:
+        station = stations_actions.open_lending_station(by=viewer, now=now, **form.cleaned_data)
+        return reverse("sharing:add", args=[station.uuid])
+
     action = Action(
         _("开设借用点"),
-        lambda form: reverse(
-            "sharing:add", args=[stations_actions.open_lending_station(by=viewer, now=now, **form.cleaned_data).uuid]
-        ),
+        open_station,
         build_form,
         note=_("借用点和管理组织将公开。选择已开设的借用点，即可更换其管理组织。"),
         success=_("借用点已开设，可以登记图书和物品。该组织的任职人员可凭邻里卡办理借还。"),
         intro="sharing/open.html",
     )
-    has_station = stations.list_managed_stations(
-        viewer, to_local_date(now)
-    ).exists()  # without one the counter leads back here
-    subject = (
-        ActionSubject(title=_("借还登记"), url=reverse("sharing:line"))
-        if has_station
-        else ActionSubject(title=_("待办"), url=reverse("desk"))
-    )
+
+    # Without a station, the counter would only redirect back to this page.
+    if stations.list_managed_stations(viewer, to_local_date(now)).exists():
+        subject = ActionSubject(title=_("借还登记"), url=reverse("sharing:line"))
+    else:
+        subject = ActionSubject(title=_("待办"), url=reverse("desk"))
     return serve_action(request, subject, action)
 
 
@@ -102,20 +102,21 @@ def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: dateti
 
 
 def _list_lending_rule_history(station: Station) -> list[TimelineItem]:
-    rows = list(stations.list_station_rules(station).select_related("item")[:20])
-    names = actor_names.get_public_actor_names(rule.set_by for rule in rows)
-    return [
-        TimelineItem(
-            rule.starts_on,
-            " · ".join(
-                [rule.item.title if rule.item else rule.get_kind_display(), *([] if rule.station_id else [_("全街道")])]
-            ),
-            names.get(rule.set_by, ""),
-            f"{collapse_whitespace(render_to_string('sharing/terms.html', {'rule': rule}))}\n{rule.source}",
-            icon="scale",
+    rules = list(stations.list_station_rules(station).select_related("item")[:20])
+    names = actor_names.get_public_actor_names(rule.set_by for rule in rules)
+
+    timeline = []
+    for rule in rules:
+        title_parts = [rule.item.title if rule.item else rule.get_kind_display()]
+        if not rule.station_id:
+            title_parts.append(_("全街道"))
+
+        terms = collapse_whitespace(render_to_string("sharing/terms.html", {"rule": rule}))
+        text = f"{terms}\n{rule.source}"
+        timeline.append(
+            TimelineItem(rule.starts_on, " · ".join(title_parts), names.get(rule.set_by, ""), text, icon="scale")
         )
-        for rule in rows
-    ]
+    return timeline
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -157,15 +158,14 @@ def _serve_labels_pdf(request: Request, station: Station) -> HttpResponse:
     if box := scanning.find_box_by_barcode(request.GET.get("box", "")):
         return paper.render_box_labels(box, station)
     if scanned_copies := scanning.find_copies_by_code(request.GET.get("like", ""), station):
-        return paper.render_copy_labels(list(copies.filter(item=scanned_copies[0].item)[:LABELS_PER_BATCH]), station)
+        item_copies = copies.filter(item=scanned_copies[0].item)
+        return paper.render_copy_labels(list(item_copies[:LABELS_PER_BATCH]), station)
 
     form = LabelsForm(request.GET)
     require(form.is_valid(), _("请填写入库起始日期和批次。"))
     start = (form.cleaned_data["part"] - 1) * LABELS_PER_BATCH
-    return paper.render_copy_labels(
-        list(copies.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))[start : start + LABELS_PER_BATCH]),
-        station,
-    )
+    new_copies = copies.filter(added_at__gte=start_of_day(form.cleaned_data["since"]))
+    return paper.render_copy_labels(list(new_copies[start : start + LABELS_PER_BATCH]), station)
 
 
 @declare_page_access(signed_in=True)

@@ -52,6 +52,7 @@ class BooksImport:
             stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
         )
         self._lines: list[NewCopy] = []
+        # By station and barcode: the title, and its line in the sheet (0 if it is already in the catalogue).
         self._labelled: dict[tuple[int, str], tuple[str, int]] = {}
         # Catalogued copies that no row has matched yet, by station and item key.
         self._there = Counter[tuple[int, str]]()
@@ -99,17 +100,14 @@ class BooksImport:
             for station in self._stations
             if not self._community or station.place_path == self._community.path
         }
-        known = self._labelled.items()
-        stored = {
+        stored_titles = {
             code: build_name_key(title)
-            for (home, code), (title, _line) in known
-            if code in numbers and home in station_ids
+            for (station_id, code), (title, _line) in self._labelled.items()
+            if code in numbers and station_id in station_ids
         }
-        return (
-            numbers
-            if {"1", "2"} <= numbers or compare_names_by_number(titles_by_number, stored).is_another_list
-            else set()
-        )
+        if {"1", "2"} <= numbers or compare_names_by_number(titles_by_number, stored_titles).is_another_list:
+            return numbers
+        return set()
 
     def _get_lending_station(self, text: str) -> Station:
         if text:
@@ -151,9 +149,8 @@ class BooksImport:
         if barcode and barcode != details.isbn:  # some lists call the ISBN the barcode
             if count != 1:
                 raise Wrong("count", _("一个条码只能对应一件。登记多件时，请将条码留空。"))
-            return self._plan_barcoded_book_import(
-                NewCopy(details, station, barcode, row.text(ENDED) or Copy.State.KEPT), row
-            )
+            new_copy = NewCopy(details, station, barcode, row.text(ENDED) or Copy.State.KEPT)
+            return self._plan_barcoded_book_import(new_copy, row)
 
         if row.text(ENDED):
             return self._plan_lost_or_withdrawn_copies(NewCopy(details, station, state=row.text(ENDED)), count, row)

@@ -26,7 +26,9 @@ def build_item_search_text(item: Item) -> search.SearchText:
 
 def _list_search_texts(keys: Sequence[int] | None) -> Iterator[search.SearchText]:
     items = Item.objects.order_by("pk").only("title", "author", "publisher", "about")
-    return map(build_item_search_text, (items if keys is None else items.filter(pk__in=keys)).iterator(chunk_size=2000))
+    if keys is not None:
+        items = items.filter(pk__in=keys)
+    return map(build_item_search_text, items.iterator(chunk_size=2000))
 
 
 def register_search() -> None:
@@ -38,19 +40,23 @@ def search_catalogue(
 ) -> QuerySet[Item]:
     """Return the matching items that still have a copy: newest first, or in shelf order within a class."""
     copies = Copy.objects.filter(item=OuterRef("pk")).exclude(state__in=GONE_STATES)
-    items = Item.objects.filter(Exists(copies.filter(station=station) if station else copies))
+    if station:
+        copies = copies.filter(station=station)
+
+    items = Item.objects.filter(Exists(copies))
     if kind:
         items = items.filter(kind=kind)
 
     if letter:
-        items = items.filter(
-            shelf__gte=compute_shelf_sort_key(letter), shelf__lt=compute_shelf_sort_key(chr(ord(letter) + 1))
-        )
+        next_letter = chr(ord(letter) + 1)
+        items = items.filter(shelf__gte=compute_shelf_sort_key(letter), shelf__lt=compute_shelf_sort_key(next_letter))
 
     if isbn := codes.parse_isbn(words):
         return items.filter(isbn=isbn).order_by("-pk")
 
-    return items.order_by("shelf", "pk") if letter and not words else search.filter_by_search(items, ITEM, words)
+    if letter and not words:
+        return items.order_by("shelf", "pk")
+    return search.filter_by_search(items, ITEM, words)
 
 
 def list_item_copies(items: Iterable[Item]) -> QuerySet[Any]:

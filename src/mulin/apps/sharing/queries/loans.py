@@ -102,11 +102,13 @@ def count_lendable_copies(item: Item) -> int:
 
 def count_item_uses_per_borrower(item: Item, year: int) -> TurnCounts:
     """Count how often each person or group had an item in a year, including approved reservations."""
-    rows = Loan.objects.filter(item=item, state__in=(State.READY, *LENT_STATES), starts_at__year=year).only(
-        "person", "group"
-    )
-    anonymised = Turn.objects.filter(item=item, year=year).values_list("person", flat=True)
-    return Counter([*(loan.taker for loan in rows), *(("person", person) for person in anonymised)])
+    uses = Loan.objects.filter(item=item, state__in=(State.READY, *LENT_STATES), starts_at__year=year)
+    takers = [loan.taker for loan in uses.only("person", "group")]
+
+    # Loans that were anonymised have left a `Turn` each.
+    turns = Turn.objects.filter(item=item, year=year)
+    takers += [("person", person_id) for person_id in turns.values_list("person", flat=True)]
+    return Counter(takers)
 
 
 def list_competing_requests(loan: Loan, others: Iterable[Loan], now: datetime) -> list[Loan]:

@@ -65,9 +65,8 @@ def find_copies_by_code(text: str, station: Station) -> list[Copy]:
     if len(matches) < 2:
         return matches
 
-    duplicates = list(
-        copies.filter(pk__in=[copy.pk for copy in matches]).select_related("station__facility").annotate(out=is_out)
-    )
+    match_ids = [copy.pk for copy in matches]
+    duplicates = list(copies.filter(pk__in=match_ids).select_related("station__facility").annotate(out=is_out))
     plausible_copies = [
         copy for copy in duplicates if copy.station_id == station.pk or copy.out or copy.state != Copy.State.KEPT
     ]
@@ -107,13 +106,16 @@ def identify_reader(text: str, viewer: Viewer) -> Person:
     # Readers come from any community, so search the whole sub-district. This reveals nothing: without a full
     # name and address, only residents whom the viewer may see are kept.
     subdistrict = find_subdistrict()
-    name, matches = people.find_people_by_typed_name(
-        text, Viewer(grants=(Grant("people.read", subdistrict.path),) if subdistrict else ())
-    )
+    grants = (Grant("people.read", subdistrict.path),) if subdistrict else ()
+    name, matches = people.find_people_by_typed_name(text, Viewer(grants=grants))
+
     has_address = build_name_key(name) != build_name_key(text)
     if not has_address or len(matches) > 1:
-        visible = gate.filter_visible(Person.objects.filter(pk__in=[person.pk for person in matches]), viewer, "search")
-        matches = list(visible.filter(viewer.build_scope_filter("people.read"))) or (matches if has_address else [])
+        candidates = Person.objects.filter(pk__in=[person.pk for person in matches])
+        visible_people = gate.filter_visible(candidates, viewer, "search")
+        matches_in_scope = list(visible_people.filter(viewer.build_scope_filter("people.read")))
+        if matches_in_scope or not has_address:
+            matches = matches_in_scope
 
     if len(matches) > 1 and has_address:
         raise Refusal(_("“%(text)s”对应多位居民，请补充小区或村名。") % placeholders)

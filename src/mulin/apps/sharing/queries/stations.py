@@ -36,11 +36,8 @@ def list_active_stations(today: date) -> QuerySet[Station]:
 
 def list_managed_stations(viewer: Viewer, today: date) -> QuerySet[Station]:
     """Return the stations that the viewer keeps, as an office holder of their group or a worker of the place."""
-    return (
-        list_stations()
-        .filter(viewer.build_scope_filter(LEND_PERMISSION) | Q(group__in=list_groups_managed_by(viewer, today)))
-        .annotate(kept_by=Value(viewer.ref))
-    )
+    is_keeper = viewer.build_scope_filter(LEND_PERMISSION) | Q(group__in=list_groups_managed_by(viewer, today))
+    return list_stations().filter(is_keeper).annotate(kept_by=Value(viewer.ref))
 
 
 def get_managed_station_or_404(viewer: Viewer, uuid: UUID, now: datetime) -> Station:
@@ -101,9 +98,8 @@ def list_station_rules(station: Station) -> QuerySet[Rule]:
 
 def get_lending_terms(item: Item, station: Station, today: date) -> LendingTerms:
     """Return the lending terms in force for an item at a station on a day."""
-    return select_lending_terms(
-        list_station_rules(station).filter(Q(item=item) | Q(item=None), kind=item.kind, starts_on__lte=today), item.kind
-    )
+    rules = list_station_rules(station).filter(Q(item=item) | Q(item=None), kind=item.kind, starts_on__lte=today)
+    return select_lending_terms(rules, item.kind)
 
 
 def get_terms_by_kind(station: Station, today: date) -> dict[ItemKind, LendingTerms]:

@@ -32,27 +32,47 @@ def list_missing_copies(stocktake: Stocktake) -> QuerySet[Copy]:
     return list_shelved_copies(stocktake.station).filter(seen_at__lte=stocktake.begun_at).exclude(pk__in=scanned)
 
 
+def _list_misshelved_ids(classed_copies: list[tuple[int, str]]) -> list[int]:
+    """Return the copies, given in scanning order with their class letters, whose two neighbours share another class."""
+    triples = zip(classed_copies, classed_copies[1:], classed_copies[2:], strict=False)
+    return [
+        copy_id
+        for (_previous_id, previous_letter), (copy_id, letter), (_next_id, next_letter) in triples
+        if previous_letter == next_letter != letter
+    ]
+
+
 def compute_stocktake_findings(stocktake: Stocktake) -> StocktakeFindings:
     """Summarise the scans of a stocktake.
 
     A book is misshelved if those scanned before and after it share a main class and it has another.
     """
-    walk = stocktake.sightings.order_by("pk").values_list("barcode", "copy", "copy__station", "copy__item__call_number")
-    known = [(copy, station, call[:1]) for _code, copy, station, call in walk if copy]
-    elsewhere = [copy for copy, station, _letter in known if station != stocktake.station_id]
-    classed = [(copy, letter) for copy, station, letter in known if letter and station == stocktake.station_id]
-    odd = [
-        copy
-        for (_a, before), (copy, letter), (_b, after) in zip(classed, classed[1:], classed[2:], strict=False)
-        if before == after != letter
-    ]
-    last = [copy for copy, _station, _letter in known[-1:]]
-    rows = Copy.objects.select_related("item", "station__facility").in_bulk([*elsewhere, *odd, *last])
-    unknown = [code for code, copy, _station, _call in walk if not copy]
+    scans = stocktake.sightings.order_by("pk").values_list(
+        "barcode", "copy", "copy__station", "copy__item__call_number"
+    )
+
+    seen_ids: list[int] = []
+    elsewhere_ids: list[int] = []
+    classed_copies: list[tuple[int, str]] = []
+    unknown_barcodes = []
+    for barcode, copy_id, station_id, call_number in scans:
+        if not copy_id:
+            unknown_barcodes.append(barcode)
+            continue
+
+        seen_ids.append(copy_id)
+        if station_id != stocktake.station_id:
+            elsewhere_ids.append(copy_id)
+        elif call_number:
+            classed_copies.append((copy_id, call_number[:1]))
+
+    misshelved_ids = _list_misshelved_ids(classed_copies)
+    shown_ids = [*elsewhere_ids, *misshelved_ids, *seen_ids[-1:]]
+    copies_by_id = Copy.objects.select_related("item", "station__facility").in_bulk(shown_ids)
     return StocktakeFindings(
-        len(known),
-        rows[last[0]] if last else None,
-        [rows[key] for key in elsewhere],
-        [rows[key] for key in odd],
-        unknown,
+        seen=len(seen_ids),
+        last=copies_by_id[seen_ids[-1]] if seen_ids else None,
+        elsewhere=[copies_by_id[copy_id] for copy_id in elsewhere_ids],
+        misshelved=[copies_by_id[copy_id] for copy_id in misshelved_ids],
+        unknown=unknown_barcodes,
     )

@@ -51,25 +51,31 @@ def compute_annual_lending_totals(year: int) -> AnnualLendingTotals:
     loans = Loan.objects.filter(
         Q(state__in=LENT_STATES, out_at__year=year) | Q(state=Loan.State.MISSED, closed_at__year=year)
     )
+    counts = loans.values_list("from_path", "to_path", "item__kind", "state").annotate(Count("pk"))
+
+    # Keyed by a community's path and a column, a kind of item and a direction, or "" and a loan's state.
     sums = Counter[tuple[str, str]]()
-    for source, target, kind, state, count in loans.values_list("from_path", "to_path", "item__kind", "state").annotate(
-        Count("pk")
-    ):
+    for source, target, kind, state, count in counts:
         if state == Loan.State.MISSED:
             sums[target, "missed"] += count
             continue
+
         sums["", state] += count
-        for key in [(source, "own")] if source == target else [(source, "lent"), (target, "borrowed")]:
-            sums[key] += count
+        if source == target:
+            sums[source, "own"] += count
+        else:
+            sums[source, "lent"] += count
+            sums[target, "borrowed"] += count
         if (source in villages) != (target in villages):
             sums[kind, "to city" if source in villages else "to village"] += count
 
     columns = ("own", "lent", "borrowed", "missed")
-    return AnnualLendingTotals(
-        [(place.title, [suppress_small_count(sums[place.path, column]) for column in columns]) for place in places],
-        [
-            (str(kind.label), [suppress_small_count(sums[kind.value, way]) for way in ("to village", "to city")])
-            for kind in ItemKind
-        ],
-        suppress_small_count(sums["", Loan.State.LOST.value]),
-    )
+    by_community = [
+        (place.title, [suppress_small_count(sums[place.path, column]) for column in columns]) for place in places
+    ]
+    directions = ("to village", "to city")
+    by_kind = [
+        (str(item_kind.label), [suppress_small_count(sums[item_kind.value, direction]) for direction in directions])
+        for item_kind in ItemKind
+    ]
+    return AnnualLendingTotals(by_community, by_kind, lost=suppress_small_count(sums["", Loan.State.LOST.value]))

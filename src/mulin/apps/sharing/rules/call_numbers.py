@@ -65,10 +65,10 @@ def parse_call_number(text: str) -> str:
     if not call_number:
         return ""
 
-    if not _CALL_NUMBER.fullmatch(call_number) and (
-        letter := _map_library_classes_to_letters(get_language()).get(call_number.removesuffix("类").strip())
-    ):
-        return letter
+    if not _CALL_NUMBER.fullmatch(call_number):
+        class_name = call_number.removesuffix("类").strip()
+        if letter := _map_library_classes_to_letters(get_language()).get(class_name):
+            return letter
 
     # The first space after a digit separates the class from the book number.
     call_number = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", call_number, count=1).replace(" ", "")
@@ -89,6 +89,5 @@ def compute_shelf_sort_key(call: str) -> str:
     """
     class_number, _slash, book_number = call.partition("/")
     book_number = re.sub(r"\d+", lambda digits: digits[0].zfill(5), book_number)
-    return "".join(
-        f"{ord(character) - 32:02}" for character in f"{class_number.replace('.', '')} {book_number}".strip()
-    )[:160]
+    sort_text = f"{class_number.replace('.', '')} {book_number}".strip()
+    return "".join(f"{ord(character) - 32:02}" for character in sort_text)[:160]

@@ -40,7 +40,8 @@ def parse_barcode(text: str) -> str:
 
 def _compute_check_digit(digits: str) -> str:
     """Compute the EAN-13 check digit, with weights 3 and 1 from the right."""
-    return str(-sum(int(digit) * (1 if at % 2 else 3) for at, digit in enumerate(reversed(digits))) % 10)
+    total = sum(int(digit) * (1 if position % 2 else 3) for position, digit in enumerate(reversed(digits)))
+    return str(-total % 10)
 
 
 def format_label_barcode(station: int, serial: int) -> str:
@@ -68,7 +69,10 @@ def parse_isbn(text: str) -> str:
         total = sum(
             (10 - position) * (10 if character == "X" else int(character)) for position, character in enumerate(digits)
         )
-        return "" if total % 11 else f"978{digits[:9]}{_compute_check_digit('978' + digits[:9])}"
+        if total % 11:
+            return ""
+        prefixed_digits = f"978{digits[:9]}"
+        return prefixed_digits + _compute_check_digit(prefixed_digits)
 
     return digits if digits and digits[-1] == _compute_check_digit(digits[:-1]) else ""
 
@@ -91,7 +95,8 @@ def normalize_book_title(text: str) -> str:
     ('红楼梦', '《茶经》译注')
     """
     title = collapse_whitespace(text)
-    return title[1:-1] if len(title) > 2 and title[0] + title[-1] == "《》" and title.count("《") == 1 else title
+    is_enclosed = len(title) > 2 and title[0] + title[-1] == "《》" and title.count("《") == 1
+    return title[1:-1] if is_enclosed else title
 
 
 @lru_cache(maxsize=512)  # a long list has few different years

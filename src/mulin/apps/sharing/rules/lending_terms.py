@@ -12,7 +12,9 @@ from mulin.apps.sharing.models import HOLDING_STATES, ItemKind, Loan, Rule
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.notifications.deadlines import TimeAllowance
 
-QUEUE_PERIOD, QUARTER, CONFIRMATION_NOTICE = (timedelta(days=days) for days in (90, 91, 14))
+QUEUE_PERIOD = timedelta(days=90)
+QUARTER = timedelta(days=91)
+CONFIRMATION_NOTICE = timedelta(days=14)
 COLLECTION_ALLOWANCE = TimeAllowance(days=10)
 CONFIRMATION_ALLOWANCE = TimeAllowance(days=CONFIRMATION_NOTICE.days, working_days=10)
 # (most, days, renewals, least_age) until somebody sets a rule
@@ -51,10 +53,11 @@ class LendingTerms:
         """Return why a borrower with `borrowed_count` items cannot have another, or an empty string."""
         if not self.most:
             return _("仅限现场使用，不外借（%(why)s）。") % {"why": self.source_label}
-        params = {"has": borrowed_count, "most": self.most, "why": self.source_label}
-        return (
-            _("同类已借 %(has)s 件，每次限借 %(most)s 件（%(why)s）。") % params if borrowed_count >= self.most else ""
-        )
+        if borrowed_count < self.most:
+            return ""
+
+        placeholders = {"has": borrowed_count, "most": self.most, "why": self.source_label}
+        return _("同类已借 %(has)s 件，每次限借 %(most)s 件（%(why)s）。") % placeholders
 
     def describe_length_objection(self, days: int) -> str:
         """Return why a loan of this many days is too long, or an empty string."""
@@ -76,7 +79,13 @@ def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     if rule is None:
         return LendingTerms(*DEFAULT_TERMS[ItemKind(kind)], source_label=_("默认规则"))
 
-    scope = _("单件物品规则") if rule.item_id else _("本借用点规则") if rule.station_id else _("通用规则")
+    if rule.item_id:
+        scope = _("单件物品规则")
+    elif rule.station_id:
+        scope = _("本借用点规则")
+    else:
+        scope = _("通用规则")
+
     source_label = _("%(whose)s：%(source)s") % {"whose": scope, "source": rule.source}
     return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, source_label)
 
@@ -107,9 +116,13 @@ def count_spare_copies(stock: int, loans: Iterable[Loan], starts: datetime, ends
     blocking_loans = [
         loan for loan in loans if loan.state in HOLDING_STATES and is_loan_overlapping_period(loan, starts, ends, now)
     ]
-    moments = {max(starts, get_item_unavailable_period(loan)[0]) for loan in blocking_loans}
+
+    # The number of loans only rises when one begins, so the busiest moment is one of their beginnings.
+    periods = map(get_item_unavailable_period, blocking_loans)
+    moments = {max(starts, blocked_from) for blocked_from, _blocked_until in periods}
     instant = timedelta(microseconds=1)
-    return stock - max(
-        (sum(is_loan_overlapping_period(loan, at, at + instant, now) for loan in blocking_loans) for at in moments),
-        default=0,
+    loan_counts = (
+        sum(is_loan_overlapping_period(loan, moment, moment + instant, now) for loan in blocking_loans)
+        for moment in moments
     )
+    return stock - max(loan_counts, default=0)

@@ -64,7 +64,8 @@ def update_form_fill(
 
     fill.setup = setup.to_json()
     fill.day = day or fill.day
-    fill.answers = json.dumps({**json.loads(fill.answers or "{}"), **(answers or {})}, ensure_ascii=False)
+    stored_answers = json.loads(fill.answers or "{}")
+    fill.answers = json.dumps({**stored_answers, **(answers or {})}, ensure_ascii=False)
     fill.save(update_fields=["setup", "day", "place", "place_path", "answers"])
 
 
@@ -91,7 +92,8 @@ def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
         return b""
 
     if opened.layout and opened.came_filled and (opened.setup.replace_rows or opened.layout.kind == "counts"):
-        if not (content := empty_form(content, opened.layout) or b""):
+        content = empty_form(content, opened.layout) or b""
+        if not content:
             return b""
         form = parse_form_file(content, replace(opened.setup, kind=""), opened.viewer)
 
@@ -195,7 +197,8 @@ def hand_over_filled_form(
     sheets = [PlannedSheet(opened, plan), *(sheet for sheet in other_sheets if not sheet.plan.refusal)]
 
     with transaction.atomic():
-        Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()  # two presses write one list
+        # Lock the fill, so that a double click does not write the list of people twice.
+        Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()
         for sheet in sheets:
             log_form_handover(sheet.opened, sheet.plan, recipient, purpose)
         mark_form_fill_done(fill, opened, plan)

@@ -42,7 +42,8 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     require(not plan.refusal, plan.refusal)
     blank = submissions.open_collected_form(fill.collection, by, now)
     rows = submissions.list_submitted_rows(blank, opened, plan)
-    _write_joined_file(blank, rows)  # so that the community hears of a value that the office's file cannot take
+    # A trial run, which refuses now any value that the office's file cannot take.
+    _write_joined_file(blank, rows)
 
     subdistrict = find_subdistrict()
     setup = replace(
@@ -140,7 +141,8 @@ def _add_figures(joined_rows: list[PlannedRow], rows: Sequence[PlannedRow]) -> N
     for row in rows:
         if row.row not in rows_by_number:
             joined_rows.append(row)
-            rows_by_number |= {row.row: row} if row.row else {}  # a table in two halves reports a row twice
+            if row.row:  # a table in two halves reports a row twice
+                rows_by_number[row.row] = row
             continue
 
         cells = rows_by_number[row.row].cells
@@ -159,9 +161,8 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
     setup = FormSetup.from_json(fill.setup)
     if not setup.is_submission:
         community_form = replace(blank, setup=setup, place=fill.place)
-        plan = compute_form_fill_values(
-            community_form, log=True, reported=list_people_in_filled_form(fill, blank.viewer)
-        )
+        reported_people = list_people_in_filled_form(fill, blank.viewer)
+        plan = compute_form_fill_values(community_form, log=True, reported=reported_people)
         require(not plan.refusal, plan.refusal)
         return plan.lines
 
@@ -179,8 +180,10 @@ def _continue_household_numbers(
     if slot is None:
         return rows
 
-    last = max((number for row in earlier_rows if isinstance(number := row.cells.get(slot.key), int)), default=0)
+    earlier_numbers = (row.cells.get(slot.key) for row in earlier_rows)
+    last_number = max((number for number in earlier_numbers if isinstance(number, int)), default=0)
     for row in rows:
-        if isinstance(number := row.cells.get(slot.key), int):
-            row.cells[slot.key] = last + number
+        number = row.cells.get(slot.key)
+        if isinstance(number, int):
+            row.cells[slot.key] = last_number + number
     return rows

@@ -52,7 +52,7 @@ def _build_submission_state_cell(answer: Answer) -> Cell:
 def _build_office_form_collections_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     counts = {"asked": Count("answers"), "answered": Count("answers", filter=Q(answers__fill__isnull=False))}
     form_collections = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
-    return gate.filter_visible(form_collections, viewer, "list"), [
+    columns = [
         Column(
             gettext_lazy("表格"),
             lambda collection: Cell(collection.title, href=reverse("sheets:collection", args=[collection.uuid])),
@@ -65,11 +65,12 @@ def _build_office_form_collections_table(viewer: Viewer) -> tuple[Any, list[Colu
         ),
         Column(gettext_lazy("状态"), lambda collection: _("已结束") if collection.closed_at else _("收表中")),
     ]
+    return gate.filter_visible(form_collections, viewer, "list"), columns
 
 
 def _build_community_requested_forms_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     answers = Answer.objects.select_related("collection", "place").defer("collection__blank")
-    return gate.filter_visible(answers.order_by("-collection__sent_at", "pk"), viewer, "list"), [
+    columns = [
         Column(
             gettext_lazy("表格"),
             lambda answer: Cell(answer.collection.title, href=reverse("sheets:answer", args=[answer.uuid])),
@@ -80,6 +81,7 @@ def _build_community_requested_forms_table(viewer: Viewer) -> tuple[Any, list[Co
         ),
         Column(gettext_lazy("状态"), _build_submission_state_cell),
     ]
+    return gate.filter_visible(answers.order_by("-collection__sent_at", "pk"), viewer, "list"), columns
 
 
 @declare_page_access(verb=FILL_PERMISSION)
@@ -87,9 +89,11 @@ def list_form_collections(request: Request) -> HttpResponse:
     """List the form collections that the office runs, or those a community must answer."""
     viewer = request.viewer
     is_office = viewer.can_somewhere(COLLECT_PERMISSION)
-    rows, columns = (_build_office_form_collections_table if is_office else _build_community_requested_forms_table)(
-        viewer
-    )
+    if is_office:
+        rows, columns = _build_office_form_collections_table(viewer)
+    else:
+        rows, columns = _build_community_requested_forms_table(viewer)
+
     listing = Listing(
         title=gettext_lazy("填表"),
         rows=rows,
@@ -156,11 +160,13 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
     subdistrict = find_subdistrict()
     office_initial = {"recipient": subdistrict.name if subdistrict else "", "purpose": collection.title}
-    lacking = (
-        _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting_names)}
-        if waiting_names
-        else ""
-    )
+
+    join_note = ""
+    if waiting_names:
+        join_note += _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting_names)}
+    if names_people:
+        join_note += _("已上传填好表格的社区以其表格为准，其余社区的内容取自当前居民档案。")
+
     actions = {
         "join": Action(
             _("下载汇总表"),
@@ -168,8 +174,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             partial(FileRecipientForm, initial=initial, names_people=names_people, old_format=setup.old_format),
             offered=len(waiting_names) < len(answer_rows),
             success="",
-            note=lacking
-            + (_("已上传填好表格的社区以其表格为准，其余社区的内容取自当前居民档案。") if names_people else ""),
+            note=join_note,
             icon="download",
         ),
         "one": Action(

@@ -64,7 +64,8 @@ class SheetCorrections:
             return replace(setup, title="")
 
         starts_update = setup.update_rows and not self.setup.update_rows
-        if not starts_update and not (setup.title and day != self.opened.day):
+        has_new_day = setup.title and day != self.opened.day
+        if not starts_update and not has_new_day:
             return setup
 
         last_fill = list_completed_form_fills(self.fill.form, self.fill.place).exclude(pk=self.fill.pk).first()
@@ -75,7 +76,8 @@ class SheetCorrections:
         opened = self.opened
         is_fixed = self.fill.collection_id or opened.is_other_sheet
         day = opened.day if is_fixed else propose_update_date(opened.day, opened.form.day, to_local_date(opened.now))
-        self.change(setup=self._propose_title(replace(self.setup, update_rows=True, replace_rows=False), day), day=day)
+        setup = replace(self.setup, update_rows=True, replace_rows=False)
+        self.change(setup=self._propose_title(setup, day), day=day)
 
     def cancel_update(self, _form: object) -> None:
         """Keep every row that the file came with, and only fill its empty cells."""
@@ -190,14 +192,16 @@ class SheetCorrections:
         start = self.request.GET.get("start", "")
         first_row = int(start) if start.isdecimal() and len(start) < 7 else 0
         has_undecided = plan.update and (plan.update.outdated or any(not match.person for match in plan.matches))
+        needs_checking = (
+            bool(has_undecided) or self.setup.uses_source(BY_ROW) or any(match.candidates for match in plan.matches)
+        )
+
         actions = {
             "rows": Action(
                 _("逐行核对"),
                 self.save_row_answers,
                 partial(RowsForm, opened=self.opened, plan=plan, start=first_row),
-                offered=bool(has_undecided)
-                or self.setup.uses_source(BY_ROW)
-                or any(match.candidates for match in plan.matches),
+                offered=needs_checking,
                 button=_("保存"),
                 note=_("未确认的行不会填写。"),
                 icon="check",

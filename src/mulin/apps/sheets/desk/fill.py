@@ -98,9 +98,8 @@ class FillPage:
     @property
     def download_label(self) -> str:
         """Return the words on the download button; a form left empty is not called filled."""
-        is_empty = all(
-            plan.is_empty and not plan.update for plan in (self.plan, *(sheet.plan for sheet in self.others))
-        )
+        other_plans = (sheet.plan for sheet in self.others)
+        is_empty = all(plan.is_empty and not plan.update for plan in (self.plan, *other_plans))
         return _("原样下载") if is_empty else _("下载填好的表")
 
     @property
@@ -135,7 +134,7 @@ class FillPage:
             file_name=self.fill.file_name,
             column_count=sum(bool(slot.column and slot.heads and not slot.column.hidden) for slot in opened.slots),
             people={person.pk: person.place_path for person in people if person.left_on is None},
-            selection="" if opened.has_rows else self.setup.query or "",
+            selection="" if opened.has_rows else (self.setup.query or ""),
             gaps=self.gaps,
             keep=lambda until: fills.keep_fill_for_round(
                 fill=self.fill, opened=opened, plan=self.plan, until=until, by=self.viewer
@@ -173,11 +172,13 @@ class FillPage:
         """Return all actions that the viewer may take on the form being filled in."""
         setup = self.setup
         is_ready = not self.plan.refusal
+        default_recipient = _("社区公示栏") if setup.wall else ""
         initial = {
-            "recipient": setup.recipient or (_("社区公示栏") if setup.wall else ""),
+            "recipient": setup.recipient or default_recipient,
             "purpose": self.purpose,
             "old_format": setup.returns_old,
         }
+
         actions = SheetCorrections(self.request, self.fill, self.opened, self.plan).build_actions()
         if self.opened.is_other_sheet:
             return actions
@@ -187,6 +188,7 @@ class FillPage:
             actions["round"] = replace(round_action, offered=bool(self.gaps) and not is_being_asked)
 
         is_one_click = not self.find_next_step()
+        handover_note = _("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
         actions["download"] = Action(
             _("更换单位或用途后下载") if is_one_click else self.download_label,
             self.download_filled_form,
@@ -199,9 +201,7 @@ class FillPage:
             ),
             offered=is_ready,
             success="",
-            note=_("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
-            if self.names_people
-            else "",
+            note=handover_note if self.names_people else "",
             intro="sheets/confirm.html",
             icon="download",
             button=self.download_label,
@@ -209,27 +209,31 @@ class FillPage:
         )
 
         if self.fill.collection_id is not None:
+            if setup.is_submission:
+                submit_note = _("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
+            else:
+                submit_note = _("名单和数据以当前为准，并记入每位居民的查阅记录。如需留底，请先下载。")
             actions["submit"] = Action(
                 _("报送街道"),
                 self.submit_to_office,
                 partial(FileRecipientForm, names_people=False, asks=self.asks),
                 offered=is_ready,
                 success=_("已报送。"),
-                note=_("表格内容加密保存，街道汇总后按保存期限删除。本次报送将记入每位居民的查阅记录。")
-                if setup.is_submission
-                else _("名单和数据以当前为准，并记入每位居民的查阅记录。如需留底，请先下载。"),
+                note=submit_note,
                 intro="sheets/confirm.html",
                 icon="send",
             )
         elif self.fill.place.kind == Kind.STREET and self.viewer.can(COLLECT_PERMISSION, self.fill.place_path):
+            send_note = _("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
+            if setup.others:
+                send_note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet}
             actions["send"] = Action(
                 _("下发给社区"),
                 self.send,
                 SendToCommunitiesForm,
                 offered=not self.fill.sealed and self.opened.layout is not None,
                 success=_("已下发。"),
-                note=_("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
-                + (_("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.form.sheet} if setup.others else ""),
+                note=send_note,
                 intro="sheets/confirm.html",
                 icon="send",
             )
@@ -252,8 +256,9 @@ class FillPage:
     def _find_remedy(self) -> str:
         """Return the action that lets a form be filled which cannot be yet."""
         if self.opened.layout is None and self.setup.mode != RowMode.COUNTS:
-            is_for_each = self.opened.answers.get(FOR_EACH)
-            return "record" if self.setup.mode == RowMode.SOURCE else "who" if is_for_each else "person"
+            if self.setup.mode == RowMode.SOURCE:
+                return "record"
+            return "who" if self.opened.answers.get(FOR_EACH) else "person"
 
         reads_roll = self.setup.mode == RowMode.COUNTS or any(
             assignment.fact for assignment in self.setup.slots.values()
@@ -296,9 +301,9 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
         "fill": fill,
         "setup": FormSetup.from_json(fill.setup),
         "by": get_public_actor_names([fill.made_by]).get(fill.made_by, ""),
+        "reported": answer is not None and answer.fill_id == fill.pk,
+        "job": find_conversion_job(fill, request.viewer),
     }
-    context["reported"] = answer is not None and answer.fill_id == fill.pk
-    context["job"] = find_conversion_job(fill, request.viewer)
     template = "sheets/fill_converting.html" if context["job"] else "sheets/fill_closed.html"
     closed_record = replace(record, template=template, facts="", context=lambda: context)
     return render_record(request, closed_record, next_step=links[0])

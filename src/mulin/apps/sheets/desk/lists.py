@@ -102,15 +102,14 @@ def _describe_form_row_meaning(form: RememberedForm) -> str:
 def _build_fill_again_button_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
     if not getattr(form, "size", 0):
         return Cell(_("上传新表"), href=reverse("sheets:forms", query={"do": "upload"}), style="button")
-    return Cell(_("填写此表") if query else _("再次填写"), post=reverse("sheets:again", args=[form.uuid], query=query))
+    label = _("填写此表") if query else _("再次填写")
+    return Cell(label, post=reverse("sheets:again", args=[form.uuid], query=query))
 
 
 def _build_bulk_delete_action(viewer: Viewer, ticked: list[RememberedForm]) -> Action:
     def delete_ticked_forms(_form: object) -> None:
-        require(
-            all(gate.has_permission(viewer, "forget", ticked_form) for ticked_form in ticked),
-            _("只有街道办和最后保存者可以删除。"),
-        )
+        may_delete = all(gate.has_permission(viewer, "forget", ticked_form) for ticked_form in ticked)
+        require(may_delete, _("只有街道办和最后保存者可以删除。"))
         for ticked_form in ticked:
             delete_remembered_form(form=ticked_form, by=viewer)
 
@@ -174,16 +173,17 @@ def list_forms_for_resident(request: Request, uuid: UUID) -> HttpResponse:
 def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
     """Return the resident's community, else where the viewer last filled the form, else the first place."""
     places = list_permitted_places(viewer, FILL_PERMISSION)
-    last = form.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False).order_by("-done_at", "-pk")
-    place = (
-        find_community_of_path(person.place_path)
-        if person
-        else places.filter(pk__in=list(last.values_list("place", flat=True)[:1])).first()
-    )
-    if found := place or places.first():
-        return found
+    if person:
+        place = find_community_of_path(person.place_path)
+    else:
+        own_fills = form.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False)
+        last_place_ids = list(own_fills.order_by("-done_at", "-pk").values_list("place", flat=True)[:1])
+        place = places.filter(pk__in=last_place_ids).first()
 
-    raise Refusal(_("填表需要整个社区的权限，请联系管理员开通。"))
+    place = place or places.first()
+    if place is None:
+        raise Refusal(_("填表需要整个社区的权限，请联系管理员开通。"))
+    return place
 
 
 @declare_page_access(verb=FILL_PERMISSION, get=False, post=True)

@@ -76,17 +76,20 @@ class FillPreview:
     @property
     def filled(self) -> Filled | None:
         """Return the file as it would be downloaded, so that the page can report its problems."""
-        return self._written[0]
+        filled, _refusal = self._written
+        return filled
 
     @property
     def refusal(self) -> str:
         """Return the reason why the filled file cannot be produced, or an empty string."""
-        return self._written[1]
+        _filled, refusal = self._written
+        return refusal
 
     def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values the preview shows."""
         opened = self.opened
-        shown_items = [line.item for line in (*self.shown, *(one.line for one in (*self.differences, *self.aged)))]
+        difference_lines = [difference.line for difference in (*self.differences, *self.aged)]
+        shown_items = [line.item for line in (*self.shown, *difference_lines)]
         if source := opened.source:
             subjects = {person_uuid for item in shown_items for person_uuid in item.people}
             log_person_access(
@@ -99,10 +102,8 @@ class FillPreview:
             members = Person.objects.filter(uuid__in=self.shown[0].item.people)
             row_subjects.load_member_rows(opened, list(members), log=True)
         if self.plan.update:
-            listed_people = [
-                *self.plan.update.added,
-                *(match.person for match in self.plan.update.removed if match.person),
-            ]
+            removed_people = [match.person for match in self.plan.update.removed if match.person]
+            listed_people = [*self.plan.update.added, *removed_people]
             uuids = [person.uuid for person in listed_people]
             log_person_access(uuids, field="name", purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now)
 
@@ -124,9 +125,9 @@ class FillPreview:
 
         column = slot.column
         layout = self.opened.layout
-        uploaded_row = (
-            next((row for row in layout.rows if row.number == line.row), None) if layout and line.row else None
-        )
+        uploaded_row = None
+        if layout and line.row:
+            uploaded_row = next((row for row in layout.rows if row.number == line.row), None)
         is_renumbered = self.plan.update and column and column.serial
         if column and uploaded_row and uploaded_row.values.get(column.number) is not None and not is_renumbered:
             text = self.speller.mask_for_preview(slot, format_cell_value(slot, uploaded_row.values[column.number]))
@@ -147,11 +148,16 @@ class FillPreview:
     @property
     def rows(self) -> list[tuple[str, str, list[Cell]]]:
         """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
-        readings = [self.plan.readings.get(slot.key, "") for slot in self.slots.values() if slot.row]
-        return [
-            (self._get_row_label(line), reading, [self._build_cell(line, slot, number) for slot in self.columns])
-            for number, (line, reading) in enumerate(zip(self.shown, chain(readings, repeat("")), strict=False), 1)
-        ]
+        # Only the rows of a count table have a reading; the others get "".
+        row_readings = [self.plan.readings.get(slot.key, "") for slot in self.slots.values() if slot.row]
+        readings = chain(row_readings, repeat(""))
+
+        table_rows = []
+        for number, (line, reading) in enumerate(zip(self.shown, readings, strict=False), 1):
+            label = self._get_row_label(line)
+            cells = [self._build_cell(line, slot, number) for slot in self.columns]
+            table_rows.append((label, reading, cells))
+        return table_rows
 
     @property
     def has_labels(self) -> bool:
@@ -164,7 +170,9 @@ class FillPreview:
         return self.opened.layout.parts if self.opened.layout and not (self.opened.has_rows or self.is_counts) else ()
 
     def _get_row_label(self, line: PlannedRow) -> str:
-        return self._parts[line.part].label if self._parts else line.item.label if self.has_labels else ""
+        if self._parts:
+            return self._parts[line.part].label
+        return line.item.label if self.has_labels else ""
 
     @property
     def blanks(self) -> list[tuple[str, object]]:
@@ -191,7 +199,8 @@ class FillPreview:
 
     def _is_answered(self, slot: Slot) -> bool:
         """Return whether a column that the roll does not fill has answers from the doors."""
-        is_unassigned = self.opened.setup.get(slot).source in {EMPTY, TYPED} and not self.opened.setup.get(slot).text
+        assignment = self.opened.setup.get(slot)
+        is_unassigned = assignment.source in {EMPTY, TYPED} and not assignment.text
         return bool(slot.column) and is_unassigned and any(line.is_filled(slot) for line in self.plan.lines)
 
     def _keeps_typed_values(self, slot: Slot) -> bool:
@@ -201,22 +210,34 @@ class FillPreview:
             return False
         return any(row.values.get(slot.column.number) is not None for row in layout.rows)
 
+    def _expects_value(self, slot: Slot) -> bool:
+        """Return whether the worker should be told if a form field stays empty."""
+        setup = self.opened.setup
+        layout = self.opened.layout
+        if not (slot.writable and slot.heads):
+            return False
+        if layout and not slot.column and slot.key not in setup.slots:
+            return False
+
+        is_minor_blank = slot.blank and (layout or slot.blank.line > 1)
+        return setup.get(slot).source == TYPED or not is_minor_blank
+
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
         """Return the label of each form field that nothing fills, with whether the form requires it."""
         setup = self.opened.setup
         rows = self.opened.layout.rows if self.opened.layout else ()
-        gaps = {number for row in rows for number in row.open}
+        open_columns = {number for row in rows for number in row.open}
         has_only_old_rows = self.opened.has_rows and not (self.plan.update and self.plan.update.added)
-        return [
-            (slot.label, _is_required_column(slot))
-            for slot in self.slots.values()
-            if slot.writable and slot.heads and (slot.column or not self.opened.layout or slot.key in setup.slots)
-            if setup.get(slot).source == TYPED or not (slot.blank and (self.opened.layout or slot.blank.line > 1))
-            if setup.get(slot).source in {EMPTY, TYPED} and not setup.get(slot).text
-            if not (has_only_old_rows and slot.column and slot.column.number not in gaps)
-            if not self._is_answered(slot)
-        ]
+
+        labels = []
+        for slot in filter(self._expects_value, self.slots.values()):
+            assignment = setup.get(slot)
+            is_unassigned = assignment.source in {EMPTY, TYPED} and not assignment.text
+            came_complete = has_only_old_rows and slot.column and slot.column.number not in open_columns
+            if is_unassigned and not came_complete and not self._is_answered(slot):
+                labels.append((slot.label, _is_required_column(slot)))
+        return labels
 
     @property
     def uncounted(self) -> list[tuple[str, Any]]:
@@ -239,23 +260,24 @@ class FillPreview:
     @property
     def new_codes(self) -> list[tuple[str, str, str]]:
         """Return (column, value, code) for each guessed code that needs confirmation."""
-        codes = sorted(self.plan.new_codes.items(), key=lambda one: list(self.slots).index(one[0][0]))
+        slot_keys = list(self.slots)
+        codes = [(key, word, spelling) for (key, word), spelling in self.plan.new_codes.items()]
+        codes.sort(key=lambda code: slot_keys.index(code[0]))  # in the order of the columns
         return [
-            (self.slots[key].label, word, format_cell_value(self.slots[key], one.value)) for (key, word), one in codes
+            (self.slots[key].label, word, format_cell_value(self.slots[key], spelling.value))
+            for key, word, spelling in codes
         ]
 
     @property
     def shown_differences(self) -> list[tuple[PlannedRow, str, object, object]]:
         """Return (row, column, sheet's value, roll's value) for pre-filled cells that differ from the roll."""
-        hide = self.speller.mask_for_preview
-        return [
-            (
-                one.line,
-                one.slot.label,
-                *(hide(one.slot, format_cell_value(one.slot, value)) for value in (one.theirs, one.ours)),
-            )  # type: ignore[misc]
-            for one in self.differences
-        ]
+        rows: list[tuple[PlannedRow, str, object, object]] = []
+        for difference in self.differences:
+            slot = difference.slot
+            sheet_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.theirs))
+            roll_value = self.speller.mask_for_preview(slot, format_cell_value(slot, difference.ours))
+            rows.append((difference.line, slot.label, sheet_value, roll_value))
+        return rows
 
     @property
     def changed_ages(self) -> list[tuple[RowSubject, str, str]]:
@@ -337,9 +359,10 @@ class FillPreview:
             yield _("第 %(row)s 行 %(key)s：未找到记录，未填写。") % {"row": row, "key": key}
 
         asked_keys = {slot.key for slot in self.slots.values() if opened.setup.get(slot).source == BY_ROW}
-        if waiting_count := sum(
+        waiting_count = sum(
             key in asked_keys and value is None for line in plan.lines for key, value in line.cells.items()
-        ):
+        )
+        if waiting_count:
             yield _("还有 %(n)s 个单元格需在“逐行核对”中选择。") % {"n": waiting_count}
 
     def _list_file_warnings(self) -> Iterator[str]:
@@ -378,12 +401,11 @@ class FillPreview:
                 description = _("保留表中内容")
             elif self.is_counts and assignment.fact in opened.catalogue:
                 description = str(opened.catalogue[assignment.fact].label)
+            elif assignment.text:
+                description = f"“{assignment.text}”"
             else:
-                description = (
-                    f"“{assignment.text}”"
-                    if assignment.text
-                    else dict(sources.list_field_data_source_choices(opened, slot, fact_choices))[assignment.source]
-                )
+                source_labels = dict(sources.list_field_data_source_choices(opened, slot, fact_choices))
+                description = source_labels[assignment.source]
 
             is_repeated_line = slot.blank and slot.blank.line > 1
             if (assignment.source or not slot.blank or not opened.layout) and not is_repeated_line:

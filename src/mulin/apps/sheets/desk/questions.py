@@ -54,7 +54,8 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
         return
 
     sheets = [layout.sheet, *opened.setup.others]
-    placeholders = {"sheet": _("、").join(sheets), "first": layout.head_rows[0], "last": layout.head_rows[1]}
+    first_row, last_row = layout.head_rows
+    placeholders = {"sheet": _("、").join(sheets), "first": first_row, "last": last_row}
     for doubt in opened.doubts:
         if doubt != "sheet":
             yield Question(str(DOUBTS[doubt]) % placeholders, "layout")

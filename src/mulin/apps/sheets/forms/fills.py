@@ -128,16 +128,27 @@ class ResidentSelectionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened = opened
         setup = opened.setup
-        self.initial = {"day": opened.day, "wall": setup.wall, "replace_rows": setup.replace_rows}
-        self.initial |= {"first_day": row_subjects.get_form_period_start(opened), "place": opened.place.path}
-        self.initial |= {"update_rows": setup.update_rows, "title": setup.title or opened.form.title}
-        self.initial["for_each"] = bool(opened.answers.get(FOR_EACH))
-        shown_fields = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
-        shown_fields |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
-        shown_fields |= {"replace_rows"} if opened.came_filled else set()
-        shown_fields |= {"update_rows"} if opened.came_filled and setup.mode in LISTS else set()
-        shown_fields |= {"for_each"} if setup.mode == RowMode.ONE else set()
-        shown_fields |= {"title"} if opened.layout and find_title_month(opened.form.title, opened.day) else set()
+        self.initial = {
+            "day": opened.day,
+            "wall": setup.wall,
+            "replace_rows": setup.replace_rows,
+            "first_day": row_subjects.get_form_period_start(opened),
+            "place": opened.place.path,
+            "update_rows": setup.update_rows,
+            "title": setup.title or opened.form.title,
+            "for_each": bool(opened.answers.get(FOR_EACH)),
+        }
+
+        shown_fields = {"day"}
+        optional_fields = {
+            "first_day": setup.mode == RowMode.SOURCE,
+            "wall": setup.mode not in {RowMode.COUNTS, RowMode.ONE},
+            "replace_rows": opened.came_filled,
+            "update_rows": opened.came_filled and setup.mode in LISTS,
+            "for_each": setup.mode == RowMode.ONE,
+            "title": opened.layout and find_title_month(opened.form.title, opened.day),
+        }
+        shown_fields |= {name for name, is_shown in optional_fields.items() if is_shown}
         if setup.mode != RowMode.SOURCE:
             shown_fields |= self._set_up_condition_fields()
 
@@ -172,20 +183,21 @@ class ResidentSelectionForm(forms.Form):
             self.fields["keep"].label = _("保留条件：%(words)s") % {"words": description}
             self.initial["keep"] = True
 
-        extra = ["keep"] if self.others and self.initial.get("keep") else []
-        return {
-            "age_from",
-            "age_to",
-            "any_mark",
-            *extra,
-            *(name for name, field_choices in choices.items() if field_choices),
-        }
+        shown_fields = {"age_from", "age_to", "any_mark"}
+        if self.others and self.initial.get("keep"):
+            shown_fields.add("keep")
+        return shown_fields | {name for name, field_choices in choices.items() if field_choices}
 
     def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
         key = condition.key
-        (value, *more_values) = condition.values
-        marks = [f"mark.{code}" for code in condition.values] if key == "mark" else [key] if value == "yes" else []
+        value, *more_values = condition.values
+        marks = []
+        if key == "mark":
+            marks = [f"mark.{code}" for code in condition.values]
+        elif value == "yes":
+            marks = [key]
+
         if (
             key == "age"
             and not more_values
@@ -208,7 +220,9 @@ class ResidentSelectionForm(forms.Form):
     def clean(self) -> None:
         """Check that age and date ranges ascend, and that "any of" combines only resident tags (marks)."""
         values = self.cleaned_data
-        if None not in (low := values.get("age_from"), high := values.get("age_to")) and low > high:  # type: ignore[operator]
+        age_from = values.get("age_from")
+        age_to = values.get("age_to")
+        if age_from is not None and age_to is not None and age_from > age_to:
             self.add_error("age_to", _("不能小于最小年龄。"))
         if values.get("first_day") and values.get("day") and values["first_day"] > values["day"]:
             self.add_error("day", _("不能早于开始日期。"))
@@ -255,7 +269,8 @@ class ResidentSelectionForm(forms.Form):
         """Return the form-filling setup updated with the chosen options and selection of residents."""
         values = self.cleaned_data
         changes = {name: values[name] for name in ("wall", "replace_rows") if name in values}
-        changes |= {"first_day": values["first_day"].isoformat()} if "first_day" in values else {}
+        if "first_day" in values:
+            changes["first_day"] = values["first_day"].isoformat()
         if "update_rows" in values:
             changes["update_rows"] = self._is_switched_on("update_rows") and not values["replace_rows"]
         if "title" in self.changed_data:
@@ -295,8 +310,11 @@ class FileRecipientForm(forms.Form):
         self, *args: Any, names_people: bool = True, asks: bool = False, old_format: str = "", **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
-        for name in (*(() if names_people else ("recipient", "purpose")), *(() if asks else ("confirm",))):
-            del self.fields[name]
+        if not names_people:
+            del self.fields["recipient"]
+            del self.fields["purpose"]
+        if not asks:
+            del self.fields["confirm"]
 
         if old_format and find_libreoffice():
             extensions = {"old": old_format, "new": NEW_FORMATS[old_format]}

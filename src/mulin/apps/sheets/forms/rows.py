@@ -43,12 +43,14 @@ class RowsForm(forms.Form):
         rows = {row.number: row for row in (opened.layout.rows if opened.layout else ())}
         labels = {line.row: line.item.label for line in plan.lines if line.row}
         undecided_rows = _list_undecided_rows(plan)
-        row_numbers = [
-            number
-            for number in rows
-            if number in undecided_rows
-            or (number in labels and (asked_slots or (number in matches and matches[number].candidates)))
-        ]
+
+        def needs_answer(number: int) -> bool:
+            if number in undecided_rows:
+                return True
+            is_ambiguous = number in matches and matches[number].candidates
+            return number in labels and bool(asked_slots or is_ambiguous)
+
+        row_numbers = [number for number in rows if needs_answer(number)]
         self.next_start = start + ROWS_AT_ONCE if len(row_numbers) > start + ROWS_AT_ONCE else 0
 
         for number in row_numbers[start : start + ROWS_AT_ONCE]:

@@ -185,9 +185,9 @@ def format_form_field_label(slot: Slot) -> str:
     """Return a form field's label with its column letter, or its number among the rows or the lines."""
     if slot.blank and slot.blank.line:
         return f"{slot.blank.heading} {slot.blank.line}"
-    return (
-        f"{slot.column.letter} {slot.label}" if slot.column else f"{slot.row} {slot.label}" if slot.row else slot.label
-    )
+    if slot.column:
+        return f"{slot.column.letter} {slot.label}"
+    return f"{slot.row} {slot.label}" if slot.row else slot.label
 
 
 class CodesForm(forms.Form):
@@ -198,7 +198,9 @@ class CodesForm(forms.Form):
         self.opened = opened
         slots = {slot.key: slot for slot in opened.slots}
         order = {key: index for index, key in enumerate(slots)}
-        self.words = sorted(plan.codes, key=lambda key: (order[key[0]], key[1]))[: 4 * ROWS_AT_ONCE]
+        sorted_words = sorted((order[key], word, key) for key, word in plan.codes)
+        self.words = [(key, word) for _position, word, key in sorted_words[: 4 * ROWS_AT_ONCE]]
+
         for key, word in self.words:
             slot = slots[key]
             value = plan.codes[key, word].value
@@ -214,7 +216,8 @@ class CodesForm(forms.Form):
 
     def _build_field_name(self, key: str, word: str) -> str:
         """Name a form field after its value, as resident data may gain values between display and submission."""
-        return f"code_{[slot.key for slot in self.opened.slots].index(key)}_{word.encode().hex()[:80]}"
+        position = [slot.key for slot in self.opened.slots].index(key)
+        return f"code_{position}_{word.encode().hex()[:80]}"
 
     def build_setup(self) -> FormSetup:
         """Return the setup with the confirmed codes."""

@@ -83,7 +83,8 @@ def plan_count_table(speller: CellFormatter) -> None:
         return
 
     for measure, item in _list_areas(counter):
-        plan.lines.append(fill_row_counts(speller.build_planned_row(item, list_writable_columns(opened)), measure, ""))
+        line = speller.build_planned_row(item, list_writable_columns(opened))
+        plan.lines.append(fill_row_counts(line, measure, ""))
 
     plan.blanks = plan.blanks if opened.layout else plan.lines[0].cells
 

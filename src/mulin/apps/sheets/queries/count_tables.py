@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
 
 from django.http import QueryDict
 from django.utils.translation import gettext as _
@@ -35,6 +36,21 @@ _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
 _UNITS = {"": None, "人": False, "名": False, "户": True}
 
 
+class _Home(NamedTuple):
+    """Where a resident lives: the community's path, the grid's filter value, and the household's key or None."""
+
+    community: str
+    grid: str
+    household: object
+
+
+class _Matches(NamedTuple):
+    """The ids of the residents who meet a condition, and of those for whom the roll cannot tell."""
+
+    met: set[int]
+    unknown: set[int]
+
+
 @dataclass(frozen=True)
 class CountCell:
     """One cell in a table of resident counts; if it cannot be counted, it stays empty and holds the reason."""
@@ -51,20 +67,24 @@ def list_community_and_grid_conditions(measure: Measure | None) -> list[Conditio
 
 def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
     """Interpret a bare "total" label by its neighbours: the age bands' sum, all beside sexes, else unknown."""
-    is_total = [
-        one == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
-        for slot, one in zip(slots, measures, strict=True)
+    total_flags = [
+        measure == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
+        for slot, measure in zip(slots, measures, strict=True)
     ]
-    others = [one for one, total in zip(measures, is_total, strict=True) if not total]
-    conditions = [condition for one in others if one for condition in one.conditions]
-    keys = {one.key for one in conditions}
+    other_measures = [measure for measure, is_total in zip(measures, total_flags, strict=True) if not is_total]
+    conditions = [condition for measure in other_measures if measure for condition in measure.conditions]
+    keys = {condition.key for condition in conditions}
+
     total = None
-    if keys == {"age"} and all(one and len(one.conditions) == 1 for one in others if one is not None):
-        total = Measure((Condition("age", tuple(dict.fromkeys(one.values[0] for one in conditions))),))
-    elif not others or keys & {"sex", "age"}:
+    if keys == {"age"} and all(
+        measure and len(measure.conditions) == 1 for measure in other_measures if measure is not None
+    ):
+        age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
+        total = Measure((Condition("age", age_bands),))
+    elif not other_measures or keys & {"sex", "age"}:
         total = Measure()
 
-    return [total if totalled else one for one, totalled in zip(measures, is_total, strict=True)]
+    return [total if is_total else measure for measure, is_total in zip(measures, total_flags, strict=True)]
 
 
 class ResidentCounter:
@@ -75,26 +95,26 @@ class ResidentCounter:
         self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
         self.communities: list[Place] = list(list_communities())
         self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
-        self._sets: dict[Condition, tuple[set[int], set[int]] | None] = {}
+        self._sets: dict[Condition, _Matches | None] = {}
 
     @cached_property
-    def residents(self) -> dict[int, tuple[str, str, object]]:
+    def residents(self) -> dict[int, _Home]:
         """Return the community, grid and household of each resident at the place on the reference date."""
-        rows = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people
-        known = grids.GridMap()
+        people = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people
+        grid_map = grids.GridMap()
+        rows = people.values_list("pk", "place_path", "household", "place", "place__kind")
         return {
-            pk: (get_community_path(path), known.get_filter_value(path), build_household_key(household, place, kind))
-            for pk, path, household, place, kind in rows.values_list(
-                "pk", "place_path", "household", "place", "place__kind"
+            pk: _Home(
+                get_community_path(path), grid_map.get_filter_value(path), build_household_key(household, place, kind)
             )
+            for pk, path, household, place, kind in rows
         }
 
     @cached_property
     def homes_with_marks(self) -> set[str]:
         """Return the communities that record resident tags (marks); elsewhere a missing one means nothing."""
-        paths = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list").values_list(
-            "person__place_path", flat=True
-        )
+        marks = gate.filter_visible(Mark.objects.all(), self.opened.viewer, "list")
+        paths = marks.values_list("person__place_path", flat=True)
         return {get_community_path(path) for path in paths.order_by().distinct()}
 
     def _parse_area_label(self, text: str, within: str) -> Condition | None:
@@ -146,7 +166,9 @@ class ResidentCounter:
     def _parse_label(self, slot: Slot) -> Measure | None:
         whole = self.wholes.get(slot.key)
         hint_unit = re.fullmatch(r"[(（]?(?:单位[:：])?(.{1,2}?)[)）]?", slot.hint)
-        unit = slot.unit or (hint_unit[1] if hint_unit and not re.search(r"\d|必填", hint_unit[1]) else "")
+        unit = slot.unit
+        if not unit and hint_unit and not re.search(r"\d|必填", hint_unit[1]):
+            unit = hint_unit[1]
 
         if not slot.heads or unit not in _UNITS or (whole and not whole.is_certain):
             return None
@@ -156,7 +178,8 @@ class ResidentCounter:
         for text in self._list_label_texts(slot, whole.shared if whole else 0):
             if area := self._parse_area_label(text, community_path):
                 part_measure: Measure | None = Measure((area,))
-                community_path = area.values[0] if area.key == "community" else community_path
+                if area.key == "community":
+                    community_path = area.values[0]
             elif labels.TOTAL.fullmatch(text):
                 part_measure = Measure()
             else:
@@ -187,7 +210,8 @@ class ResidentCounter:
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Parse whom each row or column label counts; one total among areas is their sum, several are unknown."""
         measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
-        areas = [found[-1] for measure in measures if (found := list_community_and_grid_conditions(measure))]
+        areas_by_label = map(list_community_and_grid_conditions, measures)
+        areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]
         if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
             return _interpret_total_labels(slots, measures)
 
@@ -201,33 +225,36 @@ class ResidentCounter:
 
     def is_within_place(self, key: str, value: str) -> bool:
         """Return whether a community or grid lies in the place that the form is filled for."""
-        path = value if key == "community" else next((g.place_path for g in self.grids if str(g.uuid) == value), "")
+        if key == "community":
+            path = value
+        else:
+            path = next((grid.place_path for grid in self.grids if str(grid.uuid) == value), "")
         return path.startswith(self.opened.place.path)
 
-    def _load_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
+    def _load_matching_residents(self, condition: Condition) -> _Matches | None:
         """Return the ids that meet a condition and those with unknown data; None if the viewer may not ask."""
         if condition.key in AREAS:
-            index = AREAS.index(condition.key)
-            met = {pk for pk, home in self.residents.items() if home[index] in condition.values}
-            homes = {self.residents[pk][0] for pk in met} if condition.key == "grid" else set()
+            met_ids = {pk for pk, home in self.residents.items() if getattr(home, condition.key) in condition.values}
+            communities = {self.residents[pk].community for pk in met_ids} if condition.key == "grid" else set()
             # Residents with neither grid nor door could be in any grid of their community, so they count as
             # unknown.
-            vague = (
+            unknown_ids = {
                 pk
-                for pk, (path, grid, door) in self.residents.items()
-                if path in homes and grid == grids.NO_GRID and not door
-            )
-            return met, set(vague)
+                for pk, home in self.residents.items()
+                if home.community in communities and home.grid == grids.NO_GRID and not home.household
+            }
+            return _Matches(met_ids, unknown_ids)
 
         with catch_refusal():
             selected = self.opened.select_residents(condition).run(self.opened.viewer, self.opened.now)
-            return set(selected.people.values_list("pk", flat=True)), set(
-                selected.uncounted.values_list("pk", flat=True)
+            return _Matches(
+                met=set(selected.people.values_list("pk", flat=True)),
+                unknown=set(selected.uncounted.values_list("pk", flat=True)),
             )
 
         return None
 
-    def _get_matching_residents(self, condition: Condition) -> tuple[set[int], set[int]] | None:
+    def _get_matching_residents(self, condition: Condition) -> _Matches | None:
         if condition not in self._sets:
             self._sets[condition] = self._load_matching_residents(condition)
         return self._sets[condition]
@@ -249,49 +276,59 @@ class ResidentCounter:
         if len(matches_by_condition) < len(measure.conditions):
             return CountCell(why=_("没有权限，或此项已停用"))
 
-        area_ids = set(self.residents).intersection(*(matches_by_condition[area][0] for area in areas))
+        area_ids = set(self.residents).intersection(*(matches_by_condition[area].met for area in areas))
         if not area_ids:
             return CountCell(why=_("档案中没有该区域的居民"))
 
         return self._count_within_area(measure, area_ids, matches_by_condition)
 
     def _count_within_area(
-        self, measure: Measure, there: set[int], sets: dict[Condition, tuple[set[int], set[int]]]
+        self, measure: Measure, area_ids: set[int], matches_by_condition: dict[Condition, _Matches]
     ) -> CountCell:
-        homes = {self.residents[pk][0] for pk in there}
-        neighbours = self._list_community_residents(frozenset(homes))
+        communities = {self.residents[pk].community for pk in area_ids}
+        community_ids = self._list_community_residents(frozenset(communities))
+
         # The fact is recorded for nobody in these communities, so 0 would be a false figure.
-        if any(neighbours <= unknown for one, (_met, unknown) in sets.items() if one.key not in AREAS):
+        fact_matches = (matches for condition, matches in matches_by_condition.items() if condition.key not in AREAS)
+        if any(community_ids <= matches.unknown for matches in fact_matches):
             return CountCell(why=_("档案中尚未登记此项"))
-        if any(one.key.startswith("mark") for one in sets) and not homes & self.homes_with_marks:
+        counts_marks = any(condition.key.startswith("mark") for condition in matches_by_condition)
+        if counts_marks and not communities & self.homes_with_marks:
             return CountCell(why=_("档案中尚未登记此项"))
 
-        met = there.intersection(*(found[0] for found in sets.values()))
-        possible = neighbours.intersection(*(found[0] | found[1] for found in sets.values()))
-        number = len(met)
-        uncounted = len(possible - met)
+        all_matches = matches_by_condition.values()
+        met_ids = area_ids.intersection(*(matches.met for matches in all_matches))
+        possible_ids = community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))
+        number = len(met_ids)
+        uncounted = len(possible_ids - met_ids)
         if measure.households:
-            keys = [self.residents[pk][2] for pk in met]
-            number = len(set(keys) - {None})
-            uncounted = uncounted + keys.count(None)
-            if keys and not number:
+            household_keys = [self.residents[pk].household for pk in met_ids]
+            number = len(set(household_keys) - {None})
+            uncounted = uncounted + household_keys.count(None)
+            if household_keys and not number:
                 return CountCell(why=_("档案中尚未登记门牌"))
 
         selection = self.opened.select_residents(*measure.conditions)
         return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
 
     def _list_community_residents(self, homes: frozenset[str]) -> set[int]:
-        found = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
-        return found[0] if found else set()
+        matches = self._get_matching_residents(Condition("community", tuple(sorted(homes))))
+        return matches.met if matches else set()
 
     def get_title_measure(self, measures: Sequence[Measure | None]) -> Measure:
         """Return the conditions on residents in a table's title; a whole-population table drops those in labels."""
-        general = any(map(EVERYBODY.search, self._labels))
-        spoken = {one.key for measure in measures if measure and general for one in measure.conditions}
         conditions = Selection.from_query(self.opened.setup.query or "").conditions
-        if any(map(_ALL.fullmatch, self._labels)) and any(one and one.conditions == conditions for one in measures):
-            return Measure()  # 总人数 beside 60岁以上人数 is more than the old people of the title
-        return Measure(tuple(one for one in conditions if one.key not in spoken))
+
+        # Beside a column 60岁以上人数, 总人数 means everybody and not only the title's old people.
+        has_grand_total = any(map(_ALL.fullmatch, self._labels))
+        if has_grand_total and any(measure and measure.conditions == conditions for measure in measures):
+            return Measure()
+
+        if not any(map(EVERYBODY.search, self._labels)):
+            return Measure(tuple(conditions))
+
+        label_keys = {condition.key for measure in measures if measure for condition in measure.conditions}
+        return Measure(tuple(condition for condition in conditions if condition.key not in label_keys))
 
     def depends_on_title(self, across: Sequence[Measure | None], down: Sequence[Measure | None]) -> bool:
         """Return whether the table's title must say who is counted, as some cell gives only place, sex or age.
@@ -315,9 +352,9 @@ class ResidentCounter:
 
     def find_matching_resident_ids(self, measure: Measure | None) -> set[int] | None:
         """Return the ids of the residents who meet a label's conditions; None if it has none or one is forbidden."""
-        sets = [self._get_matching_residents(one) for one in measure.conditions] if measure else []
-        known = [one[0] for one in sets if one]
-        return set.intersection(*known) if known and len(known) == len(sets) else None
+        all_matches = [self._get_matching_residents(condition) for condition in measure.conditions] if measure else []
+        met_sets = [matches.met for matches in all_matches if matches]
+        return set.intersection(*met_sets) if met_sets and len(met_sets) == len(all_matches) else None
 
     def list_area_rows(self, *, by_grid: bool) -> list[tuple[Measure, str, str]]:
         """Return counting criteria, community name and grid name for each area, for a table without row labels."""
@@ -328,10 +365,11 @@ class ResidentCounter:
         }
         if not by_grid:
             return [(Measure((Condition("community", (path,)),)), name, "") for path, name in name_by_path.items()]
-        found = (community for community in self.grids if community.place_path in name_by_path)
+
+        local_grids = (grid for grid in self.grids if grid.place_path in name_by_path)
         return [
-            (Measure((Condition("grid", (str(community.uuid),)),)), name_by_path[community.place_path], community.name)
-            for community in found
+            (Measure((Condition("grid", (str(grid.uuid),)),)), name_by_path[grid.place_path], grid.name)
+            for grid in local_grids
         ]
 
     def describe_measure(self, measure: Measure | None) -> str:
@@ -348,6 +386,9 @@ def build_cell_counting_criteria(title: Measure, row: Measure | None, column: Me
     """Combine title, row and column into the criteria for whom a cell counts; labels override the title."""
     if row is None or column is None:
         return None
-    own = (*row.conditions, *column.conditions)
-    added = (one for one in title.conditions if one.key not in {condition.key for condition in own})
-    return Measure(tuple(dict.fromkeys((*added, *own))), bool(row.households or column.households))
+
+    label_conditions = (*row.conditions, *column.conditions)
+    label_keys = {condition.key for condition in label_conditions}
+    title_conditions = (condition for condition in title.conditions if condition.key not in label_keys)
+    conditions = tuple(dict.fromkeys((*title_conditions, *label_conditions)))
+    return Measure(conditions, bool(row.households or column.households))

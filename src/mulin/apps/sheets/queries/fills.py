@@ -105,10 +105,8 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
         earlier_fills = earlier_fills.filter(made_by=opened.viewer.ref)
 
     # A second try on the same day is compared with what the first try was compared with.
-    last_fill = (
-        earlier_fills.filter(~Q(day=fill.day) | Q(done_at__lt=start_of_day(to_local_date(opened.now)))).first()
-        or earlier_fills.first()
-    )
+    is_other_occasion = ~Q(day=fill.day) | Q(done_at__lt=start_of_day(to_local_date(opened.now)))
+    last_fill = earlier_fills.filter(is_other_occasion).first() or earlier_fills.first()
     if last_fill is None:
         return None
 

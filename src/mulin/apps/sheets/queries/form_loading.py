@@ -196,11 +196,9 @@ class OpenForm:
     @property
     def selection(self) -> Selection | None:
         """Return the selection of residents that the form lists, or None if none is chosen yet."""
-        return (
-            None
-            if self.setup.query is None
-            else self.select_residents(*Selection.from_query(self.setup.query).conditions)
-        )
+        if self.setup.query is None:
+            return None
+        return self.select_residents(*Selection.from_query(self.setup.query).conditions)
 
     def find_column_by_source(self, *sources: str) -> Slot | None:
         """Return the first column filled from one of the given data fields, preferring those given first."""

@@ -97,8 +97,10 @@ def _name_fact(fact: Fact) -> str:
 
 
 def _list_options(slot: Slot) -> tuple[str, ...]:
+    if slot.choices:
+        return slot.choices
     is_yes_or_no = "是否" in slot.label or bool(slot.column and slot.column.tick)
-    return slot.choices or (("是", "否") if is_yes_or_no else ())
+    return ("是", "否") if is_yes_or_no else ()
 
 
 def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
@@ -106,9 +108,11 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
     answers = load_door_answers(opened)
     withheld = list_withheld_form_fields(opened)
     open_columns = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
-    asked_facts = set()
+    if not can_have_gaps(opened):
+        return
 
-    for slot in opened.slots if can_have_gaps(opened) else ():
+    asked_facts = set()
+    for slot in opened.slots:
         column = slot.column
         if not (column and slot.heads and slot.writable) or column.hidden or slot.key in withheld:
             continue
@@ -124,9 +128,11 @@ def list_form_gaps(opened: OpenForm, rows: Sequence[Row]) -> Iterator[FormGap]:
             if row.item.values.get(source) is None and not row.is_filled(slot)
             if not row.row or column.number in open_columns[row.row]
         )
-        if people:
-            asked_facts |= {fact} - {""}
-            label = _name_fact(opened.catalogue[fact]) if fact else slot.label
-            yield FormGap(
-                slot.key, label, people, _list_options(slot), fact, bool(fact) or not _FOR_STAFF.search(label)
-            )
+        if not people:
+            continue
+
+        if fact:
+            asked_facts.add(fact)
+        label = _name_fact(opened.catalogue[fact]) if fact else slot.label
+        is_for_residents = bool(fact) or not _FOR_STAFF.search(label)
+        yield FormGap(slot.key, label, people, _list_options(slot), fact, is_for_residents)

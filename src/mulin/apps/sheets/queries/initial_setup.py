@@ -46,11 +46,12 @@ def is_for_public_posting(opened: OpenForm, title: str) -> bool:
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
     """Return the remembered form with the same headings, preferring the same title, else the newest."""
-    rows = RememberedForm.objects.defer("blank").filter(
-        headings_key=hash_form_headings(list_fillable_form_fields(opened.form))
+    headings_key = hash_form_headings(list_fillable_form_fields(opened.form))
+    candidates = list(
+        RememberedForm.objects.defer("blank").filter(headings_key=headings_key).order_by("-saved_at", "-pk")
     )
-    found = list(rows.order_by("-saved_at", "-pk"))
-    return next((one for one in found if one.title_key == strip_dates_from_title(title)), next(iter(found), None))
+    newest_form = candidates[0] if candidates else None
+    return next((form for form in candidates if form.title_key == strip_dates_from_title(title)), newest_form)
 
 
 def list_completed_form_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
@@ -66,9 +67,12 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
     the months elapsed, so that people who have died since are not listed again; a month's end stays a
     month's end.
     """
-    if last is None or (named and (named > last[0] or named >= today)):
+    if last is None:
         return named or today
+
     last_reference_day, last_done_on = last
+    if named and (named > last_reference_day or named >= today):
+        return named
     if last_reference_day == last_done_on and not _is_month_end(last_reference_day):
         return today
 
@@ -79,9 +83,8 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
 
 def propose_next_reference_date(named: date | None, last: Fill | None, now: datetime) -> date:
     """Propose the date that a form's data should refer to, given the last time the form was filled in."""
-    return propose_reference_date(
-        named, (last.day, to_local_date(last.done_at)) if last and last.done_at else None, to_local_date(now)
-    )
+    last_days = (last.day, to_local_date(last.done_at)) if last and last.done_at else None
+    return propose_reference_date(named, last_days, to_local_date(now))
 
 
 def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool) -> str:
@@ -245,10 +248,10 @@ def _infer_form_row_meaning(
     names_people |= any(slot.heads[-1:] == ("姓名",) and not headings.is_about_third_party(slot) for slot in columns)
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
-    is_about_families = _OF_FAMILIES.search(opened.form.title)
-    return headings.infer_person_or_household_rows(
-        proposed.values(), texts + "".join(one.label for one in columns if is_about_families)
-    )
+
+    if _OF_FAMILIES.search(opened.form.title):
+        texts += "".join(slot.label for slot in columns)
+    return headings.infer_person_or_household_rows(proposed.values(), texts)
 
 
 def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[str, str]) -> bool:
@@ -275,11 +278,10 @@ def _find_record_type_for_columns(
     """Return the type of record whose key and at least two other fields appear among a worksheet's columns."""
     record_types = row_sources.list_row_sources(opened.viewer)
     for source in record_types:
-        matched_fields = set(headings.map_form_fields_to_record_fields(columns, source).values()) - {
-            sources.EMPTY,
-            sources.SERIAL,
-        }
-        matched_fields |= {sources.FACT + source.key} if find_printed_record_key(opened, source) else set()
+        matched_fields = set(headings.map_form_fields_to_record_fields(columns, source).values())
+        matched_fields -= {sources.EMPTY, sources.SERIAL}
+        if find_printed_record_key(opened, source):
+            matched_fields.add(sources.FACT + source.key)
         if sources.FACT + source.key in matched_fields and len(matched_fields) > 2:
             return source
 
@@ -322,11 +324,16 @@ def _propose_fields_from_saved_forms(opened: OpenForm, unknown: Sequence[Slot]) 
         for slot in unknown
         if slot.heads and facts.find_fact_by_heading(slot.heads[-1], opened.catalogue.values())
     }
-    chosen: dict[str, set[str]] = {}
-    for stored in RememberedForm.objects.values_list("setup", flat=True) if wanted_keys else ():
-        setup = FormSetup.from_json(stored)
-        for key in wanted_keys & setup.slots.keys() if setup.mode != RowMode.SOURCE else ():
-            if setup.slots[key].fact in opened.catalogue:
-                chosen.setdefault(key, set()).add(setup.slots[key].source)
+    if not wanted_keys:
+        return {}
 
-    return {key: found.pop() for key, found in chosen.items() if len(found) == 1}
+    sources_by_key: dict[str, set[str]] = {}
+    for stored_setup in RememberedForm.objects.values_list("setup", flat=True):
+        setup = FormSetup.from_json(stored_setup)
+        if setup.mode == RowMode.SOURCE:
+            continue
+        for key in wanted_keys & setup.slots.keys():
+            if setup.slots[key].fact in opened.catalogue:
+                sources_by_key.setdefault(key, set()).add(setup.slots[key].source)
+
+    return {key: chosen_sources.pop() for key, chosen_sources in sources_by_key.items() if len(chosen_sources) == 1}

@@ -26,20 +26,23 @@ def assign_rows_to_sections(
         return [(0, item) for item in items]
 
     counter = count_tables.ResidentCounter(opened)
-    members = [
-        counter.find_matching_resident_ids(measure)
-        for measure in trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
-    ]
-    require(opened.setup.mode == RowMode.PEOPLE and None not in members, describe_ambiguous_form_sections(opened))
-    fits = [
-        (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
+    measures = trim_overlapping_age_bands([counter.parse_section_label(part.label) for part in parts])
+    ids_by_part = [counter.find_matching_resident_ids(measure) for measure in measures]
+    require(opened.setup.mode == RowMode.PEOPLE and None not in ids_by_part, describe_ambiguous_form_sections(opened))
+
+    placements = [
+        (part_index, item)
+        for part_index, resident_ids in enumerate(ids_by_part)
         for item in items
+        if item.person and item.person.pk in (resident_ids or ())
     ]
-    plan.unplaced = [item for item, numbers in fits if not numbers]
-    return sorted(((number, item) for item, numbers in fits for number in numbers), key=lambda placement: placement[0])
+    placed_ids = {id(item) for _part_index, item in placements}
+    plan.unplaced = [item for item in items if id(item) not in placed_ids]
+    return placements
 
 
 def describe_ambiguous_form_sections(opened: OpenForm) -> str:
     """Return the refusal of a list whose parts are not understood."""
     message = _("该表格分为多个部分（%(parts)s），无法判断各行应填入哪一部分。请每次只保留一部分，另存后上传。")
-    return message % {"parts": _("、").join(part.label for part in (opened.layout.parts if opened.layout else ()))}
+    parts = opened.layout.parts if opened.layout else ()
+    return message % {"parts": _("、").join(part.label for part in parts)}

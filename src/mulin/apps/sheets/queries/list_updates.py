@@ -47,14 +47,12 @@ def plan_list_update(speller: CellFormatter, *, log: bool) -> None:
     undecided_people = set(selected.uncounted)
     plan.who = selected.describe()
     plan.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
-    placements = assign_rows_to_sections(
-        opened, plan, row_subjects.load_person_or_household_rows(opened, people, log=log)
-    )
+    subjects = row_subjects.load_person_or_household_rows(opened, people, log=log)
+    placements = assign_rows_to_sections(opened, plan, subjects)
 
     update = plan.update = PlannedUpdate()
-    _choose_rows_to_remove(
-        opened, update, plan.matches, [*(item for _part, item in placements), *plan.unplaced], undecided_people
-    )
+    wanted_subjects = [*(item for _part, item in placements), *plan.unplaced]
+    _choose_rows_to_remove(opened, update, plan.matches, wanted_subjects, undecided_people)
     _drop_removed_rows(speller, {match.row.number for match in update.removed})
     _update_ages(speller, update, layout)
     _add_rows(speller, update, layout, placements)

@@ -61,7 +61,9 @@ class RowMatch:
 def read_cell_text(row: Row, slot: Slot | None) -> str:
     """Return a row's value in a column as text."""
     value = row.values.get(slot.column.number) if slot and slot.column else None
-    return "" if value is None else f"{value:f}" if isinstance(value, Decimal) else str(value).strip()
+    if value is None:
+        return ""
+    return f"{value:f}" if isinstance(value, Decimal) else str(value).strip()
 
 
 def _parse_identity_number(text: str) -> str:
@@ -110,25 +112,26 @@ class _ResidentMatcher:
         """Return one loaded data field of a resident, such as the address, as text."""
         return str(self.known[person.pk][key] or "")
 
-    def find_candidates(self, name: str, written: str, door: str) -> tuple[list[Person], str]:
+    def find_candidates(self, name: str, printed_number: str, door: str) -> tuple[list[Person], str]:
         """Return the residents a row may refer to and the reason for doubt, which is empty for a sure match."""
-        number = _parse_identity_number(written)
+        number = _parse_identity_number(printed_number)
         namesakes = self.list_by_name(name)
         holders = [self.people[pk] for pk in self.by_number.get(number, ()) if pk in self.people]
         if holders:
-            is_sure = len(holders) == 1 and (not name or holders[0] in namesakes)
-            return (holders, "") if is_sure else (list(dict.fromkeys((*holders, *namesakes))), "other-name")
+            if len(holders) == 1 and (not name or holders[0] in namesakes):
+                return holders, ""
+            return list(dict.fromkeys((*holders, *namesakes))), "other-name"
 
-        if is_masked(written):
+        if is_masked(printed_number):
             searched_people = namesakes if name else self.people.values()
             fitting_people = [
                 person
                 for person in searched_people
-                if matches_masked_text(written, self.get_fact_text(person, "id_number"))
+                if matches_masked_text(printed_number, self.get_fact_text(person, "id_number"))
             ]
             return fitting_people or namesakes, "masked"
 
-        if written and not number:
+        if printed_number and not number:
             return namesakes, "invalid"
 
         return self._disambiguate_residents_by_address(namesakes, door, has_number=bool(number), masked=is_masked(name))
@@ -155,7 +158,9 @@ class _ResidentMatcher:
         if len(namesakes) > 1:
             return people_at_door or namesakes, "namesakes"
 
-        return namesakes, "other-door" if door else "no-number" if has_number else ""
+        if door:
+            return namesakes, "other-door"
+        return namesakes, "no-number" if has_number else ""
 
 
 def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
@@ -171,9 +176,8 @@ def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
     matches = []
     for row, name, number in zip(rows, names, numbers, strict=True):
         people, reason = matcher.find_candidates(name, number, read_cell_text(row, door_slot))
-        match = RowMatch(
-            row, identity_numbers.mask_identity_numbers_in_text(name), reason=reason if people else "absent"
-        )
+        masked_name = identity_numbers.mask_identity_numbers_in_text(name)
+        match = RowMatch(row, masked_name, reason=reason if people else "absent")
         if people and not reason:
             match.person = people[0]
         elif people:

@@ -79,5 +79,5 @@ def propose_other_setups(first: OpenForm) -> dict[str, FormSetup]:
 
 
 def _identify_sheet(opened: OpenForm) -> tuple[str, str, str]:
-    names = (opened.form.title, opened.form.sheet)
-    return hash_form_headings(opened.slots), *map(strip_dates_from_title, names)  # type: ignore[return-value]
+    form = opened.form
+    return hash_form_headings(opened.slots), strip_dates_from_title(form.title), strip_dates_from_title(form.sheet)

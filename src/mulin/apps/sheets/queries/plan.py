@@ -115,11 +115,10 @@ class CellFormatter:
         self.has_entrance_field = opened.setup.uses_source(FACT + "entrance")
 
         # Columns that share out one fact, as 男 and 女 do, are ticked.
-        tests = [
-            (slot, column.fact) for slot in opened.slots if (column := opened.setup.get(slot)).source.startswith(IS)
-        ]
-        shared = Counter(fact for _slot, fact in tests)
-        self.ticked = {slot.key for slot, fact in tests if shared[fact] > 1 and not slot.choices}
+        assignments = [(slot, opened.setup.get(slot)) for slot in opened.slots]
+        test_slots = [(slot, assignment.fact) for slot, assignment in assignments if assignment.source.startswith(IS)]
+        slot_counts = Counter(fact for _slot, fact in test_slots)
+        self.ticked = {slot.key for slot, fact in test_slots if slot_counts[fact] > 1 and not slot.choices}
 
     def get_constant_value(self, slot: Slot) -> WrittenValue:
         """Return a form field's value that is the same in every row: typed text, today's date or the place name."""
@@ -206,7 +205,8 @@ class CellFormatter:
         if formatted.word:
             self.plan.codes[slot.key, formatted.word] = formatted
         elif value is None and is_yes_no:
-            self.plan.unrecorded[slot.key] += not (slot.column and slot.column.tick) and not slot.blank
+            is_plain_column = not (slot.column and slot.column.tick) and not slot.blank
+            self.plan.unrecorded[slot.key] += int(is_plain_column)
         elif value in {None, ""} and self.opened.setup.get(slot).source not in self.optional:
             self.plan.missing[slot.key].append(item)
 

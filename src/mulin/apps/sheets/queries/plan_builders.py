@@ -171,7 +171,8 @@ def _compute_record_list_values(speller: CellFormatter) -> None:
     plan.who = _("表中已有编号，仅补全空白")
     for row, key in zip(opened.layout.rows, keys, strict=True):
         item = record_by_key.get(_normalize_record_key(key))
-        plan.not_found += [] if item else [(row.number, key)]
+        if not item:
+            plan.not_found.append((row.number, key))
         _complete_existing_row(speller, row, item or RowSubject(key, ""), known=item is not None)
 
 

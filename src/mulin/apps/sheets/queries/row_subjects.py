@@ -58,20 +58,24 @@ def sort_in_roll_order(people: Iterable[Person]) -> list[Person]:
 
 def get_fact_word(fact: Fact) -> Word:
     """Return the spellings of a yes/no resident field's name, to match against a form's list of categories."""
-    names = [heading for heading in fact.headings if not heading.startswith("是否")] or [fact.headings[0][2:]]
+    names = [heading for heading in fact.headings if not heading.startswith("是否")]
+    names = names or [fact.headings[0][2:]]  # the first heading without its 是否
     return Word(names[0], tuple(names))
 
 
 def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     """Return the keys of form fields left empty because the viewer may not read them or the list is public."""
-    withheld = set()
-    for slot in opened.slots if opened.setup.mode not in {RowMode.SOURCE, RowMode.COUNTS} else ():
+    if opened.setup.mode in {RowMode.SOURCE, RowMode.COUNTS}:
+        return set()
+
+    withheld_keys = set()
+    for slot in opened.slots:
         assignment = opened.setup.get(slot)
         key = "mark" if assignment.source == MARKS else assignment.fact
         fact = opened.catalogue.get(key)
         if key and (fact is None or (opened.setup.wall and fact.is_withheld_from_walls)):
-            withheld.add(slot.key)
-    return withheld
+            withheld_keys.add(slot.key)
+    return withheld_keys
 
 
 def _list_form_data_sources(opened: OpenForm) -> set[str]:
@@ -113,11 +117,8 @@ def _map_data_sources_to_values(
             values[source] = bool(roll_values[fact.key])
         elif source.startswith(IS):
             condition = facts.Condition.from_text(source.removeprefix(IS))
-            values[source] = (
-                None
-                if roll_values[condition.key] is None
-                else is_value_within_condition(condition, roll_values[condition.key])
-            )
+            value = roll_values[condition.key]
+            values[source] = None if value is None else is_value_within_condition(condition, value)
 
     return values
 
@@ -126,10 +127,10 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
     sources = _list_form_data_sources(opened)
 
-    def load_facts(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
+    def load_facts(persons: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
         keys = _list_needed_fact_keys(opened, sources, *prefixes)
         return facts.load_fact_values(
-            some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
+            persons, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
         )
 
     own_values = load_facts(people, FACT, OR_NO, IS)
@@ -229,10 +230,13 @@ def load_person_or_household_rows(
     if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
         return load_person_rows(opened, sort_in_roll_order(people), log=log)
 
-    everybody = opened.setup.mode == RowMode.MEMBERS and not whole
-    homes = [home.members if everybody else home.chosen for home in group_by_household(opened, people)]
-    items = load_person_rows(opened, [one for members in homes for one in members], log=log)
-    for item, number in zip(items, (n for n, members in enumerate(homes, 1) for _one in members), strict=True):
+    lists_all_members = opened.setup.mode == RowMode.MEMBERS and not whole
+    households = group_by_household(opened, people)
+    member_lists = [household.members if lists_all_members else household.chosen for household in households]
+    items = load_person_rows(opened, [member for members in member_lists for member in members], log=log)
+
+    household_numbers = (number for number, members in enumerate(member_lists, 1) for _member in members)
+    for item, number in zip(items, household_numbers, strict=True):
         item.values[HOUSEHOLD_SERIAL] = number
 
     return items

@@ -51,7 +51,8 @@ def _read_final_value(line: PlannedRow, slot: Slot, rows: Mapping[int, Row]) -> 
 
 def _name_lines(lines: Sequence[PlannedRow]) -> str:
     names = [line.item.label or str(line.row) for line in lines]
-    return _("、").join(names[:MOST_NAMED]) + "…" * (len(names) > MOST_NAMED)
+    ellipsis = "…" if len(names) > MOST_NAMED else ""
+    return _("、").join(names[:MOST_NAMED]) + ellipsis
 
 
 def _is_allowed(slot: Slot, value: object) -> bool:
@@ -145,9 +146,8 @@ def _name_cell(line: PlannedRow, slot: Slot) -> str:
 def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Leave out a resident's own details that would stand beside the name of the household's head."""
     setup = opened.setup
-    if setup.mode == RowMode.HOUSEHOLDS or (
-        setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
-    ):
+    is_known_household = setup.is_about_household and (opened.has_rows or setup.mode == RowMode.ONE)
+    if setup.mode == RowMode.HOUSEHOLDS or is_known_household:
         return
 
     owner = FACT
@@ -159,7 +159,9 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
             continue
 
         is_misplaced = setup.is_about_household or (owner == HEAD and assignment.source in own_sources)
-        own_sources |= {assignment.source} if owner == FACT else set()
+        if owner == FACT:
+            own_sources.add(assignment.source)
+
         lines = [line for line in plan.lines if is_misplaced and line.is_filled(slot) and not _is_head(line)]
         for line in lines:
             line.cells[slot.key] = None

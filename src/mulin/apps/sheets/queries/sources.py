@@ -33,20 +33,21 @@ def _list_resident_count_choices(opened: OpenForm) -> Choices:
         choices.append((sources.COUNT + query.urlencode(), counter.describe_measure(measure)))
 
     for area, community, grid in (*counter.list_area_rows(by_grid=False), *counter.list_area_rows(by_grid=True)):
-        choices.append(
-            (sources.COUNT + Selection(area.conditions).to_query().urlencode(), f"{community} {grid}".strip())
-        )
+        area_query = Selection(area.conditions).to_query().urlencode()
+        choices.append((sources.COUNT + area_query, f"{community} {grid}".strip()))
 
-    saved_lists = (
-        (query, _("我的名单：%(name)s") % {"name": name}) for query, name in list_saved_resident_lists(opened.viewer)
-    )
-    return list({**dict(choices), **{sources.COUNT + query: name for query, name in saved_lists}}.items())
+    # A saved list with the same query as another choice replaces that choice's label.
+    labels = dict(choices)
+    for saved_query, name in list_saved_resident_lists(opened.viewer):
+        labels[sources.COUNT + saved_query] = _("我的名单：%(name)s") % {"name": name}
+    return list(labels.items())
 
 
 def list_data_source_choices(opened: OpenForm) -> Choices:
     """Return the data fields on offer for a form, from the resident roll or from the form's type of record."""
     if opened.setup.mode == RowMode.SOURCE:
-        return [(sources.FACT + one.key, str(one.title)) for one in (opened.source.columns if opened.source else ())]
+        columns = opened.source.columns if opened.source else ()
+        return [(sources.FACT + column.key, str(column.title)) for column in columns]
 
     catalogue = opened.catalogue
     if opened.setup.mode == RowMode.COUNTS:
@@ -109,4 +110,6 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     if current_source.startswith(sources.IS):
         choices.append((current_source, _("是否为“%(label)s”") % {"label": slot.label}))
 
-    return choices if current_source in dict(choices) else [*choices, (current_source, _("上次的选择（当前不可用）"))]
+    if current_source not in dict(choices):
+        choices.append((current_source, _("上次的选择（当前不可用）")))
+    return choices

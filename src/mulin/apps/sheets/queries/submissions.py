@@ -53,8 +53,11 @@ def require_same_headings(blank: OpenForm, completed: OpenForm) -> None:
 
     def list_labels(opened: OpenForm) -> Counter[str]:
         layout = opened.layout
-        rows = list_count_table_rows(layout) if layout and blank.layout and blank.layout.kind == "counts" else []
-        heads = [*(column.heads for column in (layout.columns if layout else ())), *(row.heads for row in rows)]
+        if layout is None:
+            return Counter()
+
+        rows = list_count_table_rows(layout) if blank.layout and blank.layout.kind == "counts" else []
+        heads = [*(column.heads for column in layout.columns), *(row.heads for row in rows)]
         return Counter(map("/".join, heads))
 
     expected_labels = list_labels(blank)

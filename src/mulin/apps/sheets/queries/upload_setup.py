@@ -38,10 +38,11 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
 
     stored_setups = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
     setups = map(FormSetup.from_json, stored_setups)
-    for sheet, rows in dict.fromkeys((setup.sheet, tuple(setup.head_rows or ())) for setup in setups):
-        if (sheet or rows) and sheet in {"", *opened.layout.sheets}:
+    layouts = dict.fromkeys((stored.sheet, tuple(stored.head_rows or ())) for stored in setups)
+    for sheet, head_rows in layouts:
+        if (sheet or head_rows) and sheet in {"", *opened.layout.sheets}:
             with catch_refusal():
-                setup = FormSetup(sheet=sheet, head_rows=rows or None)
+                setup = FormSetup(sheet=sheet, head_rows=head_rows or None)
                 retried = replace(opened, form=parse_form_file(data, setup, viewer), setup=setup)
                 if initial_setup.find_remembered_form(retried, ""):
                     return retried
@@ -106,9 +107,8 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
         setup = replace(setup, update_rows=True, replace_rows=False)
 
     if opened.layout and (is_update or is_stored_blank):
-        setup = replace(
-            setup, title=initial_setup.propose_title(opened.form.title, opened.day, last_fill, is_update=is_update)
-        )
+        title = initial_setup.propose_title(opened.form.title, opened.day, last_fill, is_update=is_update)
+        setup = replace(setup, title=title)
 
     return setup
 

@@ -169,9 +169,8 @@ def _propose_birth_date_parts(slots: Sequence[Slot], sources: dict[str, str]) ->
         return {}
 
     for index, slot in enumerate(slots):
-        date_slots = list(
-            takewhile(lambda part: len(part.heads) == 1 and part.heads[0] in DAY_PARTS, slots[index + 1 :])
-        )
+        following_slots = slots[index + 1 :]
+        date_slots = list(takewhile(lambda part: len(part.heads) == 1 and part.heads[0] in DAY_PARTS, following_slots))
         if sources[slot.key] in {FACT + "age", FACT + "sex"} and len(date_slots) > 1:
             return {part.key: FACT + "birth_date" for part in date_slots}
     return {}

@@ -47,9 +47,8 @@ _OF_TITLES = re.compile(
 _HARMLESS = re.compile(
     r"(?:单位:)?[人名户个]|[必选]填|.*(?:数字|整数|自动|公式).*|[-+=≥≤\d栏列]+|截[至止].*|周岁|不?含\d*(?:周?岁)?|[一二三四五六七八九十]"
 )
-GROUP = re.compile(
-    "(?:居住|经济|健康|身体)(?:情况|状况)?|(?:特殊|重点)(?:群体|人群|人员)"
-)  # says nothing of those below it
+# A group heading that says nothing about who is counted below it.
+GROUP = re.compile("(?:居住|经济|健康|身体)(?:情况|状况)?|(?:特殊|重点)(?:群体|人群|人员)")
 TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
 
 
@@ -107,8 +106,8 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
     while text:
         word = next((candidate for candidate in (*vocabulary, *_AGE_WORDS) if text.startswith(candidate)), "")
         if age_range := _parse_age_range(text):
-            measure = measure.combine_with(Measure((age_range[0],)))
-            length = age_range[1]
+            age_condition, length = age_range
+            measure = measure.combine_with(Measure((age_condition,)))
         elif word in _AGE_WORDS:
             age_words.append(word)
             length = len(word)
@@ -165,7 +164,9 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     meanings = re.findall(
         rf"{re.escape(name)}[人数量”\"栏]{{0,3}}:?(?:是?指的?是?|(?=不含|不包括|仅|只))([^。;\n]+)", text
     )
-    return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings] if len(name) > 1 else []
+    if len(name) <= 1:
+        return []
+    return [re.sub("^[仅只](?:统计|填报?|包括|含|限)?", "", meaning) for meaning in meanings]
 
 
 def mentions_known_group(label: str, vocabulary: Mapping[str, Condition]) -> bool:
@@ -186,16 +187,13 @@ def parse_title_conditions(
 
     # The office that sends a form names itself first, and need not be a place that Mulin knows.
     for candidate in (text, re.sub("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)", "", text)):
-        if (measure := parse_count_table_label(candidate, vocabulary, title=True)) and (measure.conditions or counting):
+        measure = parse_count_table_label(candidate, vocabulary, title=True)
+        if measure and (measure.conditions or counting):
             return measure.conditions
 
-    return (
-        ()
-        if re.fullmatch(
-            "(?:全体|全部|实有|常住)?(?:居民|人口|住户)(?:基本)?(?:信息|情况)?(?:花?名册|登记表|台账)", text
-        )
-        else None
-    )
+    if re.fullmatch("(?:全体|全部|实有|常住)?(?:居民|人口|住户)(?:基本)?(?:信息|情况)?(?:花?名册|登记表|台账)", text):
+        return ()
+    return None
 
 
 def is_value_within_condition(condition: Condition, value: object) -> bool:
@@ -203,7 +201,9 @@ def is_value_within_condition(condition: Condition, value: object) -> bool:
     span = parse_number_range(condition.values[0])
     if span is None or not isinstance(value, int):
         return value in condition.values
-    return (span[0] or 0) <= value and (span[1] is None or value <= span[1])
+
+    low, high = span
+    return (low or 0) <= value and (high is None or value <= high)
 
 
 def find_age_band(age: int, choices: Sequence[str]) -> str | None:
@@ -234,4 +234,7 @@ def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measu
         overlaps = condition.key == "age" and high and high != low and high in starts
         return Condition("age", (f"{low}..{int(high) - 1}",)) if overlaps else condition
 
-    return [one and replace(one, conditions=tuple(map(trim_overlapping_band, one.conditions))) for one in measures]
+    return [
+        measure and replace(measure, conditions=tuple(map(trim_overlapping_band, measure.conditions)))
+        for measure in measures
+    ]

@@ -168,12 +168,14 @@ class FormSetup:
 
     def strip_local_values(self) -> FormSetup:
         """Return the setup for other communities: no typed values, places, or "no" for unrecorded status flags."""
-        slots = {
-            key: SlotAssignment(AS_LABELLED)
-            if _LOCAL.search(one.source)
-            else SlotAssignment(one.source.replace(OR_NO, FACT), "", one.codes, one.guessed)
-            for key, one in self.slots.items()
-        }
+        slots = {}
+        for key, assignment in self.slots.items():
+            if _LOCAL.search(assignment.source):
+                slots[key] = SlotAssignment(AS_LABELLED)
+            else:
+                source = assignment.source.replace(OR_NO, FACT)
+                slots[key] = SlotAssignment(source, "", assignment.codes, assignment.guessed)
+
         query = None if _LOCAL.search(self.query or "") else self.query
         others = {name: setup.strip_local_values() for name, setup in self.others.items()}
         return replace(self, slots=slots, query=query, update_rows=False, title="", others=others)

@@ -47,7 +47,8 @@ def find_title_month(title: str, near: date) -> date | None:
         return date(int(parts["year"]), month, 1)
 
     latest_month = shift_month(near, 2)
-    return date(latest_month.year - (month > latest_month.month), month, 1)
+    year = latest_month.year - 1 if month > latest_month.month else latest_month.year
+    return date(year, month, 1)
 
 
 def move_title_to_month(title: str, month: date) -> str:

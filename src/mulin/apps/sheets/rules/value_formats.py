@@ -81,13 +81,8 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     >>> find_matching_choice(Word("孙"), ["01-户主", "99-其他"]) is None
     True
     """
-    words = [
-        _normalize_text(wanted_word)
-        for wanted_word in (
-            word.label,
-            *(wanted_word for wanted_word in word.spellings if not _NARROWER.fullmatch(wanted_word)),
-        )
-    ]
+    spellings = [spelling for spelling in word.spellings if not _NARROWER.fullmatch(spelling)]
+    words = [_normalize_text(spelling) for spelling in (word.label, *spellings)]
     entries = {choice: strip_choice_code(choice) for choice in choices}
 
     # Exact label first, then other spellings, then a loose match. An ambiguous level gives no match at all.
@@ -107,8 +102,10 @@ def has_code_in_example_row(slot: Slot) -> bool:
 
 
 def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
-    if word.label in assignment.codes and (code := assignment.codes[word.label]) in (*(slot.choices or [code]), ""):
-        return FormattedValue(code or None, word.label)
+    if word.label in assignment.codes:
+        code = assignment.codes[word.label]
+        if not slot.choices or code in (*slot.choices, ""):
+            return FormattedValue(code or None, word.label)
 
     example = str(slot.column.example or "") if slot.column else ""
     if slot.choices or has_code_in_example_row(slot):
@@ -116,13 +113,15 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
         is_plain_label = choice == word.label and not (slot.column and choice in slot.column.codes)
         return FormattedValue(choice) if is_plain_label else FormattedValue(choice, word.label, asks=True)
 
-    said = [*_QUOTED_INSTRUCTION.findall(f"{slot.hint} {notes}"), *([example] if example else [])]
-    return FormattedValue(
-        next(
-            (one for one in said if one in word.spellings and not _NARROWER.fullmatch(one) and word.label not in said),
-            word.label,
-        )
-    )
+    # Use the spelling that the form's instructions or its example use, unless they use the roll's own.
+    printed_words = _QUOTED_INSTRUCTION.findall(f"{slot.hint} {notes}")
+    if example:
+        printed_words.append(example)
+    if word.label in printed_words:
+        return FormattedValue(word.label)
+
+    spellings = (printed for printed in printed_words if printed in word.spellings and not _NARROWER.fullmatch(printed))
+    return FormattedValue(next(spellings, word.label))
 
 
 def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value: bool) -> FormattedValue:
@@ -137,9 +136,8 @@ def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignmen
         return FormattedValue("、".join(word.label for word in words) or None)
 
     if slot.blank and slot.blank.kind == "boxes":
-        return FormattedValue(
-            [choice for word in words if (choice := find_matching_choice(word, slot.choices))] or None
-        )
+        ticked_choices = [choice for word in words if (choice := find_matching_choice(word, slot.choices))]
+        return FormattedValue(ticked_choices or None)
 
     fitting_words = [word for word in words if find_matching_choice(word, slot.choices)] or list(words)
     if not fitting_words:
@@ -171,7 +169,9 @@ def format_value_for_form_field(
 
 def parse_typed_cell_value(text: str) -> str | Decimal | None:
     """Parse typed text as a number, so that sums include it; texts like 007 and 1940.10 stay texts."""
-    return Decimal(text) if _NUMBER.fullmatch(text) else text or None
+    if _NUMBER.fullmatch(text):
+        return Decimal(text)
+    return text or None
 
 
 def matches_masked_text(masked: str, whole: str) -> bool:
@@ -180,7 +180,9 @@ def matches_masked_text(masked: str, whole: str) -> bool:
     >>> matches_masked_text("990101********0248", "990101194607010248"), matches_masked_text("顾*珍", "顾秀英")
     (True, False)
     """
-    first, *middle, last = re.split(r"[*×]+|x{2,}", _normalize_text(masked) + "*" * (not is_masked(masked)))
+    # A text without a mask is treated as a prefix.
+    pattern = _normalize_text(masked) if is_masked(masked) else _normalize_text(masked) + "*"
+    first, *middle, last = re.split(r"[*×]+|x{2,}", pattern)
     text = _normalize_text(whole)
     return text.startswith(first) and text.endswith(last) and all(part in text for part in middle)
 
@@ -199,15 +201,23 @@ def is_masked(text: str) -> bool:
     return re.search(r"[*×]|x{2,}", _normalize_text(text)) is not None
 
 
+def _matches_date(text: str, day: date) -> bool:
+    """Return whether a text names a day, or only its month or year."""
+    match = _DAY.match(_normalize_text(text))
+    if match is None:
+        return False
+
+    parts = zip(match.groups(), (day.year, day.month, day.day), strict=True)
+    return all(written_part is None or int(written_part) == day_part for written_part, day_part in parts)
+
+
 def matches_resident_roll_value(theirs: object, ours: object, key: str = "") -> bool:
     """Return whether a pre-filled cell means the same as the roll's value, however it is spelt."""
     if isinstance(ours, bool):
         return strip_choice_code(str(theirs)) in (YES if ours else NO)
 
     if isinstance(ours, date):
-        found = _DAY.match(_normalize_text(str(theirs)))
-        parts = zip(found.groups(), (ours.year, ours.month, ours.day), strict=True) if found else None
-        return parts is not None and all(part is None or int(part) == own for part, own in parts)
+        return _matches_date(str(theirs), ours)
 
     their_text = _normalize_text(str(theirs))
     our_text = _normalize_text(str(ours))
@@ -229,10 +239,16 @@ def is_same_address(theirs: str, ours: str) -> bool:
     >>> is_same_address("3-301", "桂花新村3幢301"), is_same_address("北院3栋301室", "桂花新村3幢301")
     (True, False)
     """
-    one, other = (re.findall(r"\d+", normalize_input(text)) for text in (theirs, ours))
-    shorter = min(len(one), len(other))
-    first, second = (re.split(r"\d", _normalize_text(text))[0] for text in (theirs, ours))
-    if not shorter:
+    their_numbers = re.findall(r"\d+", normalize_input(theirs))
+    our_numbers = re.findall(r"\d+", normalize_input(ours))
+    common_count = min(len(their_numbers), len(our_numbers))
+    if not common_count:
         return _normalize_text(theirs) == _normalize_text(ours)
-    same_compound = first.endswith(second) or second.endswith(first)
-    return (shorter > 1 or len(one) == len(other)) and one[-shorter:] == other[-shorter:] and same_compound
+
+    has_enough_numbers = common_count > 1 or len(their_numbers) == len(our_numbers)
+    has_same_numbers = their_numbers[-common_count:] == our_numbers[-common_count:]
+
+    their_compound = re.split(r"\d", _normalize_text(theirs))[0]
+    our_compound = re.split(r"\d", _normalize_text(ours))[0]
+    is_same_compound = their_compound.endswith(our_compound) or our_compound.endswith(their_compound)
+    return has_enough_numbers and has_same_numbers and is_same_compound

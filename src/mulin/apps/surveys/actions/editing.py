@@ -132,12 +132,11 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
         ):
             raise Refusal(_("调查开始后只能更正少量错别字。如需修改题意，请新建问卷。"))
 
-        new_question = replace(old_question, label=label)
-        new_question = (
-            replace(new_question, ends=tuple(options))
-            if old_question.ends
-            else replace(new_question, options=tuple(options))
-        )
+        if old_question.ends:
+            new_question = replace(old_question, label=label, ends=tuple(options))
+        else:
+            new_question = replace(old_question, label=label, options=tuple(options))
+
         survey.wording += 1
         survey.save(update_fields=["wording"])
         save_survey_questions(

@@ -150,9 +150,9 @@ def remove_survey_question(*, number: str, question: str, by: Viewer) -> Survey:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
-        save_survey_questions(
-            survey, [one for one in survey_queries.list_survey_questions(survey) if question not in {one.key, one.when}]
-        )
+
+        questions = survey_queries.list_survey_questions(survey)
+        save_survey_questions(survey, [other for other in questions if question not in {other.key, other.when}])
     return survey
 
 
@@ -280,9 +280,8 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
         survey.state = Survey.State.PUBLISHED
         survey.published_at = now
         survey.save(update_fields=["results", "state", "published_at"])
-        writer.add_entry(
-            survey.thread, "survey_published", {"n": results["n"], "digest": compute_text_sha256(survey.results)}
-        )
+        payload = {"n": results["n"], "digest": compute_text_sha256(survey.results)}
+        writer.add_entry(survey.thread, "survey_published", payload)
         writer.update_thread(survey.thread, state=survey.state)
 
     return survey

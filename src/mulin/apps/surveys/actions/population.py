@@ -43,16 +43,21 @@ def set_population_figures(
         if not parts:
             continue
 
-        count = parse_natural_number(parts[2]) if len(parts) == FIELDS_PER_LINE else None
-        if count is None or parts[0].upper() not in path_by_code or parts[1] not in {*age_groups, HOUSEHOLDS}:
-            raise Refusal(_("第 %(n)s 行格式有误：%(line)s") % {"n": line_number, "line": line.strip()[:40]})
+        message = _("第 %(n)s 行格式有误：%(line)s") % {"n": line_number, "line": line.strip()[:40]}
+        if len(parts) != FIELDS_PER_LINE:
+            raise Refusal(message)
 
-        path = path_by_code[parts[0].upper()]
-        is_households = parts[1] == HOUSEHOLDS
-        figures[path, parts[1]] = PopulationFigure(
+        community_code, group, count_text = parts
+        count = parse_natural_number(count_text)
+        if count is None or community_code.upper() not in path_by_code or group not in {*age_groups, HOUSEHOLDS}:
+            raise Refusal(message)
+
+        path = path_by_code[community_code.upper()]
+        is_households = group == HOUSEHOLDS
+        figures[path, group] = PopulationFigure(
             place_path=path,
             counting=CountingUnit.HOUSEHOLD if is_households else CountingUnit.PERSON,
-            age="" if is_households else parts[1],
+            age="" if is_households else group,
             count=count,
             starts_on=starts_on,
             source=source.strip(),

@@ -95,19 +95,22 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
 
         code = sealed_day.code if sealed_day else ""
         drawn_by_stratum = sample.draw(frame, sizes, f"{survey.seed}\n{code}")
-        homes = sampling_frame.get_households_by_uuid([home for chosen in drawn_by_stratum.values() for home in chosen])
-        invitations = [
-            Invitation(
-                survey=survey,
-                household_id=homes[home][0],
-                place_path=homes[home][1],
-                stratum=stratum,
-                order=order,
-                **_generate_invitation_salt_and_mac(),
-            )
-            for stratum, chosen in sorted(drawn_by_stratum.items())
-            for order, home in enumerate(chosen, 1)
-        ]
+        drawn_uuids = [uuid for stratum_uuids in drawn_by_stratum.values() for uuid in stratum_uuids]
+        households_by_uuid = sampling_frame.get_households_by_uuid(drawn_uuids)
+
+        invitations = []
+        for stratum, stratum_uuids in sorted(drawn_by_stratum.items()):
+            for order, household_uuid in enumerate(stratum_uuids, 1):
+                household_id, place_path = households_by_uuid[household_uuid]
+                invitation = Invitation(
+                    survey=survey,
+                    household_id=household_id,
+                    place_path=place_path,
+                    stratum=stratum,
+                    order=order,
+                    **_generate_invitation_salt_and_mac(),
+                )
+                invitations.append(invitation)
         Invitation.objects.bulk_create(invitations, batch_size=500)
 
         survey.frame = canon.to_canonical_json({stratum: len(households) for stratum, households in frame.items()})
@@ -133,12 +136,8 @@ def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
 
 def _generate_invitation_salt_and_mac() -> dict[str, str]:
     salt = secrets.token_hex(16)
-    return {
-        "salt": salt,
-        "code_mac": codes.compute_code_mac(
-            codes.derive_invitation_code(salt, settings.SECRET_KEY), settings.SECRET_KEY
-        ),
-    }
+    code = codes.derive_invitation_code(salt, settings.SECRET_KEY)
+    return {"salt": salt, "code_mac": codes.compute_code_mac(code, settings.SECRET_KEY)}
 
 
 def issue_walk_in_survey_code(*, number: str, place: Place, by: Viewer) -> tuple[Invitation, str]:

@@ -63,11 +63,8 @@ def _submit_comment_as_voice(request: Request, row: SurveyWords, form: forms.For
 
 def _get_comment_or_404(request: Request, comments: QuerySet[SurveyWords]) -> SurveyWords:
     comment_id = request.POST.get("words") or request.GET.get("words", "")
-    comment = (
-        comments.filter(pk=int(comment_id)).first()
-        if comment_id.isascii() and comment_id.isdecimal() and len(comment_id) < 18
-        else None
-    )
+    is_valid_id = comment_id.isascii() and comment_id.isdecimal() and len(comment_id) < 18
+    comment = comments.filter(pk=int(comment_id)).first() if is_valid_id else None
     if comment is None:
         raise Http404
     return comment

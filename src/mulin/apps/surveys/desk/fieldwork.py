@@ -67,11 +67,11 @@ class PrintBatchForm(PrintSizeForm):
 
     def __init__(self, *form_args: Any, households: int) -> None:
         super().__init__(*form_args)
-        spans = (
-            (first, min(first + PRINT_BATCH_SIZE - 1, households))
-            for first in range(1, households + 1, PRINT_BATCH_SIZE)
-        )
-        choices = [(n, _("第 %(first)s–%(last)s 户") % {"first": a, "last": b}) for n, (a, b) in enumerate(spans, 1)]
+
+        choices = []
+        for number, first in enumerate(range(1, households + 1, PRINT_BATCH_SIZE), 1):
+            last = min(first + PRINT_BATCH_SIZE - 1, households)
+            choices.append((number, _("第 %(first)s–%(last)s 户") % {"first": first, "last": last}))
         self.fields["page"].widget = forms.Select(choices=choices)
 
 
@@ -94,12 +94,15 @@ def _list_handout_communities(viewer: Viewer, survey: Survey) -> list[Place]:
     )
 
 
-def _print_questionnaires(request: Request, one: Survey, rows: Sequence[Invitation], form: forms.Form) -> HttpResponse:
-    unanswered = [invitation for invitation in rows if invitation.outcome != ANSWERED]
+def _print_questionnaires(
+    request: Request, survey: Survey, invitations: Sequence[Invitation], form: forms.Form
+) -> HttpResponse:
+    unanswered = [invitation for invitation in invitations if invitation.outcome != ANSWERED]
     require(unanswered, str(_("这些住户的问卷均已回收，无需打印。")))
     require(len(unanswered) <= MAX_PRINT_RUN, _("一次最多打印 %(n)s 份。") % {"n": MAX_PRINT_RUN})
+
     is_large = form.cleaned_data["paper"] == "large"
-    return render_questionnaires_pdf(request, one, unanswered, large=is_large, today=to_local_date(timezone.now()))
+    return render_questionnaires_pdf(request, survey, unanswered, large=is_large, today=to_local_date(timezone.now()))
 
 
 def _record_visit(request: Request, invitations: QuerySet[Invitation]) -> HttpResponse:
@@ -120,9 +123,9 @@ def _record_visit(request: Request, invitations: QuerySet[Invitation]) -> HttpRe
 
 
 def _build_visit_outcome_button_column(path: str, outcome: str) -> Column:
-    def build_outcome_button(row: Invitation) -> Cell:
-        url = f"{path}?household={row.uuid}&result={outcome}"
-        return Cell() if row.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=url)
+    def build_outcome_button(invitation: Invitation) -> Cell:
+        url = f"{path}?household={invitation.uuid}&result={outcome}"
+        return Cell() if invitation.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=url)
 
     return Column(_("记为%(outcome)s") % {"outcome": OUTCOMES[outcome]}, build_outcome_button)
 
@@ -138,9 +141,13 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
     if request.method == "POST" and not get_requested_action(request):
         return _record_visit(request, invitations)
 
-    def build_door_cell(row: Invitation) -> Cell:
-        door = row.household.door.title if row.household and row.household.door else row.place_path
-        return Cell(door, note=get_community_title(row.place_path) if len(places) > 1 else "")
+    def build_door_cell(invitation: Invitation) -> Cell:
+        door = (
+            invitation.household.door.title
+            if invitation.household and invitation.household.door
+            else invitation.place_path
+        )
+        return Cell(door, note=get_community_title(invitation.place_path) if len(places) > 1 else "")
 
     def build_print_action(ticked: list[Invitation]) -> Action:
         return Action(_("打印问卷"), partial(_print_questionnaires, request, survey, ticked), PrintSizeForm, success="")
@@ -189,22 +196,19 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
     places = _list_handout_communities(viewer, survey)
 
     def print_batch(form: forms.Form) -> HttpResponse:
-        return _print_questionnaires(
-            request, survey, list(Paginator(invitations, PRINT_BATCH_SIZE).get_page(form.cleaned_data["page"])), form
-        )
+        batch = Paginator(invitations, PRINT_BATCH_SIZE).get_page(form.cleaned_data["page"])
+        return _print_questionnaires(request, survey, list(batch), form)
 
     def print_copies(form: forms.Form) -> HttpResponse:
         place = next((place for place in places if place.path == form.cleaned_data["place"]), None)
         if place is None:
             raise Http404
 
-        copies = range(form.cleaned_data["copies"] or 1)
-        return _print_questionnaires(
-            request,
-            survey,
-            [sampling.issue_walk_in_survey_code(number=number, place=place, by=viewer)[0] for _n in copies],
-            form,
-        )
+        new_invitations = []
+        for _copy in range(form.cleaned_data["copies"] or 1):
+            invitation, _code = sampling.issue_walk_in_survey_code(number=number, place=place, by=viewer)
+            new_invitations.append(invitation)
+        return _print_questionnaires(request, survey, new_invitations, form)
 
     if (request.POST.get("what") or request.GET.get("what")) == "counter":
         note = _("供窗口或恳谈会使用，每份有单独的问卷码。答卷另行统计，不计入正式结果。")

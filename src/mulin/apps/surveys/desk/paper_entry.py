@@ -28,9 +28,11 @@ ROWS = 30
 STACK_RESUME_WINDOW = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
 
 
-def find_recent_questionnaire_batch(viewer: Viewer, one: Survey) -> uuid.UUID | None:
+def find_recent_questionnaire_batch(viewer: Viewer, survey: Survey) -> uuid.UUID | None:
     """Return the id of the stack of paper questionnaires that the viewer was recently entering, or None."""
-    last_answer = survey_queries.find_latest_paper_batch_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
+    last_answer = survey_queries.find_latest_paper_batch_answer(
+        viewer, survey, since=timezone.now() - STACK_RESUME_WINDOW
+    )
     return last_answer.stack if last_answer else None
 
 
@@ -42,11 +44,9 @@ def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse 
 
     viewer = request.viewer
     survey = get_staff_survey_or_404(request, number)
-    at = reverse(
-        "surveys:stack",
-        kwargs={"number": number, "stack": find_recent_questionnaire_batch(viewer, survey) or uuid.uuid4()},
-    )
-    return redirect(f"{at}#{code}")
+    stack = find_recent_questionnaire_batch(viewer, survey) or uuid.uuid4()
+    url = reverse("surveys:stack", kwargs={"number": number, "stack": stack})
+    return redirect(f"{url}#{code}")
 
 
 @declare_page_access(verb="voice.record", post=True)

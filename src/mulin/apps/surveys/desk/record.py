@@ -36,8 +36,8 @@ def get_staff_survey_or_404(request: Request, number: str, purpose: str = "desk"
     )
 
 
-def build_survey_link(one: Survey) -> Link:
+def build_survey_link(survey: Survey) -> Link:
     """Return the link to a survey's staff page."""
     return Link(
-        translate_stored_text(one.title, NAMES.translate_name), reverse("surveys:desk", args=[one.thread.number])
+        translate_stored_text(survey.title, NAMES.translate_name), reverse("surveys:desk", args=[survey.thread.number])
     )

@@ -85,8 +85,8 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
     now = timezone.now()
     can_draw = not survey.frame_counts and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
 
-    def run_sampling(how: Callable[..., int], _form: object) -> str:
-        drawn_count = how(number=number, by=by, now=now)
+    def run_sampling(draw_sample: Callable[..., int], _form: object) -> str:
+        drawn_count = draw_sample(number=number, by=by, now=now)
         messages.success(request, ngettext("已抽取 %(n)s 户。", "已抽取 %(n)s 户。", drawn_count) % {"n": drawn_count})
         return reverse("surveys:doors", args=[number])
 
@@ -147,10 +147,13 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
         },
         default_post=request.POST.get("what") or ("announce" if "seed" in request.POST else "figures"),
     )
-    drawn = Link(_("查看样本户"), reverse("surveys:doors", args=[number]))
-    return serve_record(
-        request, record, actions, next_step=drawn if survey.frame_counts else "draw" if survey.seed else "announce"
-    )
+
+    next_step: str | Link
+    if survey.frame_counts:
+        next_step = Link(_("查看样本户"), reverse("surveys:doors", args=[number]))
+    else:
+        next_step = "draw" if survey.seed else "announce"
+    return serve_record(request, record, actions, next_step=next_step)
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION)

@@ -113,26 +113,26 @@ def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str
     }
 
 
-def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
+def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
     """Build all actions of a survey's page; the caller has checked that the viewer runs the survey."""
-    number = one.thread.number
+    number = survey.thread.number
     by = request.viewer
     now = timezone.now()
-    too_few = one.state != Survey.State.DRAFT and survey_queries.count_survey_responses(one).too_few
-    is_closed = one.state == Survey.State.CLOSED
-    can_reopen = bool(survey_queries.find_reopen_deadline(one, now))
+    too_few = survey.state != Survey.State.DRAFT and survey_queries.count_survey_responses(survey).too_few
+    is_closed = survey.state == Survey.State.CLOSED
+    can_reopen = bool(survey_queries.find_reopen_deadline(survey, now))
 
     def finalize_closing(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)
         return reverse("surveys:preview", args=[number])
 
     return {
-        **_build_question_actions(request, one),
-        **_build_survey_settings_actions(request, one),
+        **_build_question_actions(request, survey),
+        **_build_survey_settings_actions(request, survey),
         "open": Action(
             _("开始调查"),
             lambda _form: lifecycle.open_survey(number=number, by=by, now=now),
-            offered=one.state == Survey.State.DRAFT and bool(survey_queries.list_survey_questions(one)),
+            offered=survey.state == Survey.State.DRAFT and bool(survey_queries.list_survey_questions(survey)),
             note=_("开始后问卷对外公开，不能撤回；题目不能再改，只能更正错别字。"),
             success=_("调查已开始。"),
             icon="send",
@@ -140,7 +140,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
         "close": Action(
             _("结束回收"),
             lambda _form: lifecycle.close_survey(number=number, by=by, now=now),
-            offered=one.state == Survey.State.OPEN,
+            offered=survey.state == Survey.State.OPEN,
             note=_("结束后不能再作答。十分钟内可撤销；之后问卷码作废，答卷与住户不再关联。"),
             paper=_("各社区的纸质问卷"),
             success=_("已结束回收。"),

@@ -64,9 +64,8 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
     def create_draft_survey(form: SurveyPlanForm) -> str:
         values = dict(form.cleaned_data)
         key = values.pop("key")
-        return build_survey_link(
-            lifecycle.create_survey(plan=SurveyPlan(**values), by=viewer, now=timezone.now(), key=key)
-        ).href
+        survey = lifecycle.create_survey(plan=SurveyPlan(**values), by=viewer, now=timezone.now(), key=key)
+        return build_survey_link(survey).href
 
     actions = {}
     if any(grant.verb == RUN_SURVEY_PERMISSION and grant.path.count("/") <= 1 for grant in viewer.grants):
@@ -140,14 +139,12 @@ def _summarize_responses(survey: Survey) -> dict[str, Any]:
     answers_by_age = survey_queries.count_answers_by_age(survey)
     population = sum(population_by_age.values())
     answer_count = sum(answers_by_age.values())
-    ages = [
-        (
-            rules.format_age_group(age),
-            answers_by_age.get(age, 0),
-            answer_count * population_by_age.get(age, 0) // population if population else None,
-        )
-        for age in rules.list_age_groups(survey.youngest, survey.oldest)
-    ]
+
+    ages = []
+    for age in rules.list_age_groups(survey.youngest, survey.oldest):
+        expected_count = answer_count * population_by_age.get(age, 0) // population if population else None
+        ages.append((rules.format_age_group(age), answers_by_age.get(age, 0), expected_count))
+
     strata = [
         row | {"label": sampling_frame.format_stratum_label(row["stratum"], place_titles)}
         for row in survey_queries.count_outcomes_by_stratum(survey)
@@ -185,11 +182,16 @@ def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str,
         (_("结束回收"), format_short_date(survey.closes_on), is_over),
         (_("公布结果"), "", survey.state == Survey.State.PUBLISHED),
     ]
-    now = next((place for place, (_name, _note, done) in enumerate(steps) if not done), len(steps))
-    return [
-        (name, note, "done" if done else "now" if place == now else "todo")
-        for place, (name, note, done) in enumerate(steps)
-    ]
+
+    marked_steps = []
+    open_status = "now"  # only the first step that is not done is the current one
+    for name, note, is_done in steps:
+        if is_done:
+            marked_steps.append((name, note, "done"))
+        else:
+            marked_steps.append((name, note, open_status))
+            open_status = "todo"
+    return marked_steps
 
 
 def _build_survey_timeline(survey: Survey) -> list[TimelineItem]:
@@ -208,7 +210,7 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
     def build_context() -> dict[str, Any]:
         questions = survey_queries.list_localized_questions(survey)
         is_draft = survey.state == Survey.State.DRAFT
-        return {
+        context = {
             "survey": survey,
             "state": STATES[survey.state],
             "steps": _list_progress_steps(survey, len(questions)),
@@ -221,12 +223,11 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
             "back_until": survey_queries.find_reopen_deadline(survey, timezone.now()),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
-            **(
-                {}
-                if is_draft
-                else {"counts": survey_queries.count_survey_responses(survey), **_summarize_responses(survey)}
-            ),
         }
+        if not is_draft:
+            context["counts"] = survey_queries.count_survey_responses(survey)
+            context |= _summarize_responses(survey)
+        return context
 
     return Record(
         title=link.label,
@@ -259,6 +260,12 @@ def _build_survey_links(survey: Survey, *, runs: bool) -> dict[str, Link]:
     }
 
 
+def _choose_next_step_of_draft(survey: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
+    if not actions["open"].offered:
+        return "add"
+    return "open" if survey.frame_counts else links["sample"]
+
+
 def _choose_next_step(survey: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
     """Choose a survey page's primary button; a running survey shows the one for entering paper forms instead."""
     if survey.state == Survey.State.PUBLISHED:
@@ -266,7 +273,7 @@ def _choose_next_step(survey: Survey, actions: dict[str, Action], links: dict[st
     if not actions:
         return ""
     if survey.state == Survey.State.DRAFT:
-        return "add" if not actions["open"].offered else "open" if survey.frame_counts else links["sample"]
+        return _choose_next_step_of_draft(survey, actions, links)
     if survey.state == Survey.State.OPEN:
         return "close" if survey.closes_on < to_local_date(timezone.now()) else ""
     if actions["publish"].offered:
@@ -306,13 +313,16 @@ def edit_survey(request: Request, number: str) -> HttpResponse:
     survey = get_staff_survey_or_404(request, number)
     gate.require_permission(request.viewer, RUN_SURVEY_PERMISSION, survey)
     question = request.POST.get("question") or request.GET.get("question")
-    name = "edit" if survey.state == Survey.State.DRAFT else "wording" if question else "extend"
-    action = build_survey_actions(request, survey)[name]
-    return (
-        serve_action(request, _build_survey_staff_page(request, survey), action)
-        if action.offered
-        else redirect(build_survey_link(survey).href)
-    )
+    action_name = "extend"
+    if survey.state == Survey.State.DRAFT:
+        action_name = "edit"
+    elif question:
+        action_name = "wording"
+
+    action = build_survey_actions(request, survey)[action_name]
+    if not action.offered:
+        return redirect(build_survey_link(survey).href)
+    return serve_action(request, _build_survey_staff_page(request, survey), action)
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION)

@@ -24,10 +24,13 @@ def build_results_csv_rows(survey: Survey) -> Iterator[list[str]]:
     """Yield the header, then one row per option of each question, overall and by age group and community."""
     yield list(CSV_HEADERS)
     results = survey.published_results
-    for part, name in (("sample", "questions"), ("others", "others")):
-        for plain in results.get(name, []) if part == "sample" or results["apart"] > 0 else []:
-            for one in plain.get("statements", [plain]):
-                yield from ([part, one["key"], *map(str, row)] for row in _build_question_csv_rows(one))
+    for part, results_key in (("sample", "questions"), ("others", "others")):
+        if part == "others" and results["apart"] <= 0:
+            continue
+        for question_result in results.get(results_key, []):
+            # An agreement question has a result of its own for each statement.
+            for tabulated in question_result.get("statements", [question_result]):
+                yield from ([part, tabulated["key"], *map(str, row)] for row in _build_question_csv_rows(tabulated))
 
 
 def _build_question_csv_rows(tabulated: dict[str, Any]) -> Iterator[list[Any]]:
@@ -82,13 +85,8 @@ def format_results_codebook(survey: Survey) -> str:
         among = format_condition_options(question_by_key[question.when], question.among) if question.when else ""
         condition = _("%(question)s 选%(among)s时作答") % {"question": question.when, "among": among} if among else ""
         lines.append(f"## {question.key} {question.label}")
-        lines.append(
-            " · ".join(
-                filter(
-                    None, [kinds[question.kind], question.span if question.kind == SCALE else question.unit, condition]
-                )
-            )
-        )
+        measure = question.span if question.kind == SCALE else question.unit
+        lines.append(" · ".join(filter(None, [kinds[question.kind], measure, condition])))
         lines += [f"- {number} = {option}" for number, option in enumerate(question.offered, 1)]
         lines.append("")
 

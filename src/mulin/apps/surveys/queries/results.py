@@ -133,7 +133,7 @@ def _build_cross_tables(
     table_names = {"age": _("按年龄"), "place": _("按社区")}
     cross_tables = []
     for key, table in sorted(tabulated.get("by", {}).items()):
-        lines = [pair for pair in zip(table["labels"], table["cells"], strict=True) if max(pair[1]) > 0]
+        lines = [(label, cells) for label, cells in zip(table["labels"], table["cells"], strict=True) if max(cells) > 0]
         columns = [
             column for column in range(len(table["groups"])) if any(cells[column] > 0 for _label, cells in lines)
         ]
@@ -146,16 +146,12 @@ def _build_cross_tables(
             group_label = rules.format_age_group(group) if key == "age" else place_titles.get(group, group)
             heads.append((_("人数较少的组合并") if group == MERGED_GROUP else group_label, table["n"][column]))
 
-        rows = [
-            (
-                _format_option_label(label, question),
-                [
-                    (None if cells[column] < 0 else round_permille_to_percent(cells[column]), head)
-                    for column, (head, _n) in zip(columns, heads, strict=True)
-                ],
-            )
-            for label, cells in lines
-        ]
+        rows = []
+        for label, cells in lines:
+            percents = [None if cells[column] < 0 else round_permille_to_percent(cells[column]) for column in columns]
+            row_cells = [(percent, head) for percent, (head, _count) in zip(percents, heads, strict=True)]
+            rows.append((_format_option_label(label, question), row_cells))
+
         has_omissions = len(lines) < len(table["cells"]) or len(columns) < len(table["groups"])
         cross_tables.append(CrossTable(table_names[key], heads, rows, less=has_omissions))
 
@@ -164,33 +160,36 @@ def _build_cross_tables(
 
 def _format_agreement_percentages(tabulated: dict[str, Any]) -> str:
     """Format the shares who agree, disagree or are unsure about a survey statement, omitting suppressed ones."""
-    said = [
-        f"{label} {round_permille_to_percent(row['permille'])}%"
-        + (_("（%(doubt)s）") % {"doubt": describe_margin_of_error(row)} if describe_margin_of_error(row) else "")
-        for label, row in zip(agreement.list_agreement_labels(), tabulated["rows"], strict=False)
-        if row["count"] > 0
-    ]
-    return " · ".join(said)
+    shares = []
+    for label, row in zip(agreement.list_agreement_labels(), tabulated["rows"], strict=False):
+        if row["count"] > 0:
+            share = f"{label} {round_permille_to_percent(row['permille'])}%"
+            if margin := describe_margin_of_error(row):
+                share += _("（%(doubt)s）") % {"doubt": margin}
+            shares.append(share)
+    return " · ".join(shares)
 
 
 def _group_statements_by_agreement_level(
     tabulated: dict[str, Any], question: Question
 ) -> list[tuple[str, list[tuple[str, str]]]]:
     statements = list(zip(question.options, tabulated.get("statements", ()), strict=False))
-    found = [
-        (heading, [(text, _format_agreement_percentages(one)) for text, one in statements if one["verdict"] == verdict])
-        for verdict, heading in agreement.get_agreement_level_headings().items()
-    ]
-    return [(heading, those) for heading, those in found if those]
+
+    groups = []
+    for verdict, heading in agreement.get_agreement_level_headings().items():
+        lines = [
+            (text, _format_agreement_percentages(statement))
+            for text, statement in statements
+            if statement["verdict"] == verdict
+        ]
+        if lines:
+            groups.append((heading, lines))
+    return groups
 
 
 def _build_budget_priorities(tabulated: dict[str, Any], question: Question) -> BudgetResult:
-    return priorities.build_budget_result(
-        question.label,
-        question.options,
-        budget_results.parse_budget_outcome(question, tabulated["budget"]),
-        question.unit,
-    )
+    outcome = budget_results.parse_budget_outcome(question, tabulated["budget"])
+    return priorities.build_budget_result(question.label, question.options, outcome, question.unit)
 
 
 def list_survey_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
@@ -223,31 +222,18 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
         answer_count = tabulated["n"] if tabulated["n"] >= 0 else None
         lines = [_build_option_result(row, question) for row in tabulated["rows"]]
         if "budget" in tabulated:
+            note = budget_results.describe_budget_rule(question)
+            budget_result = _build_budget_priorities(tabulated, question)
             question_results.append(
-                QuestionResult(
-                    number,
-                    question.label,
-                    budget_results.describe_budget_rule(question),
-                    answer_count,
-                    [],
-                    [],
-                    first=_build_budget_priorities(tabulated, question),
-                )
+                QuestionResult(number, question.label, note, answer_count, lines=[], crosses=[], first=budget_result)
             )
             continue
 
         note = question.span if question.kind == SCALE else notes.get(question.kind, "")
         crosses = _build_cross_tables(tabulated, place_titles, question)
+        verdicts = _group_statements_by_agreement_level(tabulated, question)
         question_results.append(
-            QuestionResult(
-                number,
-                question.label,
-                note,
-                answer_count,
-                lines,
-                crosses,
-                verdicts=_group_statements_by_agreement_level(tabulated, question),
-            )
+            QuestionResult(number, question.label, note, answer_count, lines, crosses, verdicts=verdicts)
         )
 
     return question_results

@@ -32,9 +32,8 @@ def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     frame: dict[str, list[str]] = defaultdict(list)
     for household_uuid, door_path in households.order_by("pk").values_list("uuid", "door__path"):
         estate_path = "/".join(door_path.split("/")[:3]) + "/"
-        frame[f"{get_community_path(door_path)}|{kind_by_estate.get(estate_path, OTHER_DWELLING)}"].append(
-            str(household_uuid)
-        )
+        stratum = f"{get_community_path(door_path)}|{kind_by_estate.get(estate_path, OTHER_DWELLING)}"
+        frame[stratum].append(str(household_uuid))
 
     return dict(frame)
 

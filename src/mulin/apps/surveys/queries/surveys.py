@@ -101,11 +101,9 @@ def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
 def _count_invitations_by_outcome(survey: Survey, *fields: str) -> list[dict[str, Any]]:
     outcome_counts = {str(outcome): Count("pk", filter=Q(outcome=outcome)) for outcome in Invitation.Outcome.values}
     invitations = survey.invitations.filter(~Q(stratum="")).order_by(*fields)
-    return (
-        list(invitations.values(*fields).annotate(asked=Count("pk"), **outcome_counts))
-        if fields
-        else [invitations.aggregate(asked=Count("pk"), **outcome_counts)]
-    )
+    if fields:
+        return list(invitations.values(*fields).annotate(asked=Count("pk"), **outcome_counts))
+    return [invitations.aggregate(asked=Count("pk"), **outcome_counts)]
 
 
 def count_survey_responses(survey: Survey) -> ResponseCounts:

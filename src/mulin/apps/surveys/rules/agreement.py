@@ -41,7 +41,9 @@ def classify_agreement(answers: Sequence[int], weights: Sequence[int]) -> str:
     >>> [classify_agreement([1, 2, 3], weights) for weights in ([8, 1, 1], [7, 0, 3], [3, 3, 4], [1, 9, 0])]
     ['shared', 'open', 'divides', 'refused']
     """
-    yes, no = (sum(weight for one, weight in zip(answers, weights, strict=True) if one == side) for side in (1, 2))
+    weighted_answers = list(zip(answers, weights, strict=True))
+    yes = sum(weight for answer, weight in weighted_answers if answer == 1)
+    no = sum(weight for answer, weight in weighted_answers if answer == 2)
     total = sum(weights)
     if NEARLY_ALL.reached(max(yes, no), total):
         return SHARED if yes > no else REFUSED

@@ -68,6 +68,5 @@ def is_typo_correction(was: str, now: str) -> bool:
     False
     """
     matching_blocks = SequenceMatcher(None, was, now, autojunk=False).get_matching_blocks()
-    return bool(now.strip()) and max(len(was), len(now)) - sum(block.size for block in matching_blocks) <= min(
-        MAX_TYPO_CHARACTERS, len(was) // 3
-    )
+    changed_count = max(len(was), len(now)) - sum(block.size for block in matching_blocks)
+    return bool(now.strip()) and changed_count <= min(MAX_TYPO_CHARACTERS, len(was) // 3)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from mulin.apps.surveys.rules import agreement, budget_results
 from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, ONE, RANK, SCALE, Question
@@ -121,13 +121,18 @@ def _hide_revealing_follow_up_results(
         return {"key": tabulated["key"], "kind": tabulated["kind"], "n": -1, "rows": []}
 
     labels = [rows[number - 1]["label"] for number in among]
-    open_tables = {
-        name: table
-        for name, table in tabulated.get("by", {}).items()
-        if (before := condition_result.get("by", {}).get(name))
-        and not any(-1 in before["cells"][before["labels"].index(label)] for label in labels)
-    }
-    return tabulated | ({"by": open_tables} if "by" in tabulated else {})
+    if "by" not in tabulated:
+        return dict(tabulated)
+
+    open_tables = {}
+    for name, table in tabulated["by"].items():
+        condition_table = condition_result.get("by", {}).get(name)
+        if not condition_table:
+            continue
+        condition_rows = (condition_table["cells"][condition_table["labels"].index(label)] for label in labels)
+        if not any(-1 in cells for cells in condition_rows):
+            open_tables[name] = table
+    return tabulated | {"by": open_tables}
 
 
 Option = tuple[str, Callable[[Sequence[int]], bool]]
@@ -163,6 +168,14 @@ def _make_answer_in_range_predicate(low: int, high: int) -> Callable[[Sequence[i
     return lambda values: low <= values[0] <= high
 
 
+class _Band(NamedTuple):
+    """A range of numeric answers, and how many answers lie in it."""
+
+    low: int
+    high: int
+    size: int
+
+
 def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE) -> list[tuple[str, int, int]]:
     """Group numeric answers into bands of a minimum size, about five bands if there are many values.
 
@@ -175,31 +188,34 @@ def group_numbers_into_bands(numbers: Sequence[int], least: int = MIN_CELL_SIZE)
     [('0', 0, 0), ('≥1', 1, 40)]
     """
     tally = sorted(Counter(numbers).items())
-    wanted = max(least, len(numbers) // TARGET_BAND_COUNT) if len(tally) > MAX_UNBANDED_VALUES else least
-    found: list[list[int]] = []  # low, high, how many
-    for number, count in tally:
-        if found and found[-1][2] < wanted:
-            found[-1][1:] = [number, found[-1][2] + count]
-        else:
-            found.append([number, number, count])
+    wanted_size = max(least, len(numbers) // TARGET_BAND_COUNT) if len(tally) > MAX_UNBANDED_VALUES else least
 
-    if len(found) > 1 and found[-1][2] < least:
-        _low, high, count = found.pop()
-        found[-1][1:] = [high, found[-1][2] + count]
-    if len(found) == 1 and len(tally) > 1:
+    bands: list[_Band] = []
+    for number, count in tally:
+        if bands and bands[-1].size < wanted_size:
+            bands[-1] = _Band(bands[-1].low, number, bands[-1].size + count)
+        else:
+            bands.append(_Band(number, number, count))
+
+    if len(bands) > 1 and bands[-1].size < least:
+        small_band = bands.pop()
+        bands[-1] = _Band(bands[-1].low, small_band.high, bands[-1].size + small_band.size)
+    if len(bands) == 1 and len(tally) > 1:
         return []
 
-    last = len(found) - 1
+    last_index = len(bands) - 1
     return [
-        (_format_band_label(low, high, first=not n, last=n == last), low, high)
-        for n, (low, high, _n) in enumerate(found)
+        (_format_band_label(band.low, band.high, first=index == 0, last=index == last_index), band.low, band.high)
+        for index, band in enumerate(bands)
     ]
 
 
 def _format_band_label(low: int, high: int, *, first: bool, last: bool) -> str:
     if low == high:
         return str(low)
-    return f"≤{high}" if first else f"≥{low}" if last else f"{low}-{high}"
+    if first:
+        return f"≤{high}"
+    return f"≥{low}" if last else f"{low}-{high}"
 
 
 def _build_option_percentage_row(
@@ -247,12 +263,11 @@ def tabulate_question(
         return tabulated
 
     if asked.kind == AGREE:
-        return tabulated | {
-            "statements": [
-                _tabulate_agree_disagree_statement(asked, position, answers, weighted=weighted)
-                for position in range(asked.top)
-            ]
-        }
+        statements = [
+            _tabulate_agree_disagree_statement(asked, position, answers, weighted=weighted)
+            for position in range(asked.top)
+        ]
+        return tabulated | {"statements": statements}
 
     if asked.kind == BUDGET:
         return _tabulate_budget_question(asked, answers, deciding=weighted)
@@ -269,11 +284,10 @@ def tabulate_question(
         hidden_flags = sample.cover_list([sum(chosen) for _label, chosen in choices_by_option], MIN_CELL_SIZE)
 
     for (label, chosen), is_hidden in zip(choices_by_option, hidden_flags, strict=True):
-        tabulated["rows"].append(
-            _build_row_with_count_hidden(label)
-            if is_hidden
-            else _build_option_percentage_row(label, answers, chosen, weighted=weighted)
-        )
+        if is_hidden:
+            tabulated["rows"].append(_build_row_with_count_hidden(label))
+        else:
+            tabulated["rows"].append(_build_option_percentage_row(label, answers, chosen, weighted=weighted))
 
     if weighted:
         tabulated["by"] = {
@@ -290,12 +304,17 @@ def _tabulate_agree_disagree_statement(
 ) -> dict[str, Any]:
     """Tabulate one agree/disagree statement as a question of its own, never broken down by group."""
     key = f"{question.key}.{position + 1}"
-    said = [replace(one, values={key: [answer]}) for one in answers if (answer := one.values[question.key][position])]
-    tabulated = tabulate_question(Question(key, ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
-    found = agreement.classify_agreement(
-        [one.values[key][0] for one in said], [one.weight if weighted else 1 for one in said]
-    )
-    return tabulated | {"verdict": found if len(said) >= MIN_CELL_SIZE else agreement.FEW}
+    statement_answers = [
+        replace(answer, values={key: [choice]})
+        for answer in answers
+        if (choice := answer.values[question.key][position])
+    ]
+    tabulated = tabulate_question(Question(key, ONE, "", agreement.ANSWERS), statement_answers, {}, weighted=weighted)
+
+    choices = [answer.values[key][0] for answer in statement_answers]
+    weights = [answer.weight if weighted else 1 for answer in statement_answers]
+    verdict = agreement.classify_agreement(choices, weights)
+    return tabulated | {"verdict": verdict if len(statement_answers) >= MIN_CELL_SIZE else agreement.FEW}
 
 
 def _tabulate_budget_question(
@@ -366,7 +385,8 @@ def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[
     hidden = {column for column, count in enumerate(line) if not _is_count_safe_to_publish(count, sizes[column])}
     candidates = sorted((count, column) for column, count in enumerate(line) if column not in hidden and count > 0)
     while hidden and candidates and _can_derive_hidden_cells(line, sizes, hidden):
-        hidden.add(candidates.pop(0)[1])
+        _count, smallest_column = candidates.pop(0)
+        hidden.add(smallest_column)
     if hidden and _can_derive_hidden_cells(line, sizes, hidden):
         hidden = set(range(len(line)))
     return [column in hidden for column in range(len(line))]
@@ -389,5 +409,6 @@ def merge_small_groups(groups: Sequence[str]) -> list[str]:
     small_groups = {name for name, size in sizes.items() if size < MIN_CELL_SIZE}
     candidates = sorted((size, name) for name, size in sizes.items() if size >= MIN_CELL_SIZE)
     while small_groups and candidates and sum(sizes[name] for name in small_groups) < MIN_CELL_SIZE:
-        small_groups.add(candidates.pop(0)[1])
+        _size, smallest_name = candidates.pop(0)
+        small_groups.add(smallest_name)
     return [MERGED_GROUP if name in small_groups else name for name in groups]
