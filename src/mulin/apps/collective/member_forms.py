@@ -91,7 +91,7 @@ class KeepStakeInHouseholdForm(TokenForm):
 
 
 def _build_payment_choices(payments: Sequence[HouseholdPayment]) -> list[tuple[str, str]]:
-    return [(one.key, f"{one.title} · {board_text.format_yuan(one.fen)}") for one in payments]
+    return [(payment.key, f"{payment.title} · {board_text.format_yuan(payment.fen)}") for payment in payments]
 
 
 class PartlyPaidForm(PayoutPaymentForm):

@@ -19,31 +19,33 @@ from mulin.core.records.models import Money
 
 def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield a story on the latest accounts that each group posted in a time span."""
-    rows = Statement.objects.filter(
+    statements = Statement.objects.filter(
         kind=Statement.Kind.ACCOUNT,
         posted_on__isnull=False,
         books__place_path__startswith=span.path,
         thread__changed_at__gt=span.since,
         thread__changed_at__lte=span.until,
     )
-    for row in {row.books_id: row for row in rows.select_related("thread").order_by("last", "pk")}.values():
-        board = json.loads(row.content)
-        number = row.thread.number
+    for statement in {
+        statement.books_id: statement for statement in statements.select_related("thread").order_by("last", "pk")
+    }.values():
+        board = json.loads(statement.content)
+        number = statement.thread.number
         came, went = (board_text.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
-        period = board_text.format_date_range(row.first, row.last)
+        period = board_text.format_date_range(statement.first, statement.last)
         closing = board_text.format_yuan(board["closing"])
-        said = f"{period}，收入 {came}，支出 {went}，结余 {closing}。"
+        summary = f"{period}，收入 {came}，支出 {went}，结余 {closing}。"
         yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,
-            title=f"{row.thread.holder}公布账目",
+            title=f"{statement.thread.holder}公布账目",
             text=(
-                said,
+                summary,
                 *(text for _number, text in board_text.describe_recent_payouts(board)[:1]),
-                f"收支明细已张贴在{row.where}。",
+                f"收支明细已张贴在{statement.where}。",
             ),
             weight=4,
-            place_path=row.thread.place_path,
+            place_path=statement.thread.place_path,
             number=number,
             link=reverse("collective:statement", args=[number]),
         )

@@ -23,7 +23,7 @@ MEMBERS_PER_ROW = 3  # members in a row of the list
 
 
 def _build_printable_collective_document(
-    row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **more: Any
+    row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **record_fields: Any
 ) -> typeset.Record:
     return typeset.Record(
         community=row.books.group.title,
@@ -34,20 +34,28 @@ def _build_printable_collective_document(
         or choose_duty_phone(find_community_of_path(row.books.place_path), find_subdistrict()),
         day=day,
         english=is_english_active(),
-        **more,
+        **record_fields,
     )
 
 
 def _build_wall_notice(
-    row: Statement, blocks: list[typeset.Block], day: date, link: str, standing: str
+    statement: Statement, blocks: list[typeset.Block], day: date, link: str, period_text: str
 ) -> typeset.Record:
-    said = _(
+    template = _(
         "如有疑问或异议，请在张贴后 %(n)s 天内到服务台或扫码提出，并说明编号 %(number)s。我们会给您回执，并限期答复。"
     )
-    asking = said % {"n": LocalRule.get_in_force(row.posted_on or day).objection_days, "number": row.thread.number}
-    blocks = [*blocks, typeset.Framed(asking), typeset.Signing([_("经手人"), _("监督人")])]
-    more = {"link": link, "scan": _("扫码核对"), "standing": standing, "proof": f"SHA-256 {row.sha256}"}
-    return _build_printable_collective_document(row, row.get_kind_display(), blocks, day, **more)
+    objection_note = template % {
+        "n": LocalRule.get_in_force(statement.posted_on or day).objection_days,
+        "number": statement.thread.number,
+    }
+    blocks = [*blocks, typeset.Framed(objection_note), typeset.Signing([_("经手人"), _("监督人")])]
+    record_fields = {
+        "link": link,
+        "scan": _("扫码核对"),
+        "standing": period_text,
+        "proof": f"SHA-256 {statement.sha256}",
+    }
+    return _build_printable_collective_document(statement, statement.get_kind_display(), blocks, day, **record_fields)
 
 
 def _build_money_lines_table(rows: Iterable[Money]) -> Table:
@@ -71,7 +79,7 @@ def _build_totals_table(board: board_text.BoardData) -> Table:
 
 
 def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Block]:
-    leases = [board_text.build_lease_description(one) for one in board["leases"]]
+    leases = [board_text.build_lease_description(lease) for lease in board["leases"]]
     if leases:
         yield Heading(_("合同及交租情况"))
         columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交租情况和决策依据"), 7)]
@@ -79,15 +87,16 @@ def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Blo
             [
                 " · ".join(filter(None, cell))
                 for cell in (
-                    (one.number, one.what, one.tenant),
-                    (one.term, one.rent, one.price),
-                    (one.paid, one.ground),
+                    (lease.number, lease.what, lease.tenant),
+                    (lease.term, lease.rent, lease.price),
+                    (lease.paid, lease.ground),
                 )
             ]
-            for one in leases
+            for lease in leases
         ]
         yield Table(columns, rows)
-    if warned := [typeset.Point(f"{one.what} · {' '.join(one.warnings)}") for one in leases if one.warnings]:
+
+    if warned := [typeset.Point(f"{lease.what} · {' '.join(lease.warnings)}") for lease in leases if lease.warnings]:
         yield Heading(_("重点提示"))
         yield typeset.Points(warned)
 
@@ -96,50 +105,55 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
     """Build the printable account statement as it was frozen, with any later corrections at the top."""
     board = json.loads(row.content)
     blocks: list[typeset.Block] = []
-    if later := list(queries.list_statement_corrections(row)):
-        left = board_text.format_yuan(board["closing"] + money.compute_money_totals(later).left)
+    if corrections := list(queries.list_statement_corrections(row)):
+        corrected_balance = board_text.format_yuan(board["closing"] + money.compute_money_totals(corrections).left)
         blocks += [
-            typeset.Framed(_("本期账目公布后有更正，更正后结余 %(left)s。") % {"left": left}, tone="warm"),
-            _build_money_lines_table(later),
+            typeset.Framed(_("本期账目公布后有更正，更正后结余 %(left)s。") % {"left": corrected_balance}, tone="warm"),
+            _build_money_lines_table(corrections),
         ]
+
     blocks += [Heading(_("收支汇总")), _build_totals_table(board)]
     if row.books.has_members:
-        said = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("暂无分配方案。")]
-        blocks += [Heading(_("收益分配")), *map(Paragraph, said)]
+        payout_texts = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("暂无分配方案。")]
+        blocks += [Heading(_("收益分配")), *map(Paragraph, payout_texts)]
+
     blocks += _build_lease_pdf_blocks(board)
-    heads, assets = board_text.build_asset_table(board)
-    if assets:
-        columns = [Column(title, share) for title, share in zip(heads, (5, 3, 5, 5, 4, 4, 3), strict=True)]
-        blocks += [Heading(_("资产清单")), Table(columns, assets)]
+
+    asset_headings, asset_rows = board_text.build_asset_table(board)
+    if asset_rows:
+        columns = [Column(title, share) for title, share in zip(asset_headings, (5, 3, 5, 5, 4, 4, 3), strict=True)]
+        blocks += [Heading(_("资产清单")), Table(columns, asset_rows)]
     if lines := list(queries.list_statement_lines(row)):
         blocks += [Heading(_("收支明细")), _build_money_lines_table(lines)]
+
     return _build_wall_notice(row, blocks, day, link, board_text.format_date_range(row.first, row.last))
 
 
 def list_frozen_member_list_stakes(row: Statement) -> list[Stake]:
     """Return the shareholdings (stakes) on a frozen member list, ordered by household and address."""
-    wanted = set(json.loads(row.content)["stakes"])
+    listed_uuids = set(json.loads(row.content)["stakes"])
     stakes = row.books.stakes.select_related("person__place").order_by("household", "person__place_path", "pk")
-    return [one for one in stakes if one.uuid.hex in wanted]
+    return [stake for stake in stakes if stake.uuid.hex in listed_uuids]
 
 
 def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Record:
     """Build the printable member list, omitting individual shares, which would reveal each member's payout."""
-    listed = json.loads(row.content)
+    content = json.loads(row.content)
     names = [
         " ".join(filter(None, (one.name, households.describe_member_home(one), _("（已故）") if one.kind else "")))
         for one in list_frozen_member_list_stakes(row)
         if one.kind != Stake.Kind.COLLECTIVE
     ]
-    padded = [*names, *[""] * MEMBERS_PER_ROW]
-    rows = [padded[at : at + MEMBERS_PER_ROW] for at in range(0, max(1, len(names)), MEMBERS_PER_ROW)]
-    said = _("成员 %(members)s 人，共 %(shares)s。您可凭邻里卡登录查看本人份额，也可到服务台查询。")
+    padded_names = [*names, *[""] * MEMBERS_PER_ROW]
+    rows = [padded_names[start : start + MEMBERS_PER_ROW] for start in range(0, max(1, len(names)), MEMBERS_PER_ROW)]
+
+    template = _("成员 %(members)s 人，共 %(shares)s。您可凭邻里卡登录查看本人份额，也可到服务台查询。")
     blocks: list[typeset.Block] = [
         Paragraph(
-            said
+            template
             % {
-                "members": listed.get("members", len(listed["stakes"])),
-                "shares": board_text.format_shares(listed["shares"]),
+                "members": content.get("members", len(content["stakes"])),
+                "shares": board_text.format_shares(content["shares"]),
             }
         ),
         Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows),
@@ -147,18 +161,19 @@ def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Re
     return _build_wall_notice(row, blocks, day, link, board_text.format_full_date(row.last))
 
 
-def _select_payments_to_print(row: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:
-    """Return a plan's outstanding payments, so that nobody is paid twice, or all if none is outstanding."""
-    payments = households.group_payout_portions_by_household(row, portions)
-    return households.filter_outstanding_payments(row, payments) or payments
+def _select_payments_to_print(payout: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:
+    """Return a payout's outstanding payments, so that nobody is paid twice, or all if none is outstanding."""
+    payments = households.group_payout_portions_by_household(payout, portions)
+    return households.filter_outstanding_payments(payout, payments) or payments
 
 
-def _describe_payment_calculation(row: Payout, payment: households.HouseholdPayment) -> str:
-    if [one.stake for one in payment.portions] == [payment.payee]:
-        return board_text.describe_member_payout_calculation(payment.portions[0], row)
+def _describe_payment_calculation(payout: Payout, payment: households.HouseholdPayment) -> str:
+    if [portion.stake for portion in payment.portions] == [payment.payee]:
+        return board_text.describe_member_payout_calculation(payment.portions[0], payout)
+
     parts = (
-        f"{one.stake.name} {board_text.format_shares(one.stake.shares)} {board_text.format_yuan(one.fen)}"
-        for one in payment.portions
+        f"{portion.stake.name} {board_text.format_shares(portion.stake.shares)} {board_text.format_yuan(portion.fen)}"
+        for portion in payment.portions
     )
     return _("%(parts)s，全户实得 %(sum)s") % {"parts": _("、").join(parts), "sum": board_text.format_yuan(payment.fen)}
 
@@ -182,5 +197,5 @@ def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -
 def list_bank_transfer_rows(row: Payout, portions: Sequence[Portion]) -> Iterator[Sequence[object]]:
     """Yield a payout in the banks' payroll format: a header and one row per household, without totals."""
     yield ("序号", "户名", "账号", "金额", "用途")
-    for order, one in enumerate(_select_payments_to_print(row, portions), 1):
-        yield (order, one.payee.name, one.payee.account, Decimal(one.fen).scaleb(-2), row.title)
+    for order, payment in enumerate(_select_payments_to_print(row, portions), 1):
+        yield (order, payment.payee.name, payment.payee.account, Decimal(payment.fen).scaleb(-2), row.title)

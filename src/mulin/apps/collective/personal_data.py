@@ -37,33 +37,36 @@ def _list_person_payout_portions(person: Person) -> QuerySet[Portion]:
     return Portion.objects.filter(stake__person=person).select_related("payout__thread", "stake").order_by("-pk")
 
 
-def _describe_stake(row: Stake) -> str:
-    said = [row.books.thread.title, board_text.format_shares(row.shares), row.why, row.household]
-    if row.predates_books:
-        said.append(str(_("建账时已是成员")))
-    if row.ends_on:
-        said += [
-            board_text.format_date_range(row.starts_on, row.ends_on),
-            str(law.LAWFUL_END_REASONS.get(row.ended, "")),
-            row.ended_why,
+def _describe_stake(stake: Stake) -> str:
+    parts = [stake.books.thread.title, board_text.format_shares(stake.shares), stake.why, stake.household]
+    if stake.predates_books:
+        parts.append(str(_("建账时已是成员")))
+
+    if stake.ends_on:
+        parts += [
+            board_text.format_date_range(stake.starts_on, stake.ends_on),
+            str(law.LAWFUL_END_REASONS.get(stake.ended, "")),
+            stake.ended_why,
         ]
-    return " · ".join(filter(None, said))
+
+    return " · ".join(filter(None, parts))
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _list_person_stakes(person):
+    for stake in _list_person_stakes(person):
         yield PersonalDataRow(
-            row.starts_on, str(STAKE), _describe_stake(row), row.books.thread.number, str(RETENTION_REASON)
+            stake.starts_on, str(STAKE), _describe_stake(stake), stake.books.thread.number, str(RETENTION_REASON)
         )
-        if row.account:
-            yield PersonalDataRow(row.starts_on, str(ACCOUNT), row.account, row.books.thread.number)
-    for one in _list_person_payout_portions(person):
-        plan = one.payout
+        if stake.account:
+            yield PersonalDataRow(stake.starts_on, str(ACCOUNT), stake.account, stake.books.thread.number)
+
+    for portion in _list_person_payout_portions(person):
+        payout = portion.payout
         yield PersonalDataRow(
-            plan.decided_on,
+            payout.decided_on,
             str(PORTION),
-            board_text.describe_member_payout_calculation(one, plan),
-            plan.thread.number,
+            board_text.describe_member_payout_calculation(portion, payout),
+            payout.thread.number,
             str(RETENTION_REASON),
         )
 
@@ -75,23 +78,27 @@ def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 def _erase_member_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     """Clear a person's bank accounts and unlink the stakes; the name stays on the member list."""
-    gone = Stake.objects.filter(person=person).exclude(account="").update(account="")
-    kept = Stake.objects.filter(person=person).update(person=None)
-    return ErasureResult(gone, ((kept, str(RETENTION_REASON)),) if kept else ())
+    cleared_count = Stake.objects.filter(person=person).exclude(account="").update(account="")
+    kept_count = Stake.objects.filter(person=person).update(person=None)
+    return ErasureResult(cleared_count, ((kept_count, str(RETENTION_REASON)),) if kept_count else ())
 
 
 def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> list[history.HistoryItem]:
-    found = []
+    history_items = []
     stakes = list(gate.filter_visible(_list_person_stakes(person), viewer, "counter")[:most])
-    for row in stakes:
-        url = reverse("collective:board", args=[row.books.thread.number])
-        found.append(history.HistoryItem(start_of_day(row.starts_on), STAKE, _describe_stake(row), url=url))
+    for stake in stakes:
+        url = reverse("collective:board", args=[stake.books.thread.number])
+        history_items.append(history.HistoryItem(start_of_day(stake.starts_on), STAKE, _describe_stake(stake), url=url))
+
     for one in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:most] if stakes else ():
-        plan = one.payout
-        text = f"{plan.title} · {board_text.describe_member_payout_calculation(one, plan)}"
-        url = reverse("collective:payout", args=[plan.thread.number])
-        found.append(history.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
-    return sorted(found, key=lambda one: one.at, reverse=True)
+        payout = one.payout
+        text = f"{payout.title} · {board_text.describe_member_payout_calculation(one, payout)}"
+        url = reverse("collective:payout", args=[payout.thread.number])
+        history_items.append(
+            history.HistoryItem(payout.thread.changed_at, PORTION, text, payout.get_state_display(), url)
+        )
+
+    return sorted(history_items, key=lambda history_item: history_item.at, reverse=True)
 
 
 def _require_mergeable_stakes(merge: merging.MergeContext) -> None:
@@ -113,7 +120,7 @@ def _list_expired_bank_accounts(now: datetime, days: int) -> QuerySet[Stake]:
 
 
 def _clear_bank_accounts(rows: Sequence[Stake], _now: datetime) -> int:
-    return Stake.objects.filter(pk__in=[row.pk for row in rows]).update(account="")
+    return Stake.objects.filter(pk__in=[stake.pk for stake in rows]).update(account="")
 
 
 def register_personal_data() -> None:
@@ -128,10 +135,12 @@ def register_personal_data() -> None:
         rank=44,
         busy=lambda: Stake.objects.exclude(person=None).values("person"),
     )
+
     merging.register(
         "collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_require_mergeable_stakes)
     )
     history.register("collective", _list_person_history_items)
+
     title = _("份额终止后的银行账号")
     source = _("本地规定：最后一次分红发放后不再需要")
     retention.register(

@@ -20,15 +20,15 @@ class MemberOrKeeperPolicy:
     """
 
     def __init__(self, stake: str = "") -> None:
-        self.stake = stake
+        self.stake = stake  # the lookup prefix from the model to its stake
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the viewer's own rows, and those of members whom the viewer serves as bookkeeper or clerk."""
-        own = rows.filter(Q(**{f"{self.stake}person__uuid": viewer.person})) if viewer.person else rows.none()
-        found = own | rows.filter(viewer.build_scope_filter(KEEPER_PERMISSION, f"{self.stake}place_path"))
+        own_rows = rows.filter(Q(**{f"{self.stake}person__uuid": viewer.person})) if viewer.person else rows.none()
+        visible_rows = own_rows | rows.filter(viewer.build_scope_filter(KEEPER_PERMISSION, f"{self.stake}place_path"))
         if purpose == "counter":
-            found |= rows.filter(viewer.build_scope_filter("voice.record", f"{self.stake}person__place_path"))
-        return found
+            visible_rows |= rows.filter(viewer.build_scope_filter("voice.record", f"{self.stake}person__place_path"))
+        return visible_rows
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading of visible rows; allow anything else to the bookkeeper only, never to the member."""

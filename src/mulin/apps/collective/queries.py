@@ -32,8 +32,8 @@ def list_statement_corrections(row: Statement) -> QuerySet[Money]:
 
 def list_statement_lines(row: Statement) -> QuerySet[Money]:
     """Return the money lines of a statement's period that existed when the statement was frozen."""
-    found = list_money_lines(row.books).filter(pk__lte=row.upto, day__range=(row.first, row.last))
-    return found.select_related("receipt").order_by("day", "pk")
+    lines = list_money_lines(row.books).filter(pk__lte=row.upto, day__range=(row.first, row.last))
+    return lines.select_related("receipt").order_by("day", "pk")
 
 
 def get_arrears_due_date(row: Contract) -> date:
@@ -45,13 +45,16 @@ def list_contract_instalments(row: Contract, since: date | None = None) -> Itera
     """Return a contract's tracked rent instalments from a day on, with old arrears and less remissions."""
     if not row.earns:
         return iter(())
+
     terms = row.terms
-    day = get_arrears_due_date(row)
+    arrears_day = get_arrears_due_date(row)
     if not (row.arrears or terms.adjustments):
         return rent.list_instalments(terms, since or row.counts_from)
+
     # A remission carries over into later instalments, so start from the beginning and skip ahead afterwards.
     listed = chain(
-        [rent.Instalment(day, day, row.arrears)] if row.arrears else [], rent.list_instalments(terms, row.counts_from)
+        [rent.Instalment(arrears_day, arrears_day, row.arrears)] if row.arrears else [],
+        rent.list_instalments(terms, row.counts_from),
     )
     return dropwhile(lambda one: one.day < (since or date.min), rent.apply_rent_waivers(listed, terms))
 
@@ -72,16 +75,16 @@ def find_pending_amendment(row: Contract) -> Amendment | None:
 def get_rent_paid(row: Contract) -> dict[date, int]:
     """Return the rent received for each due date of a contract, net of refunds."""
     sums = Money.objects.filter(thread=row.thread_id).values_list("about").annotate(net=NET_AMOUNT).order_by()
-    return {date.fromisoformat(about): int(fen) for about, fen in sums}
+    return {date.fromisoformat(due_date): int(fen) for due_date, fen in sums}
 
 
 def get_rent_paid_by_thread(books: Books) -> dict[int, dict[date, int]]:
     """Return the net rent received per due date for all of a group's contracts, keyed by thread id."""
-    found: dict[int, dict[date, int]] = defaultdict(dict)
+    paid_by_thread: dict[int, dict[date, int]] = defaultdict(dict)
     rents = Money.objects.filter(thread__contract__books=books.pk)
-    for thread, about, fen in rents.values_list("thread", "about").annotate(net=NET_AMOUNT).order_by():
-        found[thread][date.fromisoformat(about)] = int(fen)
-    return found
+    for thread_id, due_date, fen in rents.values_list("thread", "about").annotate(net=NET_AMOUNT).order_by():
+        paid_by_thread[thread_id][date.fromisoformat(due_date)] = int(fen)
+    return paid_by_thread
 
 
 def find_next_due_date(row: Contract, came: Mapping[date, int]) -> date | None:

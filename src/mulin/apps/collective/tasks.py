@@ -32,31 +32,40 @@ def _list_books_due_for_posting(viewer: Viewer, now: datetime) -> QuerySet[Books
 
 
 def _list_books_with_missing_assets(viewer: Viewer, _now: datetime) -> QuerySet[Books]:
-    lacking = Asset.objects.filter(books=OuterRef("pk"), missing_on__isnull=False).order_by("missing_on")
-    rows = Books.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION), Exists(lacking))
-    return rows.alias(since=Subquery(lacking.values("missing_on")[:1]))
+    missing_assets = Asset.objects.filter(books=OuterRef("pk"), missing_on__isnull=False).order_by("missing_on")
+    books = Books.objects.filter(viewer.build_scope_filter(KEEPER_PERMISSION), Exists(missing_assets))
+    return books.alias(since=Subquery(missing_assets.values("missing_on")[:1]))
 
 
 def _build_local_threshold_subquery(name: str) -> Coalesce:
     """Return an SQL expression for a local finance threshold as it stood on a transaction's date."""
-    begun = LocalRule.objects.filter(starts_on__lte=OuterRef("day")).order_by("-starts_on", "-pk")
-    return Coalesce(Subquery(begun.values(name)[:1]), getattr(LocalRule(), name), output_field=BigIntegerField())
+    started_rules = LocalRule.objects.filter(starts_on__lte=OuterRef("day")).order_by("-starts_on", "-pk")
+    return Coalesce(
+        Subquery(started_rules.values(name)[:1]), getattr(LocalRule(), name), output_field=BigIntegerField()
+    )
 
 
 def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
     """Return the large transactions that no publicly posted statement covers, with the task key `days:number`."""
-    same = {"thread__holder_ref": OuterRef("thread__holder_ref")}
+    same_holder = {"thread__holder_ref": OuterRef("thread__holder_ref")}
     day = OuterRef("day")
-    posted = Statement.objects.filter(first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same)
-    rows = Money.objects.filter(
+    covering_statements = Statement.objects.filter(
+        first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same_holder
+    )
+
+    lines = Money.objects.filter(
         viewer.build_scope_filter(KEEPER_PERMISSION, "thread__place_path"), thread__kind__in=queries.THREADS
     )
-    rows = rows.filter(fen__gte=_build_local_threshold_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
-    number = Subquery(Books.objects.filter(**same).values("thread__number")[:1])
-    task = Concat(
-        Cast(_build_local_threshold_subquery("large_days"), TextField()), Value(":"), number, output_field=TextField()
+    lines = lines.filter(fen__gte=_build_local_threshold_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
+
+    books_number = Subquery(Books.objects.filter(**same_holder).values("thread__number")[:1])
+    task_key = Concat(
+        Cast(_build_local_threshold_subquery("large_days"), TextField()),
+        Value(":"),
+        books_number,
+        output_field=TextField(),
     )
-    return rows.exclude(Exists(posted.filter(posted_on__isnull=False))).alias(task=task)
+    return lines.exclude(Exists(covering_statements.filter(posted_on__isnull=False))).alias(task=task_key)
 
 
 def _set_task_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
@@ -64,15 +73,15 @@ def _set_task_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
     return replace(task, key=number, due=task.due + timedelta(days=int(days)))
 
 
-def _build_task_type(name: str, title: Any, page: str, query: str = "", **more: Any) -> tasks.TaskType:
-    more.setdefault("key", "thread__number")
+def _build_task_type(name: str, title: Any, page: str, query: str = "", **options: Any) -> tasks.TaskType:
+    options.setdefault("key", "thread__number")
     return tasks.TaskType(
         name=f"collective.{name}",
         title=title,
         verb=KEEPER_PERMISSION,
         icon="piggy-bank",
         url=lambda number: reverse(f"collective:{page}", args=[number]) + query,
-        **more,
+        **options,
     )
 
 

@@ -23,49 +23,56 @@ from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateS
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
-APPLIED = "day_applied"  # the entry that holds the row's new hash
+APPLIED = "day_applied"  # the verb of the entry that holds the row's new hash
 
 
 def _may_correct_dates(row: Contract | Stake | Statement, by: Viewer) -> bool:
     return by.can(KEEPER_PERMISSION, row.books.place_path)
 
 
-def _on_posting_date_corrected(row: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    assert row.posted_on  # noqa: S101  it is the day that was corrected
-    require(to_local_date(row.thread.opened_at) <= row.posted_on, _("张贴日期不能早于公示生成日期，也不能晚于今天。"))
-    row.objections_on = row.posted_on + timedelta(days=LocalRule.get_in_force(row.posted_on).objection_days)
-    BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
+def _on_posting_date_corrected(statement: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    assert statement.posted_on  # noqa: S101  it is the day that was corrected
+    require(
+        to_local_date(statement.thread.opened_at) <= statement.posted_on,
+        _("张贴日期不能早于公示生成日期，也不能晚于今天。"),
+    )
+    statement.objections_on = statement.posted_on + timedelta(
+        days=LocalRule.get_in_force(statement.posted_on).objection_days
+    )
+    BooksTransaction(writer, statement.books).save_with_entry(statement, APPLIED)
 
 
-def _on_signing_date_corrected(row: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    require_actor_not_tenant(row, writer.by)
-    if row.signed_on and (since := row.in_force_on or row.decided_on):
-        said = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
-        require(row.signed_on >= since, said % {"day": format_full_date(since)})
-    BooksTransaction(writer, row.books).save_with_entry(row, APPLIED)
+def _on_signing_date_corrected(contract: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    require_actor_not_tenant(contract, writer.by)
+    if contract.signed_on and (since := contract.in_force_on or contract.decided_on):
+        message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
+        require(contract.signed_on >= since, message % {"day": format_full_date(since)})
+    BooksTransaction(writer, contract.books).save_with_entry(contract, APPLIED)
 
 
-def _list_correctable_stake_dates(row: Stake) -> list[CorrectableDate]:
+def _list_correctable_stake_dates(stake: Stake) -> list[CorrectableDate]:
     """Return a stake's correctable dates, without a carried-over start date or a date of death.
 
     Where a stake was changed or inherited, the rows that follow it depend on its last day.
     """
-    hers = row.books.stakes.filter(person=row.person_id, name=row.name, pk__lt=row.pk)
-    carried_on = hers.filter(ended=CHANGED, ends_on=row.starts_on - timedelta(days=1)).exists()
-    first = [] if carried_on else [CorrectableDate("starts_on", _("起始日期"), row.starts_on, planned=True)]
-    return first + (list_column_dates(row, ends_on=_("终止日期")) if row.ended not in {"", "died", CHANGED} else [])
+    hers = stake.books.stakes.filter(person=stake.person_id, name=stake.name, pk__lt=stake.pk)
+    carried_on = hers.filter(ended=CHANGED, ends_on=stake.starts_on - timedelta(days=1)).exists()
+    first = [] if carried_on else [CorrectableDate("starts_on", _("起始日期"), stake.starts_on, planned=True)]
+    return first + (list_column_dates(stake, ends_on=_("终止日期")) if stake.ended not in {"", "died", CHANGED} else [])
 
 
-def _on_stake_dates_corrected(row: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    require(row.starts_on <= (row.ends_on or row.starts_on), _("终止日期不能早于份额起始日期，也不能晚于今天。"))
+def _on_stake_dates_corrected(stake: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    require(stake.starts_on <= (stake.ends_on or stake.starts_on), _("终止日期不能早于份额起始日期，也不能晚于今天。"))
     if "starts_on" in was:
-        validate_stake_start(row, was["starts_on"], writer.by)
+        validate_stake_start(stake, was["starts_on"], writer.by)
+
     if "ends_on" in was:
-        hers = row.books.stakes.filter(person=row.person_id, name=row.name, starts_on__gt=row.starts_on)
-        again = hers.exclude(pk=row.pk).filter(starts_on__lte=row.ends_on)
-        require(not again.exists(), _("该成员在此日期之前已重新登记份额。"))
-    row.save()
-    BooksTransaction(writer, row.books).record_row_hashes(row.books.thread, APPLIED, [row])
+        later_stakes = stake.books.stakes.filter(person=stake.person_id, name=stake.name, starts_on__gt=stake.starts_on)
+        overlapping_stakes = later_stakes.exclude(pk=stake.pk).filter(starts_on__lte=stake.ends_on)
+        require(not overlapping_stakes.exists(), _("该成员在此日期之前已重新登记份额。"))
+
+    stake.save()
+    BooksTransaction(writer, stake.books).record_row_hashes(stake.books.thread, APPLIED, [stake])
 
 
 _source = partial(CorrectableDateSource, may_correct=_may_correct_dates, parent=attrgetter("books"))

@@ -26,12 +26,14 @@ class CultureConfig(AppConfig):
         stored_titles.register(
             *(text for terms in DEFAULT_REQUIREMENTS.values() for text in (*terms.papers, terms.source))
         )
+
         activities.register_activities()
         associations.register_associations()
         lessons.register_lessons()
         distances.register_distances()
         worklog.register_work_log()
         appointments.register(date_notices.STYLE)
-        # Lots were drawn from an activity's words; the rest names files.
+
+        # Takedowns must not touch the words that seed an activity's lottery; an upload only names files.
         drawn_from = ("culture.Activity.words", "activity_announced.words")
         takedowns.register(self.label, takedowns.PublicTexts(untouched=(*drawn_from, "culture.Upload")))

@@ -31,7 +31,7 @@ from mulin.core.places.open_days import HoursHistory, is_permanently_closed
 
 WATCH = "culture.setback"
 State = SignUp.State
-SUCCESSOR_LEAD_TIME = timedelta(days=14)  # so long before an office ends, a successor is asked for
+SUCCESSOR_LEAD_TIME = timedelta(days=14)  # a successor is asked for this long before an office ends
 
 
 @dataclass
@@ -44,41 +44,57 @@ class _SignUpCounts:
 
 
 def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
-    rows = SignUp.objects.filter(activity__in=activities, occasion=None, state__in=ACTIVE)
-    found: dict[int, _SignUpCounts] = defaultdict(_SignUpCounts)
-    for activity, state, _code, size in rows.values_list("activity", "state", "code").annotate(Count("pk")):
-        listed = found[activity]
-        listed.people += size
+    sign_ups = SignUp.objects.filter(activity__in=activities, occasion=None, state__in=ACTIVE)
+    counts_by_activity: dict[int, _SignUpCounts] = defaultdict(_SignUpCounts)
+    for activity_id, state, _code, size in sign_ups.values_list("activity", "state", "code").annotate(Count("pk")):
+        counts = counts_by_activity[activity_id]
+        counts.people += size
         if state in {State.IN, State.OFFERED}:
-            listed.placed += size
+            counts.placed += size
         else:
-            listed.largest = max(listed.largest, size)
-    return found
+            counts.largest = max(counts.largest, size)
+
+    return counts_by_activity
 
 
 def _list_people_in_oversized_parties(activity: Activity) -> list[Person]:
-    rows = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
-    codes = rows.values("code").annotate(size=Count("pk")).filter(size__gt=(activity.places or 0) - activity.kept)
-    return list(Person.with_guests.filter(pk__in=rows.filter(code__in=codes.values("code")).values("person")))
+    seatless_sign_ups = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
+    oversized_parties = (
+        seatless_sign_ups.values("code")
+        .annotate(size=Count("pk"))
+        .filter(size__gt=(activity.places or 0) - activity.kept)
+    )
+    return list(
+        Person.with_guests.filter(
+            pk__in=seatless_sign_ups.filter(code__in=oversized_parties.values("code")).values("person")
+        )
+    )
 
 
 def _find_booked_room_problem(
-    activity: Activity, room: Facility, dates: Sequence[Occasion], listed: _SignUpCounts, history: HoursHistory
+    activity: Activity, room: Facility, dates: Sequence[Occasion], counts: _SignUpCounts, history: HoursHistory
 ) -> Obstacle | None:
-    if any(is_permanently_closed(room, to_local_date(row.starts_at)) for row in dates):
+    if any(is_permanently_closed(room, to_local_date(occasion.starts_at)) for occasion in dates):
         text = f"“{activity.title}”：{room.name}已停用，请暂勿前往。新地点确定后社区会通知您。"
         return Obstacle(
             Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请勿前往", title=activity.title))
         )
-    if any(history.is_now_outside_hours(room, row.starts_at, row.ends_at, arranged_at=row.changed_at) for row in dates):
+
+    if any(
+        history.is_now_outside_hours(room, occasion.starts_at, occasion.ends_at, arranged_at=occasion.changed_at)
+        for occasion in dates
+    ):
         return arrangement_checks.build_opening_hours_obstacle(activity.title, room.name)
-    if room.capacity and room.capacity < listed.placed:
+
+    if room.capacity and room.capacity < counts.placed:
         text = f"“{activity.title}”：{room.name}无法容纳所有报名者，社区正在协调。前往前请先致电社区。"
         return Obstacle(
             Cause.ROOM_SMALL, MessageWording(text, ShortMessage("场地容量不足，请先致电社区", title=activity.title))
         )
+
     if room.capacity and room.capacity < (activity.places or 0):  # everybody who has a place still has a seat
         return Obstacle(Cause.ROOM_SMALL)
+
     return None
 
 
@@ -89,59 +105,71 @@ def _is_leaderless(activity: Activity, offices: Sequence[Office], day: date) -> 
     """
     if activity.group and activity.group.ended_on and activity.group.ended_on <= day:
         return True
+
     if (
         activity.leader_id is None
         and activity.group
         and activity.group.kind not in {GroupKind.ASSOCIATION, GroupKind.TEAM}
     ):
         return False  # its staff run it
-    announced = to_local_date(activity.thread.opened_at)
-    held = [office for office in offices if office.ends_on is None or office.ends_on >= announced]
-    if any(office.person and office.person.left_on for office in held):
+
+    announced_on = to_local_date(activity.thread.opened_at)
+    relevant_offices = [office for office in offices if office.ends_on is None or office.ends_on >= announced_on]
+    if any(office.person and office.person.left_on for office in relevant_offices):
         return False
-    return bool(held) and all(office.ends_on is not None and office.ends_on < day for office in held)
+
+    return bool(relevant_offices) and all(
+        office.ends_on is not None and office.ends_on < day for office in relevant_offices
+    )
 
 
 def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield what each coming activity depends on (rooms, festival, seats, leader), with any obstacle."""
-    coming = Occasion.objects.filter(cancelled=False, ends_at__gt=now).order_by("starts_at", "pk")
-    dates: dict[int, list[Occasion]] = defaultdict(list)
-    for row in coming.select_related("room"):
-        dates[row.activity_id].append(row)
-    if not dates:
+    upcoming_occasions = Occasion.objects.filter(cancelled=False, ends_at__gt=now).order_by("starts_at", "pk")
+    occasions_by_activity: dict[int, list[Occasion]] = defaultdict(list)
+    for occasion in upcoming_occasions.select_related("room"):
+        occasions_by_activity[occasion.activity_id].append(occasion)
+
+    if not occasions_by_activity:
         return
-    activities = list(Activity.objects.filter(pk__in=dates).select_related("thread", "group", "parent").order_by("pk"))
-    listed = _count_sign_ups(activities)
+
+    activities = list(
+        Activity.objects.filter(pk__in=occasions_by_activity).select_related("thread", "group", "parent").order_by("pk")
+    )
+    counts_by_activity = _count_sign_ups(activities)
     today = to_local_date(now)
-    history = HoursHistory(row.room_id for some in dates.values() for row in some if row.room_id)
-    offices = Office.objects.filter(group__in={one.group_id for one in activities if one.group_id})
-    by_group: dict[int | None, list[Office]] = defaultdict(list)
+    history = HoursHistory(
+        occasion.room_id for occasions in occasions_by_activity.values() for occasion in occasions if occasion.room_id
+    )
+    offices = Office.objects.filter(group__in={activity.group_id for activity in activities if activity.group_id})
+    offices_by_group: dict[int | None, list[Office]] = defaultdict(list)
     for office in offices.select_related("person"):
-        by_group[office.group_id].append(office)
-    festivals = FestivalDays(activities, dates)
+        offices_by_group[office.group_id].append(office)
+
+    festivals = FestivalDays(activities, occasions_by_activity)
     for activity in activities:
-        own = dates[activity.pk]
-        people = listed[activity.pk]
+        own_occasions = occasions_by_activity[activity.pk]
+        counts = counts_by_activity[activity.pk]
         title = activity.title
-        whole = Arrangement(
+        base = Arrangement(
             key=f"{activity.number}/seats",
             title=title,
-            detail=format_lazy("{} {}", _("报名人数"), people.people) if people.people else "",
-            day=to_local_date(own[0].starts_at),
+            detail=format_lazy("{} {}", _("报名人数"), counts.people) if counts.people else "",
+            day=to_local_date(own_occasions[0].starts_at),
             place_path=activity.place_path,
             url=reverse("culture:keep", args=[activity.number]),
             link=reverse("culture:activity", args=[activity.number]),
             rests_on={(Activity, activity.pk)},
         )
-        for room in dict.fromkeys(row.room for row in own if row.room):
-            there = [row for row in own if row.room_id == room.pk]
+        for room in dict.fromkeys(occasion.room for occasion in own_occasions if occasion.room):
+            room_occasions = [occasion for occasion in own_occasions if occasion.room_id == room.pk]
             yield replace(
-                whole,
+                base,
                 key=f"{activity.number}/{room.uuid}",
-                day=to_local_date(there[0].starts_at),
+                day=to_local_date(room_occasions[0].starts_at),
                 rests_on={(Facility, room.pk)},
-                obstacle=_find_booked_room_problem(activity, room, there, people, history),
-                people=partial(list_participants_and_helpers, activity, there, now),
+                obstacle=_find_booked_room_problem(activity, room, room_occasions, counts, history),
+                people=partial(list_participants_and_helpers, activity, room_occasions, now),
                 all_clear=MessageWording(
                     f"“{title}”：{room.name}已恢复使用，活动照常在此举办。",
                     ShortMessage(f"{room.name}已恢复，照常举办", title=title),
@@ -154,23 +182,29 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
                     ),
                 },
             )
-        yield from festivals.list_arrangements(whole, activity, now)
-        if activity.places and people.people:
+
+        yield from festivals.list_arrangements(base, activity, now)
+        if activity.places and counts.people:
             text = f"“{title}”：名额已减少，不够您和同行人员一起参加。如仍想参加，请分开报名或减少人数。"
             too_few = Obstacle(Cause.SEATS, MessageWording(text, ShortMessage("名额已减少，请分开报名", title=title)))
             yield replace(
-                whole,
-                obstacle=too_few if people.largest > activity.places - activity.kept else None,
+                base,
+                obstacle=too_few if counts.largest > activity.places - activity.kept else None,
                 people=partial(_list_people_in_oversized_parties, activity),
             )
+
         if activity.group_id:
-            runners = [one for one in by_group[activity.group_id] if activity.leader_id in {None, one.person_id}]
-            day = min(to_local_date(own[-1].starts_at), today + SUCCESSOR_LEAD_TIME)
+            leading_offices = [
+                office
+                for office in offices_by_group[activity.group_id]
+                if activity.leader_id in {None, office.person_id}
+            ]
+            day = min(to_local_date(own_occasions[-1].starts_at), today + SUCCESSOR_LEAD_TIME)
             yield replace(
-                whole,
+                base,
                 key=f"{activity.number}/leader",
-                rests_on={(Group, activity.group_id), *((Office, one.pk) for one in runners)},
-                obstacle=Obstacle(Cause.NO_LEADER) if _is_leaderless(activity, runners, day) else None,
+                rests_on={(Group, activity.group_id), *((Office, office.pk) for office in leading_offices)},
+                obstacle=Obstacle(Cause.NO_LEADER) if _is_leaderless(activity, leading_offices, day) else None,
             )
 
 

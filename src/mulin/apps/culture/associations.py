@@ -42,12 +42,15 @@ class AssociationPolicy:
         workers = viewer.build_scope_filter(RUN, "group__place_path")
         if purpose == "desk":
             return rows.filter(workers)
+
+        # An empty filter means that the viewer has the permission everywhere.
         if purpose == KEEP:
             return (
                 rows.filter(workers | Q(group__in=list_groups_managed_by(viewer, timezone.localdate())))
                 if workers
                 else rows
             )
+
         return rows if purpose == "read" else rows.exclude(state=associations.CLOSED)
 
     def may(self, viewer: Viewer, verb: str, row: Association) -> bool:
@@ -89,19 +92,24 @@ def _describe_association_entry(line: EntryData) -> tuple[str, str]:
 
 def _verify_associations() -> Iterator[int | checks.Finding]:
     """Verify that each association's state and posted figures match its register entries."""
-    said = dict(group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD)))
-    for row in Association.objects.select_related("thread").prefetch_related("accounts"):
-        lines = said.get(row.thread_id, [])
+    entries_by_thread = dict(group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD)))
+    for association in Association.objects.select_related("thread").prefetch_related("accounts"):
+        entries = entries_by_thread.get(association.thread_id, [])
         try:
-            state = associations.compute_association_state(line.verb for line in lines)
+            state = associations.compute_association_state(entry.verb for entry in entries)
         except Refusal:
             state = ""
-        if state != row.state:
-            yield checks.Finding(row.number, "社团的当前信息与台账不一致")
-        posted = [line.payload for line in lines if line.verb == "association_account"]
-        figures = {fact["year"]: canon.to_canonical_json(fact["figures"]) for fact in posted}
-        if figures != {one.year: one.figures for one in row.accounts.all()}:
-            yield checks.Finding(row.number, "社团公示的账目与台账不一致")
+
+        if state != association.state:
+            yield checks.Finding(association.number, "社团的当前信息与台账不一致")
+
+        account_payloads = [entry.payload for entry in entries if entry.verb == "association_account"]
+        registered_figures = {
+            payload["year"]: canon.to_canonical_json(payload["figures"]) for payload in account_payloads
+        }
+        if registered_figures != {account.year: account.figures for account in association.accounts.all()}:
+            yield checks.Finding(association.number, "社团公示的账目与台账不一致")
+
         yield 1
 
 
@@ -116,9 +124,11 @@ def _list_filing_requests(viewer: Viewer, now: datetime) -> QuerySet[Association
 def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[Association]:
     """Return the associations that still owe last year's account, due by the end of March by local custom."""
     year = to_local_date(now).year
-    posted = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
-    rows = Association.objects.filter(build_annual_account_due_filter(year - 1), ~Exists(posted))
-    return gate.filter_visible(rows, viewer, "desk").annotate(last_day=Value(date(year, 3, 31), DateField()))
+    posted_accounts = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
+    owing_associations = Association.objects.filter(build_annual_account_due_filter(year - 1), ~Exists(posted_accounts))
+    return gate.filter_visible(owing_associations, viewer, "desk").annotate(
+        last_day=Value(date(year, 3, 31), DateField())
+    )
 
 
 def _list_associations_showing_phone(person: Person) -> QuerySet[Group]:
@@ -142,13 +152,14 @@ def register_associations() -> None:
     gate.register(Association, AssociationPolicy())
     entry_text.register([THREAD], _describe_association_entry)
     checks.register(checks.Check("社团", Association.objects.count, _verify_associations))
-    task = partial(
+
+    build_task_type = partial(
         tasks.TaskType,
         text="group__name",
         key="thread__number",
     )
     tasks.register(
-        task(
+        build_task_type(
             name="culture.filing",
             title=gettext_lazy("审核备案"),
             url=lambda key: reverse("culture:association_keep", args=[key], query={"do": "file"}),
@@ -157,7 +168,7 @@ def register_associations() -> None:
             day="applied_at",
             due=lambda day: day + FILING_REVIEW_PERIOD,
         ),
-        task(
+        build_task_type(
             name="culture.account",
             title=gettext_lazy("公示年度账目"),
             url=lambda key: reverse("culture:association_keep", args=[key], query={"do": "post"}),
@@ -167,6 +178,7 @@ def register_associations() -> None:
             place="group__place_path",
         ),
     )
+
     personal_data.register(
         "associations",
         gettext_lazy("社团"),

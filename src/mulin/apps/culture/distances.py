@@ -31,56 +31,65 @@ WHAT_IS_ON = (IndicatorLink(_("查看近期活动"), "calendar", query="place={p
 
 
 def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
-    held = Occasion.objects.filter(
+    held_occasions = Occasion.objects.filter(
         **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
     )
-    used = set(held.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
-    rooms = np.array(sorted({(lon, lat) for lon, lat, _path in used if lon is not None}), np.int64)
-    unsure = tuple(get_community_path(path) for lon, _lat, path in used if lon is None)  # that room may be next door
-    known = load_walking_map(span.end, day=span.last)
-    near = dict[str, int]()
-    if known:
-        reached = np.zeros(len(known.buildings), bool)
-        if len(rooms):
-            cost = known.memoize("culture", lambda: reach.costs(known.net, reach.walkers()["old"]))
-            found = reach.nearest(cost, {"on": reach.snap(known.net, rooms[:, 0], rooms[:, 1])}, WALK_LIMIT_S)
-            reached = found.at(known.doors)[1][:, 0] >= 0
-        near = {
-            path: int(reached[at])
-            for path, at in known.number.items()
-            if known.is_connected(path) and (reached[at] or not path.startswith(unsure))
+    used_rooms = set(held_occasions.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
+    room_points = np.array(sorted({(lon, lat) for lon, lat, _path in used_rooms if lon is not None}), np.int64)
+    unsure_communities = tuple(
+        get_community_path(path) for lon, _lat, path in used_rooms if lon is None
+    )  # that room may be next door
+    walking_map = load_walking_map(span.end, day=span.last)
+    is_near_by_path = dict[str, int]()
+    if walking_map:
+        is_reached = np.zeros(len(walking_map.buildings), bool)
+        if len(room_points):
+            cost = walking_map.memoize("culture", lambda: reach.costs(walking_map.net, reach.walkers()["old"]))
+            nearest_rooms = reach.nearest(
+                cost, {"on": reach.snap(walking_map.net, room_points[:, 0], room_points[:, 1])}, WALK_LIMIT_S
+            )
+            is_reached = nearest_rooms.at(walking_map.doors)[1][:, 0] >= 0
+
+        is_near_by_path = {
+            path: int(is_reached[index])
+            for path, index in walking_map.number.items()
+            if walking_map.is_connected(path) and (is_reached[index] or not path.startswith(unsure_communities))
         }
+
     return Counter(
         {
-            Observation(path, near.get(path), silent=path not in near): len(some)
-            for path, some in group_doors_by_building(span).items()
+            Observation(path, is_near_by_path.get(path), silent=path not in is_near_by_path): len(doors)
+            for path, doors in group_doors_by_building(span).items()
         }
     )
 
 
 def _list_attendee_ids(span: MonthRange) -> Iterable[int | None]:
-    rows = Presence.objects.filter(**span.build_range_lookups("occasion__starts_at"), occasion__cancelled=False)
-    return span.memoize("came", lambda: set(rows.values_list("person", flat=True)))
+    presences = Presence.objects.filter(**span.build_range_lookups("occasion__starts_at"), occasion__cancelled=False)
+    return span.memoize("came", lambda: set(presences.values_list("person", flat=True)))
 
 
 def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
-    rows = SignUp.objects.filter(
+    sign_ups = SignUp.objects.filter(
         **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
     )
-    rows = rows.exclude(person__guest=True)
+    sign_ups = sign_ups.exclude(person__guest=True)
     state = SignUp.State
-    no_answer = {state.ENTERED, state.OFFERED, state.PENDING, state.DECLINED, state.DOUBLE}
-    for home, there, how, lost in rows.values_list("person__place_path", "activity__place_path", "state", "lost"):
+    undecided_states = {state.ENTERED, state.OFFERED, state.PENDING, state.DECLINED, state.DOUBLE}
+
+    for home_path, activity_path, sign_up_state, lost in sign_ups.values_list(
+        "person__place_path", "activity__place_path", "state", "lost"
+    ):
         # Who gave up after losing the draw did not get a place; who left otherwise no longer asked for one.
         # An offer is no place until it is taken, and a sign-up that is unchecked, declined or double is no request.
-        silent = how in no_answer or (how == state.GONE and not lost)
-        yield Observation(home or there, None if silent else int(how == state.IN), silent=silent)
+        silent = sign_up_state in undecided_states or (sign_up_state == state.GONE and not lost)
+        yield Observation(home_path or activity_path, None if silent else int(sign_up_state == state.IN), silent=silent)
 
 
 def register_distances() -> None:
     """Register the culture indicators, and attendance at activities as a form of participation."""
     participation.register("culture", _list_attendee_ids)
-    came = _("按近十二个月的点名记录统计，同一人只计一次，计入其居住的社区。未留姓名的不计入。")
+    attendance_method = _("按近十二个月的点名记录统计，同一人只计一次，计入其居住的社区。未留姓名的不计入。")
     indicator_definitions.register(
         IndicatorDefinition(
             key="nearby",
@@ -104,7 +113,7 @@ def register_distances() -> None:
             sentence=_("每 100 位居民中，有 %(n)s 位一年内至少参加过一次活动。"),
             of=PEOPLE,
             nobody=_("暂无居民档案。"),
-            how=came,
+            how=attendance_method,
             count=lambda span: participation.count_residents_by_compound(span, _list_attendee_ids(span)),
             caveat=True,
             months=12,
@@ -117,7 +126,7 @@ def register_distances() -> None:
             sentence=_("每 100 位 75 岁以上的居民中，有 %(n)s 位一年内至少参加过一次活动。"),
             of=PEOPLE,
             nobody=_("暂无 75 岁以上居民的档案。"),
-            how=came,
+            how=attendance_method,
             count=lambda span: participation.count_residents_by_compound(
                 span, _list_attendee_ids(span), older_than=ELDERLY_AGE
             ),
@@ -134,7 +143,7 @@ def register_distances() -> None:
             nobody=_("暂无限名额活动的报名。"),
             how=_("每次报名计一人，计入报名截止当月。候补者确认递补后才算获得名额，逾期未确认的算未获得。"),
             count=_list_seat_request_outcomes,
-            version=2,  # the first counted an offer as a place
+            version=2,  # version 1 counted an offer as a place
             caveat=True,
             shape=Aggregation.SUMMED,
             doors=WHAT_IS_ON,

@@ -23,13 +23,13 @@ State = SignUp.State
 
 def _describe_party(party: Party) -> str:
     """Return what the people of one sign-up know it by: their line of the pasted list, else their code."""
-    row = party[0]
-    if row.line_name and row.line_number is not None:
-        label = f"{row.line_number}. {row.line_name}"
-    elif row.line_number is not None:
-        label = _("接龙第 %(n)s 行") % {"n": row.line_number}
+    head = party[0]
+    if head.line_name and head.line_number is not None:
+        label = f"{head.line_number}. {head.line_name}"
+    elif head.line_number is not None:
+        label = _("接龙第 %(n)s 行") % {"n": head.line_number}
     else:
-        label = row.line_name or _("报名号 %(code)s") % {"code": row.code}
+        label = head.line_name or _("报名号 %(code)s") % {"code": head.code}
 
     if len(party) == 1:
         return label
@@ -42,9 +42,9 @@ def _is_known_by_line(party: Party) -> bool:
 
 def _describe_in_list_order(parties: Sequence[Party]) -> str:
     """Return the pasted lines in the order of the list, then the codes of everybody else on one line."""
-    pasted = [party for party in parties if _is_known_by_line(party)]
-    pasted.sort(key=lambda party: (party[0].line_number is None, party[0].line_number or 0))
-    lines = [_describe_party(party) for party in pasted]
+    pasted_parties = [party for party in parties if _is_known_by_line(party)]
+    pasted_parties.sort(key=lambda party: (party[0].line_number is None, party[0].line_number or 0))
+    lines = [_describe_party(party) for party in pasted_parties]
 
     if codes := sorted(party[0].code for party in parties if not _is_known_by_line(party)):
         lines.append(_("报名号 %(code)s") % {"code": _("、").join(codes)})
@@ -80,10 +80,10 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
         return
 
     # Who was given a reserved place is nobody else's business.
-    rows = activity.sign_ups.filter(occasion=None, kept=False, state__in=ACTIVE).select_related("person")
-    parties = sign_up_lists.group_sign_ups_into_parties(rows.order_by(F("rank").asc(nulls_last=True), "pk"))
-    pasted = [party for party in parties if _is_known_by_line(party)]
-    if not (pasted and ActivityDetails(activity, now).open):
+    sign_ups = activity.sign_ups.filter(occasion=None, kept=False, state__in=ACTIVE).select_related("person")
+    parties = sign_up_lists.group_sign_ups_into_parties(sign_ups.order_by(F("rank").asc(nulls_last=True), "pk"))
+    pasted_parties = [party for party in parties if _is_known_by_line(party)]
+    if not (pasted_parties and ActivityDetails(activity, now).open):
         return
 
     if activity.day_code:
@@ -92,7 +92,7 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
     else:
         summary = _("报名截止时名额充足，无需抽签。")
     lines = [summary, _("姓名前的数字为接龙序号。")]
-    if len(pasted) < len(parties):
+    if len(pasted_parties) < len(parties):
         lines.append(_("未通过接龙报名的，请核对报名条上的报名号。"))
 
     yield GroupPost(
@@ -102,5 +102,5 @@ def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) 
         text="\n".join(lines),
         facts=_list_result_facts(activity, parties),
         call=_("查看详情"),
-        people=[row.person.uuid for party in pasted for row in party if row.person],
+        people=[sign_up.person.uuid for party in pasted_parties for sign_up in party if sign_up.person],
     )

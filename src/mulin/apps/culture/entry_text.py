@@ -28,10 +28,10 @@ ENTRY_TEXTS = {
 
 def _describe_activity_entry(line: EntryData) -> tuple[str, str]:
     """Return a register entry's sentence, and the hash, phrase or code for checking the seat lottery."""
-    said = line.payload
-    digest = said.get("list", "")
-    grouped = " ".join(digest[at : at + 8] for at in range(0, len(digest), 8))
-    return str(ENTRY_TEXTS[line.verb]) % said, grouped or said.get("words") or said.get("code", "")
+    payload = line.payload
+    digest = payload.get("list", "")
+    grouped_digest = " ".join(digest[start : start + 8] for start in range(0, len(digest), 8))
+    return str(ENTRY_TEXTS[line.verb]) % payload, grouped_digest or payload.get("words") or payload.get("code", "")
 
 
 def register_entry_text() -> None:

@@ -23,11 +23,11 @@ Span = tuple[datetime, datetime]
 
 def _is_time_span_within_hours(span: Span, hours: Iterable[Span]) -> bool:
     """Return whether a time span lies wholly within the given time ranges; true for an empty span."""
-    reached, end = span
+    covered_until, end = span
     for starts, ends in sorted(hours):
-        if starts <= reached:
-            reached = max(reached, ends)
-    return reached >= end
+        if starts <= covered_until:
+            covered_until = max(covered_until, ends)
+    return covered_until >= end
 
 
 class _OccasionHistory:
@@ -35,19 +35,20 @@ class _OccasionHistory:
 
     def __init__(self) -> None:
         self.spans: dict[int, Span] = {}  # by occasion; a cancelled one is left out
-        self.versions: dict[int, dict[int, Span]] = {}  # the spans after each `seq`
+        self.versions: dict[int, dict[int, Span]] = {}  # `spans` as it stood after each `seq`
         self.arranged: dict[int, int] = {}  # the `seq` of each occasion's last change
-        self.given_up: dict[date, tuple[int, int]] = {}  # the `seq`, and the occasion that was the last to leave
+        # Days left without an occasion: the `seq`, and the last occasion to leave.
+        self.given_up: dict[date, tuple[int, int]] = {}
 
     def set_span(self, order: int, span: Span | None, seq: int) -> None:
         """Record that one of the activity's dates was added, moved or cancelled."""
-        before = self.spans.pop(order, None)
+        old_span = self.spans.pop(order, None)
         if span:
             self.spans[order] = span
             self.given_up.pop(to_local_date(span[0]), None)
         self.versions[seq] = dict(self.spans)
         self.arranged[order] = seq
-        if before and not _select_time_spans_on_day(self.spans, day := to_local_date(before[0])):
+        if old_span and not _select_time_spans_on_day(self.spans, day := to_local_date(old_span[0])):
             self.given_up[day] = seq, order
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
@@ -61,34 +62,37 @@ def _select_time_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int,
     return {order: span for order, span in spans.items() if to_local_date(span[0]) == day}
 
 
-def _load_occasion_histories(threads: set[int]) -> dict[int, _OccasionHistory]:
-    found: dict[int, _OccasionHistory] = defaultdict(_OccasionHistory)
-    entries = Entry.objects.filter(thread__in=threads, verb__in=SCHEDULE_EVENTS).order_by("seq")
-    for thread, seq, verb, payload in entries.values_list("thread", "seq", "verb", SHOWN_PAYLOAD):
-        fact = json.loads(payload)
+def _load_occasion_histories(thread_ids: set[int]) -> dict[int, _OccasionHistory]:
+    histories: dict[int, _OccasionHistory] = defaultdict(_OccasionHistory)
+    entries = Entry.objects.filter(thread__in=thread_ids, verb__in=SCHEDULE_EVENTS).order_by("seq")
+    for thread_id, seq, verb, payload in entries.values_list("thread", "seq", "verb", SHOWN_PAYLOAD):
+        facts = json.loads(payload)
         if verb == "occasion_cancelled":
-            found[thread].set_span(fact["order"], None, seq)
-        for order, starts, ends, *_rest in [fact["occasion"]] if "occasion" in fact else fact.get("occasions", ()):
-            found[thread].set_span(order, (datetime.fromisoformat(starts), datetime.fromisoformat(ends)), seq)
-    return found
+            histories[thread_id].set_span(facts["order"], None, seq)
+        for order, starts, ends, *_rest in [facts["occasion"]] if "occasion" in facts else facts.get("occasions", ()):
+            histories[thread_id].set_span(order, (datetime.fromisoformat(starts), datetime.fromisoformat(ends)), seq)
+
+    return histories
 
 
 def _find_disruptive_festival_change(
-    festival: _OccasionHistory, row: Occasion, arranged: int
+    festival: _OccasionHistory, occasion: Occasion, arranged_seq: int
 ) -> tuple[Cause, int] | None:
     """Return the cause and the festival's date if a festival dropped hours that a sub-activity needs.
 
     Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
     """
-    day = to_local_date(row.starts_at)
+    day = to_local_date(occasion.starts_at)
     if day in festival.given_up:
         seq, order = festival.given_up[day]
-        return (Cause.FESTIVAL_DAY, order) if arranged < seq else None
-    for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged).items():
+        return (Cause.FESTIVAL_DAY, order) if arranged_seq < seq else None
+
+    for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged_seq).items():
         if not _is_time_span_within_hours(
-            (max(starts, row.starts_at), min(ends, row.ends_at)), festival.spans.values()
+            (max(starts, occasion.starts_at), min(ends, occasion.ends_at)), festival.spans.values()
         ):
             return Cause.FESTIVAL_HOURS, order
+
     return None
 
 
@@ -108,42 +112,57 @@ class FestivalDays:
 
     def __init__(self, activities: Sequence[Activity], dates: Mapping[int, Sequence[Occasion]]) -> None:
         self.dates = dates
-        apart = [
+        parts_outside_hours = [
             (part, part.parent)
             for part in activities
             if part.parent and self._list_occasions_outside_festival(part, dates[part.pk])
         ]
-        self.histories = _load_occasion_histories({one.thread_id for pair in apart for one in pair})
-        rows = Occasion.objects.filter(activity__in=[festival.pk for _part, festival in apart])
-        self.keys = {(activity, order): key for activity, order, key in rows.values_list("activity", "order", "pk")}
+        self.histories = _load_occasion_histories(
+            {activity.thread_id for pair in parts_outside_hours for activity in pair}
+        )
+        festival_occasions = Occasion.objects.filter(
+            activity__in=[festival.pk for _part, festival in parts_outside_hours]
+        )
+        self.keys = {
+            (activity_id, order): occasion_id
+            for activity_id, order, occasion_id in festival_occasions.values_list("activity", "order", "pk")
+        }
 
-    def _list_occasions_outside_festival(self, part: Activity, rows: Sequence[Occasion]) -> list[Occasion]:
-        hours = [(row.starts_at, row.ends_at) for row in self.dates.get(part.parent_id or 0, ())]
-        return [row for row in rows if not _is_time_span_within_hours((row.starts_at, row.ends_at), hours)]
+    def _list_occasions_outside_festival(self, part: Activity, occasions: Sequence[Occasion]) -> list[Occasion]:
+        hours = [(occasion.starts_at, occasion.ends_at) for occasion in self.dates.get(part.parent_id or 0, ())]
+        return [
+            occasion
+            for occasion in occasions
+            if not _is_time_span_within_hours((occasion.starts_at, occasion.ends_at), hours)
+        ]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
         """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing."""
         if (festival := part.parent) is None:
             return
-        for day in dict.fromkeys(to_local_date(row.starts_at) for row in self.dates[part.pk]):
-            own = [row for row in self.dates[part.pk] if to_local_date(row.starts_at) == day]
-            rests_on = [row.pk for row in self.dates.get(festival.pk, ()) if to_local_date(row.starts_at) == day]
+
+        for day in dict.fromkeys(to_local_date(occasion.starts_at) for occasion in self.dates[part.pk]):
+            part_occasions = [occasion for occasion in self.dates[part.pk] if to_local_date(occasion.starts_at) == day]
+            festival_occasion_ids = [
+                occasion.pk for occasion in self.dates.get(festival.pk, ()) if to_local_date(occasion.starts_at) == day
+            ]
             obstacle = None
-            left = []
+            stranded_occasions = []
             when = format_brief_time(day)
-            for row in self._list_occasions_outside_festival(part, own):
-                arranged = self.histories[part.thread_id].arranged.get(row.order, 0)
-                if loss := _find_disruptive_festival_change(self.histories[festival.thread_id], row, arranged):
+            for occasion in self._list_occasions_outside_festival(part, part_occasions):
+                arranged_seq = self.histories[part.thread_id].arranged.get(occasion.order, 0)
+                if loss := _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq):
                     obstacle = _build_festival_change_warning(loss[0], part, festival, when)
-                    rests_on.append(self.keys[festival.pk, loss[1]])
-                    left.append(row)
+                    festival_occasion_ids.append(self.keys[festival.pk, loss[1]])
+                    stranded_occasions.append(occasion)
+
             yield replace(
                 whole,
                 key=f"{part.number}/festival/{day}",
                 day=day,
-                rests_on={(Occasion, key) for key in rests_on},
+                rests_on={(Occasion, occasion_id) for occasion_id in festival_occasion_ids},
                 obstacle=obstacle,
-                people=partial(list_participants_and_helpers, part, left or own, now),
+                people=partial(list_participants_and_helpers, part, stranded_occasions or part_occasions, now),
                 all_clear=MessageWording(
                     f"“{part.title}”：{when}照常举办，请按最新通知的时间参加。",
                     ShortMessage(f"{when}照常举办", title=part.title),

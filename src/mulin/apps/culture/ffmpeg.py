@@ -54,14 +54,18 @@ def probe_recording(source: Path) -> MediaInfo:
     Broken
         Nothing that can be played.
     """
-    said = json.loads(
+    report = json.loads(
         run_ffmpeg_tool("ffprobe", *SAFE_INPUT_ARGS, "-show_streams", "-show_format", "-of", "json", source)
     )
-    kinds = {one.get("codec_type") for one in said["streams"] if not one["disposition"]["attached_pic"]}
-    seconds = float(said["format"].get("duration", 0))
-    if not kinds & {"video", "audio"} or seconds > MAX_SECONDS:
+    stream_kinds = {
+        stream.get("codec_type") for stream in report["streams"] if not stream["disposition"]["attached_pic"]
+    }
+    seconds = float(report["format"].get("duration", 0))
+    if not stream_kinds & {"video", "audio"} or seconds > MAX_SECONDS:
         raise Broken
-    return MediaInfo(max(math.ceil(seconds / SEGMENT_SECONDS), 1) if "video" in kinds else 0, "audio" in kinds)
+    return MediaInfo(
+        max(math.ceil(seconds / SEGMENT_SECONDS), 1) if "video" in stream_kinds else 0, "audio" in stream_kinds
+    )
 
 
 def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) -> None:

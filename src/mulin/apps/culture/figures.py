@@ -21,16 +21,16 @@ def list_held_occasions(place: str, since: date, until: date) -> QuerySet[Occasi
     return Occasion.objects.filter(activity__place_path__startswith=place, came__gt=0, **days)
 
 
-def _sum_attendance(rows: QuerySet[Occasion]) -> int:
-    return rows.aggregate(all=Sum("came"))["all"] or 0
+def _sum_attendance(occasions: QuerySet[Occasion]) -> int:
+    return occasions.aggregate(all=Sum("came"))["all"] or 0
 
 
 def _list_held_classes(place: str, since: date, until: date) -> QuerySet[Occasion]:
     return list_held_occasions(place, since, until).filter(activity__kind__in=kinds.list_kinds_with_trait("learning"))
 
 
-def _list_activity_threads(rows: QuerySet[Occasion]) -> QuerySet[Thread]:
-    return Thread.objects.filter(pk__in=rows.values("activity__thread"))
+def _list_activity_threads(occasions: QuerySet[Occasion]) -> QuerySet[Thread]:
+    return Thread.objects.filter(pk__in=occasions.values("activity__thread"))
 
 
 def register_figures() -> None:
@@ -38,20 +38,20 @@ def register_figures() -> None:
         QuotableFigure(
             "occasions",
             _("举办活动场次"),
-            lambda *of: list_held_occasions(*of).count(),
-            lambda *of: _list_activity_threads(list_held_occasions(*of)),
+            lambda *scope: list_held_occasions(*scope).count(),
+            lambda *scope: _list_activity_threads(list_held_occasions(*scope)),
         ),
         QuotableFigure(
             "came",
             _("活动参加人次"),
-            lambda *of: _sum_attendance(list_held_occasions(*of)),
-            lambda *of: _list_activity_threads(list_held_occasions(*of)),
+            lambda *scope: _sum_attendance(list_held_occasions(*scope)),
+            lambda *scope: _list_activity_threads(list_held_occasions(*scope)),
         ),
         QuotableFigure(
             "learners",
             _("课程和讲座参加人次"),
-            lambda *of: _sum_attendance(_list_held_classes(*of)),
-            lambda *of: _list_activity_threads(_list_held_classes(*of)),
+            lambda *scope: _sum_attendance(_list_held_classes(*scope)),
+            lambda *scope: _list_activity_threads(_list_held_classes(*scope)),
         ),
     ):
         figures.register(figure)

@@ -23,7 +23,7 @@ from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import group_entries_by_thread
 
-REVIEW_PERIOD = timedelta(days=3)  # to review or rework one; a local custom
+REVIEW_PERIOD = timedelta(days=3)  # the time to review or rework a lesson; a local custom
 PUBLIC = Q(state=Lesson.State.PUBLISHED)
 ENTRY_TEXTS = {
     "lesson_begun": _("空中课堂新建课时"),
@@ -40,10 +40,10 @@ class LessonPolicy:
 
     def visible(self, rows: QuerySet[Lesson], viewer: Viewer, purpose: str) -> QuerySet[Lesson]:
         """Filter lessons by purpose: the viewer's places for `desk`, plus published for `read`, else published."""
-        hers = viewer.build_scope_filter(WRITE, "place__path")
-        if purpose == "desk" or (purpose == "read" and not hers):  # an empty condition: the verb holds everywhere
-            return rows.filter(hers)
-        return rows.filter(PUBLIC | hers if purpose == "read" else PUBLIC)
+        in_scope = viewer.build_scope_filter(WRITE, "place__path")
+        if purpose == "desk" or (purpose == "read" and not in_scope):  # an empty condition: the verb holds everywhere
+            return rows.filter(in_scope)
+        return rows.filter(PUBLIC | in_scope if purpose == "read" else PUBLIC)
 
     def may(self, viewer: Viewer, verb: str, row: Lesson) -> bool:
         """Let anybody read a published lesson; anything else needs the permission at the lesson's place."""
@@ -54,28 +54,29 @@ class LessonPolicy:
 
 def _verify_lessons() -> Iterator[int | checks.Finding]:
     """Verify each lesson's state and published content against its last entry, without reading its files."""
-    last = {
-        thread: lines[-1]
-        for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD, verb__in=STEPS))
+    last_entries = {
+        thread_id: entries[-1]
+        for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD, verb__in=STEPS))
     }
-    for row in Lesson.objects.select_related("thread").iterator(chunk_size=200):
-        line = last.get(row.thread_id)
-        if line is None or STEPS[line.verb][1] != row.state:
-            yield checks.Finding(row.number, "课时的当前信息与台账不一致")
-        elif line.payload.get("content", row.digest) != row.digest:
-            yield checks.Finding(row.number, "课时在发布后被修改")
+
+    for lesson in Lesson.objects.select_related("thread").iterator(chunk_size=200):
+        entry = last_entries.get(lesson.thread_id)
+        if entry is None or STEPS[entry.verb][1] != lesson.state:
+            yield checks.Finding(lesson.number, "课时的当前信息与台账不一致")
+        elif entry.payload.get("content", lesson.digest) != lesson.digest:
+            yield checks.Finding(lesson.number, "课时在发布后被修改")
         yield 1
 
 
 def _list_lessons_to_review(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
-    # Nobody may publish a lesson that she helped to write.
-    rows = Lesson.objects.filter(state=Lesson.State.REVIEW).exclude(writers__contains=viewer.ref)
-    return gate.filter_visible(rows, viewer, "desk")
+    # Writers may not publish their own lesson.
+    lessons = Lesson.objects.filter(state=Lesson.State.REVIEW).exclude(writers__contains=viewer.ref)
+    return gate.filter_visible(lessons, viewer, "desk")
 
 
 def _list_lessons_to_revise(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
-    rows = Lesson.objects.filter(state=Lesson.State.DRAFT, writers__contains=viewer.ref).exclude(note="", problem="")
-    return gate.filter_visible(rows, viewer, "desk")
+    lessons = Lesson.objects.filter(state=Lesson.State.DRAFT, writers__contains=viewer.ref).exclude(note="", problem="")
+    return gate.filter_visible(lessons, viewer, "desk")
 
 
 def _list_lessons_showing_person(person: Person) -> QuerySet[Lesson]:
@@ -83,16 +84,17 @@ def _list_lessons_showing_person(person: Person) -> QuerySet[Lesson]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _list_lessons_showing_person(person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(row.published_at, str(_("含有您的录像或录音")), row.title, row.number)
+    for lesson in _list_lessons_showing_person(person).select_related("thread").order_by("pk"):
+        yield PersonalDataRow(lesson.published_at, str(_("含有您的录像或录音")), lesson.title, lesson.number)
 
 
 def register_lessons() -> None:
     gate.register(Lesson, LessonPolicy())
     recording_uploads.register_recording_jobs()
-    entry_text.register([THREAD], lambda line: (str(ENTRY_TEXTS[line.verb]), ""))
+    entry_text.register([THREAD], lambda entry: (str(ENTRY_TEXTS[entry.verb]), ""))
     checks.register(checks.Check("空中课堂", Lesson.objects.count, _verify_lessons))
-    task = partial(
+
+    build_task_type = partial(
         tasks.TaskType,
         text="title",
         key="thread__number",
@@ -100,7 +102,7 @@ def register_lessons() -> None:
         due=lambda day: day + REVIEW_PERIOD,
     )
     tasks.register(
-        task(
+        build_task_type(
             name="culture.review",
             title=_("审核课时"),
             url=lambda key: reverse("culture:lesson_keep", args=[key], query={"do": "publish"}),
@@ -108,7 +110,7 @@ def register_lessons() -> None:
             rows=_list_lessons_to_review,
             place="place__path",
         ),
-        task(
+        build_task_type(
             name="culture.mend",
             title=_("修改课时"),
             url=lambda key: reverse("culture:lesson_keep", args=[key]),
@@ -117,6 +119,7 @@ def register_lessons() -> None:
             place="place__path",
         ),
     )
+
     personal_data.register(
         "lessons",
         _("空中课堂"),

@@ -44,8 +44,10 @@ STATES_BEST_FIRST = (State.IN, State.OFFERED, State.ENTERED, State.WAITING)
 
 def list_upcoming_sign_ups(now: datetime) -> QuerySet[SignUp]:
     """Return the active sign-ups for activities and shifts that are still to come."""
-    ahead = Occasion.objects.filter(activity=OuterRef("activity"), ends_at__gt=now)
-    return SignUp.objects.filter(Q(occasion__ends_at__gt=now) | Q(Exists(ahead), occasion=None), state__in=ACTIVE)
+    upcoming_occasions = Occasion.objects.filter(activity=OuterRef("activity"), ends_at__gt=now)
+    return SignUp.objects.filter(
+        Q(occasion__ends_at__gt=now) | Q(Exists(upcoming_occasions), occasion=None), state__in=ACTIVE
+    )
 
 
 def _list_upcoming_activities(now: datetime) -> QuerySet[Activity]:
@@ -58,70 +60,91 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
 
     The person's own messages are kept on hold, and are pending again if the departure was a mistake.
     """
-    hers = list_upcoming_sign_ups(work.now).filter(person=work.person).select_related("activity__thread", "occasion")
-    for row in hers.order_by("activity", "pk"):
-        with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
-            activity = held.activity
-            offered = activity.sign_ups.filter(state=State.OFFERED).order_by("pk").values_list("pk", flat=True)
+    own_sign_ups = (
+        list_upcoming_sign_ups(work.now).filter(person=work.person).select_related("activity__thread", "occasion")
+    )
+    for sign_up in own_sign_ups.order_by("activity", "pk"):
+        with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
+            activity = locked.activity
+            open_offer_ids = activity.sign_ups.filter(state=State.OFFERED).order_by("pk").values_list("pk", flat=True)
             # The offers already open are remembered so that an undo withdraws only the later ones.
-            work.add_undo_note([row.pk, row.state, list(offered)])
-            SignUp.objects.filter(pk=row.pk).update(state=State.GONE, untold=False)
-            if row.occasion:
+            work.add_undo_note([sign_up.pk, sign_up.state, list(open_offer_ids)])
+            SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE, untold=False)
+            if sign_up.occasion:
                 leader = activity.leader or (activity.parent.leader if activity.parent else None)
-                shift = f"“{activity.title}”：{format_spoken_time(row.occasion.starts_at)}的场次"
-                text = f"{shift}有一名志愿者退出，需要补人。"
-                undone = f"{shift}，该志愿者仍会参加。"
-                work.notify_affected([leader] if leader else [], text, undone=undone, subject=str(row.uuid))
-            elif row.first:
-                party = activity.sign_ups.filter(code=row.code, state__in=ACTIVE).values("person")
+                shift_text = f"“{activity.title}”：{format_spoken_time(sign_up.occasion.starts_at)}的场次"
+                text = f"{shift_text}有一名志愿者退出，需要补人。"
+                undo_text = f"{shift_text}，该志愿者仍会参加。"
+                work.notify_affected([leader] if leader else [], text, undone=undo_text, subject=str(sign_up.uuid))
+            elif sign_up.first:
+                party = activity.sign_ups.filter(code=sign_up.code, state__in=ACTIVE).values("person")
                 work.notify_affected(
                     Person.with_guests.filter(pk__in=party).order_by("pk"),
-                    f"“{activity.title}”：为您报名的人无法参加，您的报名仍有效，报名号{row.code}。",
+                    f"“{activity.title}”：为您报名的人无法参加，您的报名仍有效，报名号{sign_up.code}。",
                     undone=f"“{activity.title}”：此前通知有误，为您报名的人并未退出。",
-                    subject=str(row.uuid),
+                    subject=str(sign_up.uuid),
                 )
-            lottery.advance_lottery(held)
+
+            lottery.advance_lottery(locked)
 
 
 def _restore_sign_ups(work: DepartureUndoContext) -> None:
-    for key, state, offered in work.notes:
-        row = SignUp.objects.filter(pk=key, state=State.GONE).select_related("activity__thread", "occasion").first()
-        if row is None or row.person is None:
+    for sign_up_id, state, open_offer_ids in work.notes:
+        sign_up = (
+            SignUp.objects.filter(pk=sign_up_id, state=State.GONE)
+            .select_related("activity__thread", "occasion")
+            .first()
+        )
+        if sign_up is None or sign_up.person is None:
             continue
-        twin = row.activity.sign_ups.filter(person=row.person, occasion=row.occasion, state__in=ACTIVE)
-        dates = row.activity.occasions.filter(ends_at__gt=work.now)
-        with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
-            if work.mistake and not twin.exists():
-                if (dates.filter(pk=row.occasion_id) if row.occasion_id else dates).exists():
-                    sign_up_restoration.restore_sign_up(held, row, state, since=work.since, offered=offered)
-                    lottery.advance_lottery(held)
-                row.refresh_from_db()
-                _report_restored_sign_up(work, held, row, state)
+
+        twins = sign_up.activity.sign_ups.filter(person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE)
+        upcoming_occasions = sign_up.activity.occasions.filter(ends_at__gt=work.now)
+        with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
+            if work.mistake and not twins.exists():
+                if (
+                    upcoming_occasions.filter(pk=sign_up.occasion_id) if sign_up.occasion_id else upcoming_occasions
+                ).exists():
+                    sign_up_restoration.restore_sign_up(
+                        locked, sign_up, state, since=work.since, offered=open_offer_ids
+                    )
+                    lottery.advance_lottery(locked)
+                sign_up.refresh_from_db()
+                _report_restored_sign_up(work, locked, sign_up, state)
             else:
-                private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
-            date_notices.drop_date_notices_for_leavers(held, [row.person])
+                private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
+
+            date_notices.drop_date_notices_for_leavers(locked, [sign_up.person])
 
 
-def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransaction, row: SignUp, before: str) -> None:
+def _report_restored_sign_up(
+    work: DepartureUndoContext, locked: ActivityTransaction, sign_up: SignUp, former_state: str
+) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
-    said = {"title": held.activity.title}
+    details = {"title": locked.activity.title}
     text = ""
-    if row.state == State.GONE:
-        work.replaced.add(str(row.uuid))
-        work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % said)
-        text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。" if held.list_upcoming_occasions().exists() else ""
-    elif row.state == State.WAITING and row.rank == SignUp.FIRST_IN_LINE and before != State.WAITING:
-        work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % said)
+    if sign_up.state == State.GONE:
+        work.replaced.add(str(sign_up.uuid))
+        work.add_warning(_("“%(title)s”的报名未恢复：活动已满员或已结束。") % details)
+        text = "很抱歉，因登记有误，您的报名被取消，目前名额已满。" if locked.list_upcoming_occasions().exists() else ""
+    elif sign_up.state == State.WAITING and sign_up.rank == SignUp.FIRST_IN_LINE and former_state != State.WAITING:
+        work.add_warning(_("“%(title)s”的名额已给他人。该居民现排在候补第一位，将收到通知；也可以增加名额。") % details)
         text = "很抱歉，因登记有误，您的名额已给他人。您现排在候补第一位，有空位会立即通知您。"
-    elif before == State.ENTERED and row.state != State.ENTERED and not row.slips and row.state != State.IN:
-        work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % said)
+    elif (
+        former_state == State.ENTERED
+        and sign_up.state != State.ENTERED
+        and not sign_up.slips
+        and sign_up.state != State.IN
+    ):
+        work.add_warning(_("“%(title)s”已截止报名，该居民未能参加抽签，现列入候补，将收到通知。") % details)
         text = "很抱歉，因登记有误，您未能参加抽签。您已列入候补，如有名额空出会通知您。"
-    elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
-        text = "您已获得名额。" if row.state == State.IN else "本次未中签。如有名额空出会通知您。"
-    if row.state != State.OFFERED and (text or row.state == State.GONE):
-        private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
+    elif former_state == State.ENTERED and sign_up.state in (State.IN, State.WAITING):
+        text = "您已获得名额。" if sign_up.state == State.IN else "本次未中签。如有名额空出会通知您。"
+
+    if sign_up.state != State.OFFERED and (text or sign_up.state == State.GONE):
+        private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
     if text:
-        held.notify_people([(row.person, format_sign_up_reference(row), text)])
+        locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
 
 
 def _remove_departing_leader(work: DepartureContext) -> None:
@@ -130,6 +153,7 @@ def _remove_departing_leader(work: DepartureContext) -> None:
     ):
         work.update_rows(Activity.objects.filter(pk=activity.pk), leader=None)
         work.add_undo_note([activity.pk, work.person.pk])
+
         subject = format_leader_vacancy_key(activity)
         work.open_vacancy(
             subject,
@@ -138,9 +162,10 @@ def _remove_departing_leader(work: DepartureContext) -> None:
             url=reverse("culture:keep", args=[activity.number], query={"do": "words"}),
             url_verb=RUN_PERMISSION,
         )
-        listed = list_upcoming_sign_ups(work.now).filter(activity=activity).values("person")
+
+        participant_ids = list_upcoming_sign_ups(work.now).filter(activity=activity).values("person")
         work.notify_affected(
-            Person.with_guests.filter(pk__in=listed).order_by("pk"),
+            Person.with_guests.filter(pk__in=participant_ids).order_by("pk"),
             date_notices.format_leader_vacancy_message(activity.title),
             undone=f"“{activity.title}”：此前通知有误，老师或带队人未变。",
             subject=subject,
@@ -148,55 +173,56 @@ def _remove_departing_leader(work: DepartureContext) -> None:
 
 
 def _restore_leader(work: DepartureUndoContext) -> None:
-    for key, leader in work.notes:
-        activity = Activity.objects.select_related("leader").get(pk=key)
-        if activity.leader and activity.leader_id != leader:
+    for activity_id, leader_id in work.notes:
+        activity = Activity.objects.select_related("leader").get(pk=activity_id)
+        if activity.leader and activity.leader_id != leader_id:
             work.replaced.add(format_leader_vacancy_key(activity))
-            said = _("“%(title)s”已改由%(name)s带队，未恢复。如需换回，请编辑活动。")
-            work.add_warning(said % {"title": activity.title, "name": activity.leader.name})
+            message = _("“%(title)s”已改由%(name)s带队，未恢复。如需换回，请编辑活动。")
+            work.add_warning(message % {"title": activity.title, "name": activity.leader.name})
     work.restore_updated_rows()
 
 
-def _compute_sign_up_sort_key(row: SignUp) -> tuple[int, bool, int, int]:
-    return STATES_BEST_FIRST.index(State(row.state)), row.rank is None, row.rank or 0, row.pk
+def _compute_sign_up_sort_key(sign_up: SignUp) -> tuple[int, bool, int, int]:
+    return STATES_BEST_FIRST.index(State(sign_up.state)), sign_up.rank is None, sign_up.rank or 0, sign_up.pk
 
 
 def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     """Keep one sign-up per list for a merged person: the one in the better state, then with the better rank."""
-    both = SignUp.objects.filter(person__in=(work.kept, work.other), state__in=ACTIVE)
-    seen = set()
-    for row in sorted(both, key=_compute_sign_up_sort_key):
-        if (row.activity_id, row.occasion_id) in seen:
-            work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
-            private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
-        seen.add((row.activity_id, row.occasion_id))
+    sign_ups = SignUp.objects.filter(person__in=(work.kept, work.other), state__in=ACTIVE)
+    seen_lists = set()
+    for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
+        if (sign_up.activity_id, sign_up.occasion_id) in seen_lists:
+            work.update_rows(SignUp.objects.filter(pk=sign_up.pk), state=State.GONE.value, lost=False)
+            private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=work.now)
+        seen_lists.add((sign_up.activity_id, sign_up.occasion_id))
 
 
 def offer_seats_freed_by_merge(work: MergeContext) -> None:
     """Offer the seats freed by merging two people's records to the next people on the waiting list."""
-    coming = list_upcoming_sign_ups(work.now).filter(person=work.kept, activity__places__isnull=False)
-    for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
-        with activity_transaction(number, by=SYSTEM, now=work.now) as held:
-            lottery.advance_lottery(held)
+    upcoming_sign_ups = list_upcoming_sign_ups(work.now).filter(person=work.kept, activity__places__isnull=False)
+    for number in sorted(set(upcoming_sign_ups.values_list("activity__thread__number", flat=True))):
+        with activity_transaction(number, by=SYSTEM, now=work.now) as locked:
+            lottery.advance_lottery(locked)
 
 
 def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
     """Restore both people's sign-ups after a merge is undone; the dropped one loses a seat that is now taken."""
-    rows = list(
+    sign_ups = list(
         list_upcoming_sign_ups(work.now).filter(person__in=(work.kept, work.other)).select_related("activity__thread")
     )
-    firsts: dict[tuple[int, int | None], SignUp] = {}
-    for row in sorted(rows, key=_compute_sign_up_sort_key):
-        if firsts.setdefault((row.activity_id, row.occasion_id), row) is row:
+    best_by_list: dict[tuple[int, int | None], SignUp] = {}
+    for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
+        if best_by_list.setdefault((sign_up.activity_id, sign_up.occasion_id), sign_up) is sign_up:
             continue
-        with activity_transaction(row.activity.number, by=SYSTEM, now=work.now) as held:
-            SignUp.objects.filter(pk=row.pk).update(state=State.GONE)
-            sign_up_restoration.restore_sign_up(held, row, row.state, since=work.since or work.now)
-            lottery.advance_lottery(held)
-            before = row.state
-            row.refresh_from_db()
+
+        with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
+            SignUp.objects.filter(pk=sign_up.pk).update(state=State.GONE)
+            sign_up_restoration.restore_sign_up(locked, sign_up, sign_up.state, since=work.since or work.now)
+            lottery.advance_lottery(locked)
+            former_state = sign_up.state
+            sign_up.refresh_from_db()
             _report_restored_sign_up(
-                DepartureUndoContext(work.now, [], [], work.by, work.now, work.said), held, row, before
+                DepartureUndoContext(work.now, [], [], work.by, work.now, work.said), locked, sign_up, former_state
             )
 
 
@@ -217,11 +243,13 @@ def _find_leader_change_page(group: Group) -> tuple[str, str] | None:
 
 
 def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
-    recent = Occasion.objects.filter(ends_at__gte=since)
-    found = Q(pk__in=SignUp.objects.filter(activity__in=recent.values("activity")).values("person"))
-    found |= Q(pk__in=Presence.objects.filter(occasion__in=recent).values("person"))
-    found |= Q(pk__in=recent.values("activity__leader")) | Q(pk__in=recent.values("activity__parent__leader"))
-    return guests.list_guests().filter(found).values("pk")
+    recent_occasions = Occasion.objects.filter(ends_at__gte=since)
+    is_active = Q(pk__in=SignUp.objects.filter(activity__in=recent_occasions.values("activity")).values("person"))
+    is_active |= Q(pk__in=Presence.objects.filter(occasion__in=recent_occasions).values("person"))
+    is_active |= Q(pk__in=recent_occasions.values("activity__leader")) | Q(
+        pk__in=recent_occasions.values("activity__parent__leader")
+    )
+    return guests.list_guests().filter(is_active).values("pk")
 
 
 groups.register_successor_page("culture", _find_leader_change_page)

@@ -31,14 +31,15 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 
 def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Presence]) -> int:
     """Remove the personal data from sign-ups and attendance rows; return how many rows were changed."""
-    private_notices.delete_notifications_about([format_sign_up_reference(row) for row in sign_ups])
-    gone = presences.update(person=None, name="", sign_up=None, confirmer="")
+    private_notices.delete_notifications_about([format_sign_up_reference(sign_up) for sign_up in sign_ups])
+    presence_count = presences.update(person=None, name="", sign_up=None, confirmer="")
     sign_ups.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
+
     # A pasted line may name several people, and each of their rows holds it.
     same_line = sign_ups.filter(activity=OuterRef("activity"), code=OuterRef("code"))
     SignUp.objects.exclude(line_name="").filter(Exists(same_line)).update(line_name="")
-    typed = {"name": "", "door": "", "secret_mac": "", "unchecked": False}
-    return gone + sign_ups.update(person=None, excused="", recorded_by="", **typed)
+    typed_fields = {"name": "", "door": "", "secret_mac": "", "unchecked": False}
+    return presence_count + sign_ups.update(person=None, excused="", recorded_by="", **typed_fields)
 
 
 def _list_certificates(person: Person) -> QuerySet[Proof]:
@@ -46,18 +47,27 @@ def _list_certificates(person: Person) -> QuerySet[Proof]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for one in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
-        text = f"{one.activity.title} {one.code} {one.get_state_display()} {one.door}".strip()
-        text = f"{text} {one.line_name}".strip()
+    for sign_up in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
+        text = f"{sign_up.activity.title} {sign_up.code} {sign_up.get_state_display()} {sign_up.door}".strip()
+        text = f"{text} {sign_up.line_name}".strip()
         yield PersonalDataRow(
-            one.signed_at, str(_("志愿者报名") if one.occasion_id else _("报名参加")), text, one.activity.number
+            sign_up.signed_at,
+            str(_("志愿者报名") if sign_up.occasion_id else _("报名参加")),
+            text,
+            sign_up.activity.number,
         )
-    for row in Presence.objects.filter(person=person).select_related("occasion__activity__thread").order_by("pk"):
+
+    for presence in Presence.objects.filter(person=person).select_related("occasion__activity__thread").order_by("pk"):
         yield PersonalDataRow(
-            row.occasion.starts_at, str(_("到场")), row.occasion.activity.title, row.occasion.activity.number
+            presence.occasion.starts_at,
+            str(_("到场")),
+            presence.occasion.activity.title,
+            presence.occasion.activity.number,
         )
-    for led in Activity.objects.filter(leader=person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(led.thread.opened_at, str(_("老师或带队人")), led.title, led.number)
+
+    for activity in Activity.objects.filter(leader=person).select_related("thread").order_by("pk"):
+        yield PersonalDataRow(activity.thread.opened_at, str(_("老师或带队人")), activity.title, activity.number)
+
     for proof in _list_certificates(person).order_by("pk"):
         yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
 
@@ -78,14 +88,16 @@ def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureR
 
 
 def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    rows = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "list").select_related("activity__thread")
-    for row in rows.order_by("-signed_at", "-pk")[:most]:
+    visible_sign_ups = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "list").select_related(
+        "activity__thread"
+    )
+    for sign_up in visible_sign_ups.order_by("-signed_at", "-pk")[:most]:
         yield HistoryItem(
-            at=row.signed_at,
-            what=_("志愿者报名") if row.occasion_id else _("报名参加"),
-            text=f"{row.activity.title} · {row.code}",
-            stands=str(row.get_state_display()),
-            url=f"{reverse('culture:activity', args=[row.activity.number])}?code={row.code}",
+            at=sign_up.signed_at,
+            what=_("志愿者报名") if sign_up.occasion_id else _("报名参加"),
+            text=f"{sign_up.activity.title} · {sign_up.code}",
+            stands=str(sign_up.get_state_display()),
+            url=f"{reverse('culture:activity', args=[sign_up.activity.number])}?code={sign_up.code}",
         )
 
 
@@ -100,14 +112,15 @@ def register_personal_data() -> None:
         covers=["culture.Activity", "culture.SignUp", "culture.Presence", "people.Proof"],
         rank=42,
     )
+
     moves = ("culture.Activity.leader", "culture.SignUp.person", "culture.Presence.person")
     names = ("culture.Occasion.recorder", "culture.Presence.confirmer")
-    part = merging.MergeRules(
+    merge_rules = merging.MergeRules(
         moves=moves,
         names=names,
         settle=drop_merged_duplicate_sign_ups,
         joined=offer_seats_freed_by_merge,
         parted=restore_sign_ups_after_unmerge,
     )
-    merging.register("activities", part)
+    merging.register("activities", merge_rules)
     history.register("activities", _list_person_history_items, history.Topic.ACTIVITIES)

@@ -26,16 +26,17 @@ def list_activities_run_by(viewer: Viewer, today: date) -> QuerySet[Activity]:
     These are the activities of the viewer's place and groups, and those that the viewer leads while living
     here.
     """
-    hers = viewer.build_scope_filter(RUN_PERMISSION)
-    if viewer.ref == SYSTEM.ref or not hers:  # an empty condition: the verb holds everywhere
+    is_run_by_viewer = viewer.build_scope_filter(RUN_PERMISSION)
+    if viewer.ref == SYSTEM.ref or not is_run_by_viewer:  # an empty filter: the viewer has the permission everywhere
         return Activity.objects.all()
     if viewer.person or viewer.groups:
         groups = list_groups_managed_by(viewer, today)
-        hers |= Q(group__in=groups) | Q(parent__group__in=groups)
+        is_run_by_viewer |= Q(group__in=groups) | Q(parent__group__in=groups)
     if viewer.person:
-        hers |= Q(leader__uuid=viewer.person, leader__left_on=None)
-        hers |= Q(parent__leader__uuid=viewer.person, parent__leader__left_on=None)
-    return Activity.objects.filter(hers)
+        is_run_by_viewer |= Q(leader__uuid=viewer.person, leader__left_on=None)
+        is_run_by_viewer |= Q(parent__leader__uuid=viewer.person, parent__leader__left_on=None)
+
+    return Activity.objects.filter(is_run_by_viewer)
 
 
 def may_run_activity(viewer: Viewer, activity: Activity, today: date) -> bool:
@@ -44,11 +45,16 @@ def may_run_activity(viewer: Viewer, activity: Activity, today: date) -> bool:
         return True
     if not (viewer.person or viewer.groups):
         return False
-    both = [one for one in (activity, activity.parent) if one]
-    if any(one.leader and str(one.leader.uuid) == viewer.person and not one.leader.left_on for one in both):
+
+    family = [relative for relative in (activity, activity.parent) if relative]
+    if any(
+        relative.leader and str(relative.leader.uuid) == viewer.person and not relative.leader.left_on
+        for relative in family
+    ):
         return True
-    groups = [one.group_id for one in both if one.group_id]
-    return bool(groups) and list_groups_managed_by(viewer, today).filter(pk__in=groups).exists()
+
+    group_ids = [relative.group_id for relative in family if relative.group_id]
+    return bool(group_ids) and list_groups_managed_by(viewer, today).filter(pk__in=group_ids).exists()
 
 
 class ActivityPolicy:
@@ -58,6 +64,7 @@ class ActivityPolicy:
         """Return the announced activities, or for the purpose `run` all that the viewer runs."""
         if purpose != "run":
             return rows.filter(Q(("thread__public" if rows.model is Activity else "activity__thread__public", True)))
+
         return rows.filter(
             Q(
                 (
@@ -81,9 +88,11 @@ class ParticipantPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return the viewer's own rows, those of residents in the viewer's places, and those of activities run."""
-        own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        residents = Q(person__isnull=False) & viewer.build_scope_filter(RUN_PERMISSION, "person__place_path")
-        return rows.filter(own | residents | Q((self.lookup, list_activities_run_by(viewer, timezone.localdate()))))
+        is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
+        is_in_scope = Q(person__isnull=False) & viewer.build_scope_filter(RUN_PERMISSION, "person__place_path")
+        return rows.filter(
+            is_own | is_in_scope | Q((self.lookup, list_activities_run_by(viewer, timezone.localdate())))
+        )
 
     def may(self, viewer: Viewer, verb: str, row: SignUp | Presence) -> bool:  # noqa: ARG002
         """Return whether the row is visible to the viewer, whatever the permission asked for."""

@@ -1,6 +1,6 @@
 """Storage of recordings, and the copies of published ones that the proxy serves.
 
-The proxy cannot read Mulin's home, and must not: the folder `MULIN_FILMS` holds nothing but what everybody may see.
+The proxy has no access to Mulin's home folder; its own folder, `MULIN_FILMS`, holds only public files.
 """
 
 from __future__ import annotations
@@ -51,6 +51,7 @@ def store_recording(path: Path, ending: str) -> str:
                 sync_to_disk(get_recordings_folder())
         if not get_recording_size(name):
             storage.save_file(get_recording_storage_name(name), file)
+
     return name
 
 
@@ -61,23 +62,23 @@ def get_proxy_recordings_folder() -> Path | None:
 
 def get_recording_url(name: str) -> str:
     """Return the URL at which the proxy serves a recording, or an empty string if it does not."""
-    there = get_proxy_recordings_folder()
-    return f"{URL}{name}" if name and there and (there / name).is_file() else ""
+    proxy_folder = get_proxy_recordings_folder()
+    return f"{URL}{name}" if name and proxy_folder and (proxy_folder / name).is_file() else ""
 
 
 def copy_recordings_to_proxy(names: Collection[str]) -> None:
     """Copy the named recordings to the proxy's folder if they are missing there."""
-    there = get_proxy_recordings_folder()
+    proxy_folder = get_proxy_recordings_folder()
     for name in names:
-        if there and not get_recording_url(name) and get_recording_size(name):
+        if proxy_folder and not get_recording_url(name) and get_recording_size(name):
             # Copied under a temporary name and then renamed, so that a recording's URL never serves half a file.
-            half = there / f"{name}.part"
+            partial_path = proxy_folder / f"{name}.part"
             try:
-                storage.copy_to_local_path(get_recording_storage_name(name), half)
-                half.chmod(0o644)
-                replace_path(half, there / name)
+                storage.copy_to_local_path(get_recording_storage_name(name), partial_path)
+                partial_path.chmod(0o644)
+                replace_path(partial_path, proxy_folder / name)
             finally:
-                half.unlink(missing_ok=True)
+                partial_path.unlink(missing_ok=True)
 
 
 def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[str], before: datetime) -> None:
@@ -87,14 +88,14 @@ def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[st
     """
     for file in files:
         with suppress(FileNotFoundError):
-            stray = file.name.removeprefix(get_recording_storage_name("")).partition("-")[0] not in known
-            if stray and storage.get_storage_backend().get_created_time(file.name) < before:
+            is_stray = file.name.removeprefix(get_recording_storage_name("")).partition("-")[0] not in known
+            if is_stray and storage.get_storage_backend().get_created_time(file.name) < before:
                 storage.delete_file(file.name)
 
 
 def prune_proxy_folder(names: Collection[str]) -> None:
     """Delete all but the named recordings from the proxy's folder; files not named like recordings stay."""
-    there = get_proxy_recordings_folder()
-    for path in there.glob("*.mp*") if there else ():
+    proxy_folder = get_proxy_recordings_folder()
+    for path in proxy_folder.glob("*.mp*") if proxy_folder else ():
         if NAME.fullmatch(path.name) and path.name.removesuffix(".part") not in names:
             path.unlink(missing_ok=True)

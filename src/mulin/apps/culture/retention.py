@@ -12,23 +12,27 @@ from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.personal_data import anonymize_participation
 from mulin.core.records import retention
 
-DAYS = 1826
+DAYS = 1826  # five years
 
 
 def _list_expired_activities(now: datetime, days: int) -> QuerySet[Activity]:
-    recent = Occasion.objects.filter(
+    recent_occasions = Occasion.objects.filter(
         activity=OuterRef("pk"), ends_at__gte=retention.compute_retention_cutoff(now, days)
     )
-    listed = SignUp.objects.filter(activity=OuterRef("pk")).exclude(person=None, name="")
-    present = Presence.objects.filter(occasion__activity=OuterRef("pk")).exclude(person=None, name="")
-    return Activity.objects.filter(~Exists(recent)).filter(Exists(listed) | Exists(present)).order_by("pk")
+    named_sign_ups = SignUp.objects.filter(activity=OuterRef("pk")).exclude(person=None, name="")
+    named_presences = Presence.objects.filter(occasion__activity=OuterRef("pk")).exclude(person=None, name="")
+    return (
+        Activity.objects.filter(~Exists(recent_occasions))
+        .filter(Exists(named_sign_ups) | Exists(named_presences))
+        .order_by("pk")
+    )
 
 
 def _anonymize_activities(rows: Sequence[Activity], _now: datetime) -> int:
     anonymize_participation(
         SignUp.objects.filter(activity__in=rows), Presence.objects.filter(occasion__activity__in=rows)
     )
-    Activity.objects.filter(pk__in=[row.pk for row in rows]).update(leader=None)
+    Activity.objects.filter(pk__in=[activity.pk for activity in rows]).update(leader=None)
     return len(rows)
 
 

@@ -44,42 +44,42 @@ def _build_managed_activities_filter(viewer: Viewer) -> Q:
 
 def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
     """Return past occasions without attendance, if lottery tickets, hours or certificates depend on it."""
-    helped = Exists(SignUp.objects.filter(occasion=OuterRef("pk"), state=SignUp.State.IN))
-    matters = Q(
+    has_helpers = Exists(SignUp.objects.filter(occasion=OuterRef("pk"), state=SignUp.State.IN))
+    needs_attendance = Q(
         activity__kind__in=[*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
-    ) | Q(helped)
+    ) | Q(has_helpers)
     return Occasion.objects.filter(
-        _build_managed_activities_filter(viewer), matters, cancelled=False, rolled_at=None, ends_at__lte=now
+        _build_managed_activities_filter(viewer), needs_attendance, cancelled=False, rolled_at=None, ends_at__lte=now
     )
 
 
 def _list_occasions_with_unconfirmed_shifts(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
-    rows = Occasion.objects.filter(
+    occasions = Occasion.objects.filter(
         _build_managed_activities_filter(viewer),
         Exists(list_unconfirmed_shifts().filter(occasion=OuterRef("pk"))),
         ends_at__lte=now,
     )
     # Whoever recorded the attendance may not confirm the shifts, and so does not get this task.
-    return rows.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
+    return occasions.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
 
 
 def _list_unnotified_seat_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
     """Return one sign-up for each waiting group not yet told of the seats offered, which stay empty meanwhile."""
-    offered = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
-    earlier = offered.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
-    return offered.filter(_build_managed_activities_filter(viewer), ~Exists(earlier))
+    untold_offers = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
+    earlier_in_party = untold_offers.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
+    return untold_offers.filter(_build_managed_activities_filter(viewer), ~Exists(earlier_in_party))
 
 
 def _list_activities_with_unverified_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     """Return activities with sign-ups to verify, due when sign-up closes if a lottery follows, else in a day."""
-    due = list_sign_ups_needing_verification(now).filter(activity=OuterRef("pk"))
+    unverified_sign_ups = list_sign_ups_needing_verification(now).filter(activity=OuterRef("pk"))
     next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
-    earliest = Subquery(due.annotate(at=next_day).values("at")[:1])
-    drawing = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")
-    rows = Activity.objects.filter(
-        viewer.build_scope_filter(RUN_PERMISSION), viewer.build_scope_filter("people.edit"), Exists(due)
+    earliest_due = Subquery(unverified_sign_ups.annotate(at=next_day).values("at")[:1])
+    before_draw = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")
+    activities = Activity.objects.filter(
+        viewer.build_scope_filter(RUN_PERMISSION), viewer.build_scope_filter("people.edit"), Exists(unverified_sign_ups)
     )
-    return rows.annotate(check_by=Case(drawing, default=earliest))
+    return activities.annotate(check_by=Case(before_draw, default=earliest_due))
 
 
 def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
@@ -87,13 +87,18 @@ def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QueryS
 
     The task ends when sign-up closes, so it is never overdue.
     """
-    listed = SignUp.objects.filter(occasion=None, state__in=ACTIVE)
-    pasted = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
-    rows = Activity.objects.filter(
-        viewer.build_scope_filter(RUN_PERMISSION), ~Exists(pasted), stage=Activity.Stage.OPEN, closes_at__gt=now
+    active_sign_ups = SignUp.objects.filter(occasion=None, state__in=ACTIVE)
+    pasted_sign_ups = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
+    activities = Activity.objects.filter(
+        viewer.build_scope_filter(RUN_PERMISSION),
+        ~Exists(pasted_sign_ups),
+        stage=Activity.Stage.OPEN,
+        closes_at__gt=now,
     )
-    rows = rows.alias(signed=build_count_subquery(listed, "activity")).filter(signed__lt=F("places") - F("kept"))
-    return rows.exclude(thread__state=CANCELLED)
+    activities = activities.alias(signed=build_count_subquery(active_sign_ups, "activity")).filter(
+        signed__lt=F("places") - F("kept")
+    )
+    return activities.exclude(thread__state=CANCELLED)
 
 
 def _build_party_sign_up_url(key: str) -> str:
@@ -106,7 +111,12 @@ def _make_action_url_builder(name: str) -> Callable[[str], str]:
 
 
 def register_tasks() -> None:
-    of_one = {"verb": RUN_PERMISSION, "text": "activity__title", "key": OCCASION_KEY, "place": "activity__place_path"}
+    occasion_options = {
+        "verb": RUN_PERMISSION,
+        "text": "activity__title",
+        "key": OCCASION_KEY,
+        "place": "activity__place_path",
+    }
     tasks.register(
         tasks.TaskType(
             name="culture.roll",
@@ -116,7 +126,7 @@ def register_tasks() -> None:
             day="ends_at",
             due=lambda day: day + SOON,
             covers=("culture.Occasion.ends_at",),
-            **of_one,  # type: ignore[arg-type]
+            **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(
             name="culture.hours",
@@ -125,7 +135,7 @@ def register_tasks() -> None:
             url=_make_action_url_builder("confirm"),
             day="ends_at",
             due=lambda day: day + A_WEEK,
-            **of_one,  # type: ignore[arg-type]
+            **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(
             name="culture.helpers",
@@ -135,7 +145,7 @@ def register_tasks() -> None:
             ),
             url=_make_action_url_builder("help"),
             day="starts_at",
-            **of_one,  # type: ignore[arg-type]
+            **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(
             name="culture.offer",

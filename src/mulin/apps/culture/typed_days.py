@@ -21,20 +21,22 @@ from mulin.core.refusals import require
 DAYS = {"association_filed": ("on", _("备案日期")), "association_registered": ("on", _("登记日期"))}
 
 
-def _apply_filing_date_correction(row: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_filing_date_correction(association: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     require(
-        not may_manage_group(writer.by, row.group, to_local_date(writer.now)), _("您在该社团任职，请交由其他同事办理。")
+        not may_manage_group(writer.by, association.group, to_local_date(writer.now)),
+        _("您在该社团任职，请交由其他同事办理。"),
     )
-    days = {
-        line.verb: date.fromisoformat(line.payload["on"])
-        for line in writer.list_thread_entries(row.thread)
-        if line.verb in DAYS
+    days_by_verb = {
+        entry.verb: date.fromisoformat(entry.payload["on"])
+        for entry in writer.list_thread_entries(association.thread)
+        if entry.verb in DAYS
     }
-    row.filed_on, row.registered_on = (days.get(verb) for verb in DAYS)
+    association.filed_on, association.registered_on = (days_by_verb.get(verb) for verb in DAYS)
     require(
-        not (row.filed_on and row.registered_on and row.registered_on < row.filed_on), _("登记日期不能早于备案日期。")
+        not (association.filed_on and association.registered_on and association.registered_on < association.filed_on),
+        _("登记日期不能早于备案日期。"),
     )
-    row.save(update_fields=["filed_on", "registered_on"])
+    association.save(update_fields=["filed_on", "registered_on"])
 
 
 register(

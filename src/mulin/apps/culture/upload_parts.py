@@ -35,8 +35,8 @@ def get_upload_temp_file_path(upload: UUID, what: str = SOURCE) -> Path:
     return get_working_folder() / f"{upload.hex}-{what}.part"
 
 
-def _get_temp_file_storage_name(upload: UUID, what: str) -> str:
-    return recording_storage.get_recording_storage_name(f"{upload.hex}-{what}.part")
+def _get_temp_file_storage_name(upload: UUID, part: str) -> str:
+    return recording_storage.get_recording_storage_name(f"{upload.hex}-{part}.part")
 
 
 def count_free_bytes() -> int:
@@ -61,6 +61,7 @@ def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: i
                 source.truncate(offset)
         sync_to_disk(get_upload_temp_file_path(upload))
         return
+
     with TemporaryFile() as file:
         file.writelines(pieces)
         file.flush()

@@ -49,9 +49,11 @@ def _build_event(occasion: Occasion) -> Event:
 
 
 def _list_events(query: EventQuery) -> list[Event]:
-    chosen = query.build_filter(number="activity__thread__number", path="activity__place_path", group="activity__group")
+    matches_query = query.build_filter(
+        number="activity__thread__number", path="activity__place_path", group="activity__group"
+    )
     in_scope = query.viewer.build_scope_filter(RUN_PERMISSION, "activity__place_path")
-    occasions = Occasion.objects.filter(chosen, in_scope, cancelled=False)
+    occasions = Occasion.objects.filter(matches_query, in_scope, cancelled=False)
     if not query.unfinished:
         occasions = occasions.exclude(rolled_at=None)
 

@@ -18,42 +18,51 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 def _verify_meeting_proceedings() -> Iterator[int | Finding]:
     """Replay each meeting's entries and compare its stored speeches, motions, counts and opinions."""
-    spoken = Entry.objects.filter(thread__kind="meeting", verb__in=room_rules.ROOM_EVENT_TYPES).values("thread")
-    meetings = {row.thread_id: row for row in Meeting.objects.filter(thread__in=spoken).select_related("thread")}
-    series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
+    threads_with_proceedings = Entry.objects.filter(
+        thread__kind="meeting", verb__in=room_rules.ROOM_EVENT_TYPES
+    ).values("thread")
+    meetings = {
+        meeting.thread_id: meeting
+        for meeting in Meeting.objects.filter(thread__in=threads_with_proceedings).select_related("thread")
+    }
+    series_uuids = {step.meeting_id: str(step.series.uuid) for step in SeriesStep.objects.select_related("series")}
     rows = projection.load_all_meeting_room_rows()
 
     def describe_mismatches(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
         _state, room = room_rules.compute_meeting_and_room_states(lines)
         yield from (
-            f"会场和台账不一致：{what}" for what in projection.list_meeting_room_mismatches(meeting, room, rows)
+            f"会场和台账不一致：{part}" for part in projection.list_meeting_room_mismatches(meeting, room, rows)
         )
-        if series.get(meeting.pk, "") != room.series:
+        if series_uuids.get(meeting.pk, "") != room.series:
             yield "三会和台账不一致"
 
-    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__in=list(meetings))):
+    for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__in=list(meetings))):
         yield from report_thread_differences(
-            meetings[thread].thread.number, describe_mismatches(meetings[thread], lines), part="会场的"
+            meetings[thread_id].thread.number, describe_mismatches(meetings[thread_id], entries), part="会场的"
         )
 
 
-def _describe_resolution_faults(row: Resolution | None, lines: list[EntryData]) -> Iterator[str]:
-    state = resolution_rules.compute_resolution_state(lines)
-    if row is None or state is None:
+def _describe_resolution_faults(resolution: Resolution | None, entries: list[EntryData]) -> Iterator[str]:
+    state = resolution_rules.compute_resolution_state(entries)
+    if resolution is None or state is None:
         yield "台账里有这个决议，决议里却没有"
     else:
         yield from (
-            f"决议和台账不一致：{what}" for what in resolution_transaction.list_resolution_mismatches(row, state)
+            f"决议和台账不一致：{part}" for part in resolution_transaction.list_resolution_mismatches(resolution, state)
         )
 
 
 def _verify_resolutions() -> Iterator[int | Finding]:
     """Replay each resolution's entries and compare the result with its rows."""
-    rows = Resolution.objects.select_related("thread").prefetch_related("matters", "duties__owner", "objections__text")
-    found = {row.thread_id: row for row in rows}
+    resolutions = Resolution.objects.select_related("thread").prefetch_related(
+        "matters", "duties__owner", "objections__text"
+    )
+    resolutions_by_thread = {resolution.thread_id: resolution for resolution in resolutions}
     numbers = dict(Thread.objects.filter(kind="resolution").values_list("pk", "number"))
-    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind="resolution")):
-        yield from report_thread_differences(numbers[thread], _describe_resolution_faults(found.get(thread), lines))
+    for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind="resolution")):
+        yield from report_thread_differences(
+            numbers[thread_id], _describe_resolution_faults(resolutions_by_thread.get(thread_id), entries)
+        )
 
 
 def register_checks() -> None:

@@ -19,16 +19,16 @@ Fact = dict[str, Any]
 
 
 def _describe_vote_count(fact: Fact) -> tuple[str, str]:
-    sums = {name: sum(row[name] for row in fact["counts"]) for name in ("yes", "no", "abstain")}
-    head = {"entitled": fact["entitled"], "present": fact["present"] - fact["conflicted"]}
-    said = _("通过") if fact["passed"] else pgettext("vote", "未通过")
+    vote_totals = {name: sum(count[name] for count in fact["counts"]) for name in ("yes", "no", "abstain")}
+    headcounts = {"entitled": fact["entitled"], "present": fact["present"] - fact["conflicted"]}
+    verdict = _("通过") if fact["passed"] else pgettext("vote", "未通过")
     text = _(
         "应到 %(entitled)s 人，在场有表决权 %(present)s 人；赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票"
     ) % {
-        **head,
-        **sums,
+        **headcounts,
+        **vote_totals,
     }
-    return _("表决：%(said)s") % {"said": said}, text
+    return _("表决：%(said)s") % {"said": verdict}, text
 
 
 def _describe_duty_postponed(fact: Fact) -> tuple[str, str]:
@@ -95,8 +95,8 @@ DESCRIBERS = {**_ROOM, **_RESOLUTION}
 
 def describe_deliberation_entry(line: EntryData) -> tuple[str, str]:
     """Return the headline and text of a debate's or resolution's register entry; core describes the meeting's."""
-    told = DESCRIBERS.get(line.verb)
-    return told(line.payload) if told else meetings_entry_text.describe_meeting_entry(line)
+    describe = DESCRIBERS.get(line.verb)
+    return describe(line.payload) if describe else meetings_entry_text.describe_meeting_entry(line)
 
 
 def register_entry_text() -> None:

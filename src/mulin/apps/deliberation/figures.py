@@ -17,16 +17,16 @@ from mulin.core.records.models import Thread
 
 
 def _list_held_meeting_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
-    rows = Meeting.objects.filter(
+    meetings = Meeting.objects.filter(
         starts_at__gte=start_of_day(since), starts_at__lt=end_of_day(until), state__in=HELD_STATES
     )
-    return Thread.objects.filter(meeting__in=rows.filter(place_path__below=place))
+    return Thread.objects.filter(meeting__in=meetings.filter(place_path__below=place))
 
 
 def _list_passed_resolution_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
-    rows = Resolution.objects.filter(passed_at__gte=start_of_day(since), passed_at__lt=end_of_day(until))
-    rows = rows.exclude(state=Resolution.State.REVOKED).filter(place_path__below=place)
-    return Thread.objects.filter(resolution__in=rows)
+    resolutions = Resolution.objects.filter(passed_at__gte=start_of_day(since), passed_at__lt=end_of_day(until))
+    resolutions = resolutions.exclude(state=Resolution.State.REVOKED).filter(place_path__below=place)
+    return Thread.objects.filter(resolution__in=resolutions)
 
 
 def register_figures() -> None:
@@ -34,7 +34,7 @@ def register_figures() -> None:
         QuotableFigure(
             "meetings",
             _("召开的会议"),
-            lambda *asked: _list_held_meeting_threads(*asked).count(),
+            lambda *scope: _list_held_meeting_threads(*scope).count(),
             _list_held_meeting_threads,
         )
     )
@@ -42,7 +42,7 @@ def register_figures() -> None:
         QuotableFigure(
             "resolutions",
             _("通过的决议"),
-            lambda *asked: _list_passed_resolution_threads(*asked).count(),
+            lambda *scope: _list_passed_resolution_threads(*scope).count(),
             _list_passed_resolution_threads,
         )
     )

@@ -42,8 +42,12 @@ def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
             (_("会议议题"), topics),
             (_("表决通过"), shorten_text("\n".join(vote.text for vote in votes if vote.passed))),
             (_("表决未通过"), shorten_text("\n".join(vote.text for vote in votes if not vote.passed))),
-            (_("事后撤销"), shorten_text("\n".join(row.text for row in meeting.resolutions.filter(state="revoked")))),
+            (
+                _("事后撤销"),
+                shorten_text("\n".join(resolution.text for resolution in meeting.resolutions.filter(state="revoked"))),
+            ),
         ]
+
     yield GroupPost(
         kind=str(meeting.get_kind_display()),
         title=translate_stored_text(meeting.title),
@@ -55,20 +59,23 @@ def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
 
 def build_resolution_posts(thread: Thread, _now: datetime) -> Iterator[GroupPost]:
     """Yield a chat group post with a resolution's state and, unless it is revoked, its duties."""
-    row = Resolution.objects.select_related("meeting").get(thread=thread)
-    facts = [(_("当前进度"), str(row.get_state_display()))]
-    if row.state == Resolution.State.REVOKED:
-        facts.append((_("原因"), shorten_text(row.revoked_why)))
+    resolution = Resolution.objects.select_related("meeting").get(thread=thread)
+    facts = [(_("当前进度"), str(resolution.get_state_display()))]
+    if resolution.state == Resolution.State.REVOKED:
+        facts.append((_("原因"), shorten_text(resolution.revoked_why)))
     else:
-        if row.state == Resolution.State.POSTED and row.posted_until:
-            facts.append((_("如有异议"), _("请在 %(day)s 前提出") % {"day": format_short_date(row.posted_until)}))
-        duties = row.duties.select_related("owner").order_by("due_on", "pk")
+        if resolution.state == Resolution.State.POSTED and resolution.posted_until:
+            facts.append(
+                (_("如有异议"), _("请在 %(day)s 前提出") % {"day": format_short_date(resolution.posted_until)})
+            )
+        duties = resolution.duties.select_related("owner").order_by("due_on", "pk")
         lines = [f"{format_short_date(duty.due_on)} {duty.owner.title}{_('：')}{duty.what}" for duty in duties]
         facts.append((_("承办单位"), shorten_text("\n".join(lines))))
+
     yield GroupPost(
         kind=_("决议"),
-        title=translate_stored_text(row.meeting.title),
-        text=shorten_text(row.text),
+        title=translate_stored_text(resolution.meeting.title),
+        text=shorten_text(resolution.text),
         facts=[(label, value) for label, value in facts if value],
         call=_("查看详情"),
     )

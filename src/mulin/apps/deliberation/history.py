@@ -16,8 +16,8 @@ from mulin.core.people.models import Person
 
 
 def _list_attended_meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    rows = gate.filter_visible(Attendance.objects.filter(person=person), viewer, "list")
-    for seat in rows.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
+    seats = gate.filter_visible(Attendance.objects.filter(person=person), viewer, "list")
+    for seat in seats.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
         yield HistoryItem(
             at=seat.came_at,
             what=gettext_lazy("参加的会议"),

@@ -38,104 +38,112 @@ SPEAKER_PREFIX_LENGTH = 14  # a gist names its speaker, if at all, within this m
 
 
 def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
-    rows = gate.filter_visible(
+    meetings = gate.filter_visible(
         Meeting.objects.filter(place_path__below=span.path, state__in=HELD_STATES), ANONYMOUS, "read"
     )
-    rows = rows.filter(starts_at__gt=span.since, starts_at__lte=span.until)
-    for meeting in rows.select_related("thread", "place").order_by("-starts_at", "-pk")[:MAX_MEETING_STORIES]:
-        read = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=span.until, alone=True)
-        if read.total:
-            yield _build_meeting_story(read)
+    meetings = meetings.filter(starts_at__gt=span.since, starts_at__lte=span.until)
+    for meeting in meetings.select_related("thread", "place").order_by("-starts_at", "-pk")[:MAX_MEETING_STORIES]:
+        page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=span.until, alone=True)
+        if page.total:
+            yield _build_meeting_story(page)
 
 
-def _build_meeting_story(read: MeetingPage) -> Story:
-    meeting = read.meeting
-    number = read.meeting.thread.number
+def _build_meeting_story(page: MeetingPage) -> Story:
+    meeting = page.meeting
+    number = page.meeting.thread.number
     assert meeting.starts_at is not None  # noqa: S101  it was held
-    on = format_chinese_date(to_local_date(meeting.starts_at))
+    day_text = format_chinese_date(to_local_date(meeting.starts_at))
     kind = str(meeting.get_kind_display())
     photos = Attachment.objects.filter(thread=meeting.thread, audience=Attachment.PUBLIC).exclude(caption="")
     photo = photos.order_by("-pk").values_list("uuid", flat=True).first()
-    voted = any(topic.votes for topic in read.topics)
+    has_votes = any(topic.votes for topic in page.topics)
     return Story(
         key=f"meeting:{number}",
         section=TALKS,
         title=meeting.title,
-        deck=f"{on}，{meeting.room or meeting.place.name}",
+        deck=f"{day_text}，{meeting.room or meeting.place.name}",
         text=(
-            _write_meeting_story_opening(read, on, kind),
-            *(part for topic in read.topics for part in _describe_agenda_item(number, topic)),
+            _write_meeting_story_opening(page, day_text, kind),
+            *(part for topic in page.topics for part in _describe_agenda_item(number, topic)),
         ),
-        weight=6 + 2 * voted + (read.total >= 20) + bool(photo),
+        weight=6 + 2 * has_votes + (page.total >= 20) + bool(photo),
         place_path=meeting.place_path,
         number=number,
         link=reverse("deliberation:meeting", args=[number]),
         photo=str(photo or ""),
-        # an item about no matter is told by this piece alone
-        about=tuple(dict.fromkeys(topic.item.about or number for topic in read.topics)),
+        # An item that is about no matter is reported only in this story.
+        about=tuple(dict.fromkeys(topic.item.about or number for topic in page.topics)),
     )
 
 
-def _write_meeting_story_opening(read: MeetingPage, on: str, kind: str) -> str:
-    meeting = read.meeting
-    came = read.total
-    where = meeting.room or meeting.place.name
-    asked = ensure_full_stop(meeting.notice)
-    units = sum(power.came for power in read.powers)
-    beside = f"，{format_chinese_count(units)}家相关单位到会" if units else ""
-    if not asked:
-        return f"{on}，{kind}在{where}召开，{came}人参加{beside}。"
+def _write_meeting_story_opening(page: MeetingPage, day_text: str, kind: str) -> str:
+    meeting = page.meeting
+    attendee_count = page.total
+    location = meeting.room or meeting.place.name
+
+    notice = ensure_full_stop(meeting.notice)
+    unit_count = sum(power.came for power in page.powers)
+    units_clause = f"，{format_chinese_count(unit_count)}家相关单位到会" if unit_count else ""
+    if not notice:
+        return f"{day_text}，{kind}在{location}召开，{attendee_count}人参加{units_clause}。"
+
     return choose_wording(
         meeting.thread.number,
-        f"会议通知上写着：“{asked}”{on}，{came}人来到{where}参加会议{beside}。",
-        f"{on}，{kind}在{where}召开，{came}人参加{beside}。会前的通知写道：“{asked}”",
-        f"“{asked}”看到这份通知，{on}，{came}人来到{where}参加会议{beside}。",
+        f"会议通知上写着：“{notice}”{day_text}，{attendee_count}人来到{location}参加会议{units_clause}。",
+        f"{day_text}，{kind}在{location}召开，{attendee_count}人参加{units_clause}。会前的通知写道：“{notice}”",
+        f"“{notice}”看到这份通知，{day_text}，{attendee_count}人来到{location}参加会议{units_clause}。",
     )
 
 
 def _quote_speeches_for_or_against(side: str, texts: list[str]) -> str:
     """Quote the summaries of the speeches for or against, naming the side where a summary names no speaker."""
-    told = []
-    quoted = 0
+    sentences = []
+    quoted_count = 0
     for text in map(ensure_full_stop, texts[:MAX_QUOTED_GISTS]):
         if "说" in text[:SPEAKER_PREFIX_LENGTH] or "问" in text[:SPEAKER_PREFIX_LENGTH]:
-            told.append(text)
+            sentences.append(text)
         else:
-            told.append(f"也有人说：“{text}”" if quoted else f"{side}：“{text}”")
-            quoted += 1
-    return "".join(told)
+            sentences.append(f"也有人说：“{text}”" if quoted_count else f"{side}：“{text}”")
+            quoted_count += 1
+
+    return "".join(sentences)
 
 
 def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str]:
-    said = "".join(_quote_speeches_for_or_against(side, texts) for side, texts in topic.sides)
-    if said:
-        yield said
+    speeches = "".join(_quote_speeches_for_or_against(side, texts) for side, texts in topic.sides)
+    if speeches:
+        yield speeches
+
     for vote in topic.votes:
         yield f"会议表决了以下动议：“{ensure_full_stop(vote.text)}”{ensure_full_stop(vote.words)}"
+
     if topic.became:
-        became = ensure_full_stop(topic.became).removeprefix("定了：")
+        result = ensure_full_stop(topic.became).removeprefix("定了：")
         yield choose_wording(
             f"{number}{topic.order}",
-            f"会议决定：{became}",
-            f"经过讨论，会议商定：{became}",
-            f"会议结果：{became}",
+            f"会议决定：{result}",
+            f"经过讨论，会议商定：{result}",
+            f"会议结果：{result}",
         )
+
     if topic.owed:
-        owed = "；".join(
-            f"{one.duty.owner.name}，{format_chinese_date(one.duty.due_on)}前，{one.duty.what.rstrip('。')}"
-            for one in topic.owed
+        duties_text = "；".join(
+            f"{progress.duty.owner.name}，{format_chinese_date(progress.duty.due_on)}前，{progress.duty.what.rstrip('。')}"
+            for progress in topic.owed
         )
-        yield f"会议明确了分工和时限：{owed}。"
+        yield f"会议明确了分工和时限：{duties_text}。"
 
 
 def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield one story that announces the upcoming meetings, if there are any."""
-    rows = Meeting.objects.filter(place_path__below=span.path, state=Meeting.State.NOTICED, starts_at__gt=span.until)
-    rows = gate.filter_visible(rows, ANONYMOUS, "read").select_related("place").order_by("starts_at", "pk")
+    meetings = Meeting.objects.filter(
+        place_path__below=span.path, state=Meeting.State.NOTICED, starts_at__gt=span.until
+    )
+    meetings = gate.filter_visible(meetings, ANONYMOUS, "read").select_related("place").order_by("starts_at", "pk")
     lines = [
-        f"{format_chinese_datetime(localtime(row.starts_at, ZONE))}，"
-        f"{row.room or row.place.name}：{ensure_full_stop(row.title)}"
-        for row in rows[:MAX_UPCOMING_MEETINGS]
+        f"{format_chinese_datetime(localtime(meeting.starts_at, ZONE))}，"
+        f"{meeting.room or meeting.place.name}：{ensure_full_stop(meeting.title)}"
+        for meeting in meetings[:MAX_UPCOMING_MEETINGS]
     ]
     if lines:
         yield Story(

@@ -24,8 +24,10 @@ from mulin.core.records.models import Sealed, Thread
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
-def _select_meeting_rows_of_person(model: type[Any], person: Person, **more: Any) -> Any:
-    return model.objects.filter(**(more or {"seat__person": person})).select_related("meeting__thread").order_by("pk")
+def _select_meeting_rows_of_person(model: type[Any], person: Person, **lookups: Any) -> Any:
+    return (
+        model.objects.filter(**(lookups or {"seat__person": person})).select_related("meeting__thread").order_by("pk")
+    )
 
 
 def _describe_retention_reason() -> str:
@@ -34,19 +36,22 @@ def _describe_retention_reason() -> str:
 
 def _list_person_objections(person: Person) -> QuerySet[ResolutionObjection]:
     """Return a person's objections, including those made without a card under the same name and phone number."""
-    hers = Q(person=person) | (Q(name=person.name, phone=person.phone) & ~Q(phone=""))
-    return ResolutionObjection.objects.filter(hers).select_related("resolution__thread", "text").order_by("pk")
+    is_own = Q(person=person) | (Q(name=person.name, phone=person.phone) & ~Q(phone=""))
+    return ResolutionObjection.objects.filter(is_own).select_related("resolution__thread", "text").order_by("pk")
 
 
 def erase_objections(rows: list[ResolutionObjection], by: Viewer, now: datetime) -> int:
     """Erase the text and author of objections, keeping the public answers."""
-    redact_sealed_texts([(row.resolution.thread, row.text) for row in rows], by=by, now=now)
-    return ResolutionObjection.objects.filter(pk__in=[row.pk for row in rows]).update(person=None, name="", phone="")
+    redact_sealed_texts([(objection.resolution.thread, objection.text) for objection in rows], by=by, now=now)
+    return ResolutionObjection.objects.filter(pk__in=[objection.pk for objection in rows]).update(
+        person=None, name="", phone=""
+    )
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _list_person_objections(person):
-        yield PersonalDataRow(row.at, _("对决议的异议"), row.text.text, row.resolution.thread.number)
+    for objection in _list_person_objections(person):
+        yield PersonalDataRow(objection.at, _("对决议的异议"), objection.text.text, objection.resolution.thread.number)
+
     for speech in _select_meeting_rows_of_person(Speech, person).select_related("gist"):
         number = speech.meeting.thread.number
         if speech.gist and speech.gist.text:
@@ -54,6 +59,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(
             speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _describe_retention_reason()
         )
+
     for opinion in _select_meeting_rows_of_person(Opinion, person).select_related("text"):
         number = opinion.meeting.thread.number
         if opinion.text.text:
@@ -61,32 +67,38 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(
             opinion.at, _("提出意见"), str(opinion.get_side_display()), number, _describe_retention_reason()
         )
+
     for motion in _select_meeting_rows_of_person(Motion, person, mover__person=person):
         yield PersonalDataRow(
             motion.moved_at, _("提出的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
+
     for motion in _select_meeting_rows_of_person(Motion, person, seconder__person=person):
         yield PersonalDataRow(
             motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
+
     for remark in _select_meeting_rows_of_person(Remark, person):
         yield PersonalDataRow(
             remark.at, _("会上反映的问题"), remark.number, remark.meeting.thread.number, _describe_retention_reason()
         )
-    for one in _select_meeting_rows_of_person(Appraisal, person):
-        said = _("已解决") if one.solved else _("未解决")
-        yield PersonalDataRow(one.at, _("会上评议"), said, one.meeting.thread.number, _describe_retention_reason())
+
+    for appraisal in _select_meeting_rows_of_person(Appraisal, person):
+        verdict = _("已解决") if appraisal.solved else _("未解决")
+        yield PersonalDataRow(
+            appraisal.at, _("会上评议"), verdict, appraisal.meeting.thread.number, _describe_retention_reason()
+        )
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    hers = {"seat__person": person}
-    stays = _describe_retention_reason()
+    by_person = {"seat__person": person}
+    reason = _describe_retention_reason()
     yield ErasureOutcome(_list_person_objections(person))
-    yield ErasureOutcome(Speech.objects.filter(**hers).exclude(gist=None).exclude(gist__text=""))
-    yield ErasureOutcome(Opinion.objects.filter(**hers).exclude(text__text=""))
+    yield ErasureOutcome(Speech.objects.filter(**by_person).exclude(gist=None).exclude(gist__text=""))
+    yield ErasureOutcome(Opinion.objects.filter(**by_person).exclude(text__text=""))
     for model in (Speech, Opinion, Remark, Appraisal):
-        yield ErasureOutcome(model.objects.filter(**hers), stays)
-    yield ErasureOutcome(Motion.objects.filter(Q(mover__person=person) | Q(seconder__person=person)), stays)
+        yield ErasureOutcome(model.objects.filter(**by_person), reason)
+    yield ErasureOutcome(Motion.objects.filter(Q(mover__person=person) | Q(seconder__person=person)), reason)
 
 
 def list_speech_and_opinion_texts(
@@ -98,12 +110,12 @@ def list_speech_and_opinion_texts(
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    before = list(_list_personal_data_rows(person))
+    rows_before = list(_list_personal_data_rows(person))
     speeches = _select_meeting_rows_of_person(Speech, person).select_related("gist")
     opinions = _select_meeting_rows_of_person(Opinion, person).select_related("text")
-    gone = redact_sealed_texts(list_speech_and_opinion_texts(speeches, opinions), by=by, now=now)
-    gone += erase_objections(list(_list_person_objections(person)), by, now)
-    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(row.stays for row in before)))
+    erased_count = redact_sealed_texts(list_speech_and_opinion_texts(speeches, opinions), by=by, now=now)
+    erased_count += erase_objections(list(_list_person_objections(person)), by, now)
+    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(row.stays for row in rows_before)))
 
 
 def register_personal_data() -> None:

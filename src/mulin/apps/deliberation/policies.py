@@ -41,10 +41,10 @@ class ObjectionPolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
         """Return the viewer's own objections and those where the viewer runs meetings or records voices."""
-        found = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
+        visible_rows = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
         for verb in ("meeting.call", "voice.record"):
-            found |= rows.filter(viewer.build_scope_filter(verb, "resolution__place_path"))
-        return found
+            visible_rows |= rows.filter(viewer.build_scope_filter(verb, "resolution__place_path"))
+        return visible_rows
 
     def may(self, viewer: Viewer, verb: str, row: ResolutionObjection) -> bool:
         """Allow reading a visible objection; only the meeting's organisers may answer it."""
@@ -56,9 +56,9 @@ class ObjectionPolicy:
 def register_policies() -> None:
     for model in (Speech, Motion, Opinion):
         gate.register(model, gate.PublicPolicy("meeting.call", "meeting__place_path"))
-    # These rows say who; the public pages show counts.
+    # Appraisal rows say who rated; the public pages show only counts.
     gate.register(Appraisal, gate.PermissionPolicy("meeting.call", "meeting__place_path"))
-    for other in (Resolution, Series):
-        gate.register(other, gate.PublicPolicy("meeting.call"))
+    for placed_model in (Resolution, Series):
+        gate.register(placed_model, gate.PublicPolicy("meeting.call"))
     gate.register(Duty, DutyPolicy())
     gate.register(ResolutionObjection, ObjectionPolicy())

@@ -101,12 +101,13 @@ def save_meeting_room_rows(
 
     Rows given in `loaded_rows` are not read again.
     """
-    written = {}
+    saved_rows = {}
     for part, model, build_columns in PARTS:
         old_values = getattr(before, part)
         for uuid, new_value in getattr(after, part).items():
             if old_values.get(uuid) == new_value:
                 continue
+
             values = {
                 column: _resolve_uuid_to_row(meeting, model, column, value, loaded_rows)
                 for column, value in build_columns(new_value).items()
@@ -115,14 +116,16 @@ def save_meeting_room_rows(
                 row, _created = model.objects.update_or_create(uuid=UUID(uuid), defaults={"meeting": meeting, **values})
             else:
                 row = model.objects.create(uuid=UUID(uuid), meeting=meeting, **values)
-            written[uuid] = row
+
+            saved_rows[uuid] = row
             if isinstance(new_value, state.Motion) and (new_value.vote or new_value.earlier):
                 row.counts.all().delete()
                 counts = new_value.vote.counts if new_value.vote else ()
                 Count.objects.bulk_create(
                     Count(motion=row, **vote_counts.build_vote_count_column_values(count)) for count in counts
                 )
-    return written
+
+    return saved_rows
 
 
 def _resolve_uuid_to_row(
@@ -146,8 +149,10 @@ def load_all_meeting_room_rows() -> RowsByMeeting:
         relations = [field.name for field in fields if field.is_relation and field.name != "meeting"]
         for row in model.objects.select_related(*relations):
             rows_by_meeting[model, row.meeting_id].append(row)
+
     for count in Count.objects.select_related("motion"):
         rows_by_meeting[Count, count.motion.meeting_id].append(count)
+
     return rows_by_meeting
 
 
@@ -162,6 +167,7 @@ def list_meeting_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: 
             for column, value in build_columns(expected[uuid]).items():
                 if _convert_column_to_state_value(column, getattr(rows[uuid], column)) != value:
                     yield f"{_PART_LABELS[part]}（{column}）"
+
     stored_counts = {
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
         for row in rows_by_meeting[Count, meeting.pk]

@@ -30,15 +30,15 @@ from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import Sheet, SheetRow
 from mulin.core.spreadsheet.fields import Mapped
 
-SPREADSHEET_PRECISION = 15  # of a number in a spreadsheet
-PAYEE_KEY = "paid"  # under which a row says that it is its household's payee
+SPREADSHEET_PRECISION = 15  # significant digits that a spreadsheet keeps of a number
+PAYEE_KEY = "paid"  # the row key that marks a household's payee
 _COLLECTIVE = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
 
 
 def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
     """Treat share figures as units of 10,000 (万股) where the column heading or the sheet's title says so."""
-    head = draft.sheet.head[draft.mapped["shares"]]
-    if "万股" in head or re.search(r"单位[:：]\s*万股", draft.sheet.title):
+    heading = draft.sheet.head[draft.mapped["shares"]]
+    if "万股" in heading or re.search(r"单位[:：]\s*万股", draft.sheet.title):
         for line in (*draft.sheet.lines, *draft.sheet.totals):
             draft.set_text(line.number, format_measurement_unit_key("shares"), "万")
 
@@ -54,27 +54,35 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > SPREADSHEET_PRECISION}
     noughts = {line: text for line, text in long.items() if not text[SPREADSHEET_PRECISION:].strip("0")}
     # One card in ten ends in one nought of its own.
-    lines = [
+    suspect_lines = [
         line
         for line, text in noughts.items()
         if text[SPREADSHEET_PRECISION + 2 :] or (len(noughts) == len(long) and not _passes_luhn(text))
     ]
-    if not lines:
+    if not suspect_lines:
         return
-    why = _("表格软件只保留 15 位数字，其后各位会变为 0。请对照存折或银行卡核对。")
+
+    explanation = _("表格软件只保留 15 位数字，其后各位会变为 0。请对照存折或银行卡核对。")
     text = _("有 %(n)s 行的银行账号末几位均为 0（首次出现在第 %(line)s 行），可能有误。请选择处理方式。")
     choices = (("back", _("退回核对")), ("keep", _("已核对，账号无误")))
     question = ImportQuestion(
-        "rounded:account", text % {"n": len(lines), "line": lines[0]}, choices, "back", why, remember=False
+        "rounded:account",
+        text % {"n": len(suspect_lines), "line": suspect_lines[0]},
+        choices,
+        "back",
+        explanation,
+        remember=False,
     )
     if draft.ask_question(question) == "back":
-        for line in lines:
-            draft.reject_row(line, "account", why)
+        for line in suspect_lines:
+            draft.reject_row(line, "account", explanation)
 
 
 def _is_household_head(draft: ImportDraft, line: SheetRow) -> bool:
-    named = build_name_key(draft.get_row_text(line, "head")) == build_name_key(draft.get_row_text(line, "name"))
-    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or named
+    is_named_as_head = build_name_key(draft.get_row_text(line, "head")) == build_name_key(
+        draft.get_row_text(line, "name")
+    )
+    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or is_named_as_head
 
 
 def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[SheetRow]) -> bool:
@@ -92,35 +100,41 @@ def assign_row_households(draft: ImportDraft) -> None:
     code = next((code for code in ("household", "head", "relation") if code in draft.mapped), None)
     if code is None:
         return
+
     lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.get_row_text(line, "name"))]
-    above = _ask_about_blank_households(draft, code, lines)
-    heads = Counter[str]()
-    current = ""
-    before = ""
+    blank_joins_above = _ask_about_blank_households(draft, code, lines)
+
+    head_counts = Counter[str]()
+    household = ""
+    previous_label = ""
     team = ""
+
     for line in lines:
-        head = _is_household_head(draft, line)
+        is_head = _is_household_head(draft, line)
         team = draft.get_row_text(line, "team") or team
-        written = draft.get_row_text(line, code) if code != "relation" else ""
-        written = written or (draft.get_row_text(line, "name") if head else "")
-        if not written:
-            current = current if above or draft.get_row_text(line, "relation") else ""
+        label = draft.get_row_text(line, code) if code != "relation" else ""
+        label = label or (draft.get_row_text(line, "name") if is_head else "")
+        if not label:
+            household = household if blank_joins_above or draft.get_row_text(line, "relation") else ""
         elif code == "household":
-            current = f"{team}-{written}" if team else written  # numbers begin anew in each team
-        elif written != before or (head and code == "relation"):
-            heads[written] += 1  # two heads may have one name
-            current = written if heads[written] == 1 else f"{written}{heads[written]}"
-        before = written or before
-        draft.set_text(line.number, "household", current)
+            household = f"{team}-{label}" if team else label  # numbering restarts in each team
+        elif label != previous_label or (is_head and code == "relation"):
+            head_counts[label] += 1  # two heads may have the same name
+            household = label if head_counts[label] == 1 else f"{label}{head_counts[label]}"
+
+        previous_label = label or previous_label
+        draft.set_text(line.number, "household", household)
 
 
 def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
-    living = [line for line in lines if not draft.get_row_text(line, ENDED)]
-    holders = [line for line in living if draft.get_row_text(line, "account")]
+    living_members = [line for line in lines if not draft.get_row_text(line, ENDED)]
+    holders = [line for line in living_members if draft.get_row_text(line, "account")]
     accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in holders}
-    named = {build_name_key(draft.get_row_text(line, "payee")) for line in living} - {""}
+    named = {build_name_key(draft.get_row_text(line, "payee")) for line in living_members} - {""}
     candidates = (
-        [line for line in living if build_name_key(draft.get_row_text(line, "name")) in named] if named else holders
+        [line for line in living_members if build_name_key(draft.get_row_text(line, "name")) in named]
+        if named
+        else holders
     )
     require(
         sum(_is_household_head(draft, line) for line in lines) < 2,
@@ -129,7 +143,7 @@ def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
     said = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
     require(len(accounts) < 2 and len(named) < 2, said)
     require(candidates or not named, _("领款人不是该户的在世成员。"))
-    payee = min(candidates or living, key=lambda line: not _is_household_head(draft, line), default=None)
+    payee = min(candidates or living_members, key=lambda line: not _is_household_head(draft, line), default=None)
     for line in lines:
         draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
         draft.set_text(line.number, PAYEE_KEY, "1" if line is payee else "")
@@ -137,11 +151,12 @@ def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
 
 def choose_household_payees(draft: ImportDraft) -> None:
     """Give each household one payee and account: the person named, else the account holder, else the head."""
-    groups: dict[tuple[str, str], list[SheetRow]] = defaultdict(list)
+    lines_by_household: dict[tuple[str, str], list[SheetRow]] = defaultdict(list)
     for line in draft.sheet.lines:
         if household := draft.get_row_text(line, "household"):
-            groups[draft.get_row_text(line, "owner"), household].append(line)
-    for lines in groups.values():
+            lines_by_household[draft.get_row_text(line, "owner"), household].append(line)
+
+    for lines in lines_by_household.values():
         try:
             _choose_payee(draft, lines)
         except Refusal as refusal:
@@ -150,8 +165,8 @@ def choose_household_payees(draft: ImportDraft) -> None:
 
 
 def _parse_birth_year(text: str) -> int:
-    found = re.match(r"(?:19|20)\d\d", parsing.normalize_input(text))
-    return int(found[0]) if found else parsing.parse_birth_year(text)
+    year_match = re.match(r"(?:19|20)\d\d", parsing.normalize_input(text))
+    return int(year_match[0]) if year_match else parsing.parse_birth_year(text)
 
 
 class StakesImport(CollectiveImport):
@@ -174,25 +189,35 @@ class StakesImport(CollectiveImport):
         """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
         if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
             return None
-        home = self.atlas.by_path[get_community_path(books.place_path)]
+
+        community = self.atlas.by_path[get_community_path(books.place_path)]
         with suppress(Wrong, Refusal):
-            home = (
+            community = (
                 self.atlas.get_community(collapse_whitespace(row.text("community")), "community")
                 if row.text("community")
-                else home
+                else community
             )
-        found = [
-            one for one in self.people.get(build_name_key(row.text("name")), ()) if one.place_path.startswith(home.path)
+
+        namesakes = [
+            person
+            for person in self.people.get(build_name_key(row.text("name")), ())
+            if person.place_path.startswith(community.path)
         ]
         door = None
         with suppress(Wrong, Refusal):
-            door = self.atlas.resolve_address(home, row.text("door"), "door") if found and row.text("door") else None
+            door = (
+                self.atlas.resolve_address(community, row.text("door"), "door")
+                if namesakes and row.text("door")
+                else None
+            )
+
         if door:
             row.values["door"] = door
-            found = [one for one in found if one.place_path.startswith(door.path)]
-            require(found, _("同名居民的住址与该门牌不符，请核对。如非同一人，请在姓名后注明“不在册”。"))
-        require(len(found) < 2, _("有多位同名居民，请填写门牌。"))
-        return found[0] if found else None
+            namesakes = [person for person in namesakes if person.place_path.startswith(door.path)]
+            require(namesakes, _("同名居民的住址与该门牌不符，请核对。如非同一人，请在姓名后注明“不在册”。"))
+
+        require(len(namesakes) < 2, _("有多位同名居民，请填写门牌。"))
+        return namesakes[0] if namesakes else None
 
     def _build_collective_member_stake(self, row: ImportRow, books: Books) -> Stake:
         person = row.parse_field("name", None, self._find_resident, row, books)
@@ -206,6 +231,7 @@ class StakesImport(CollectiveImport):
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
             row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
+
         return Stake(
             person=person,
             name=name,
@@ -231,17 +257,25 @@ class StakesImport(CollectiveImport):
             return ""
         if books not in self.payees:
             self.payees[books] = households.get_household_payees(books)
+
         payee = self.payees[books].get(stake.household)
-        changed = _("份额或账号与已登记的不一致，不能通过导入修改。请在“成员和份额”中变更，变更后将通知本人。")
-        require(not payee or stake.account in {"", payee.account}, changed)
-        if found := self.rolls.list_same_member_stakes(books, stake):
-            there = found[-1]
-            require(there.pk, _("与前面的行重复。如为同名的另一人，请填写户号，并在姓名后注明“不在册”。"))
-            require(not there.ends_on, _("该成员的身份已终止。如需恢复，请在“成员和份额”中登记。"))
-            require(there.shares == stake.shares and (payee or stake.account in {"", there.account}), changed)
-            require(stake.kind in {"", there.kind}, _("成员去世请在“成员和份额”中登记。"))
-            require(stake.household in {"", there.household}, _("户号与已登记的不一致，请在“成员和份额”中变更。"))
+        change_refusal = _("份额或账号与已登记的不一致，不能通过导入修改。请在“成员和份额”中变更，变更后将通知本人。")
+        require(not payee or stake.account in {"", payee.account}, change_refusal)
+
+        if same_member_stakes := self.rolls.list_same_member_stakes(books, stake):
+            existing_stake = same_member_stakes[-1]
+            require(existing_stake.pk, _("与前面的行重复。如为同名的另一人，请填写户号，并在姓名后注明“不在册”。"))
+            require(not existing_stake.ends_on, _("该成员的身份已终止。如需恢复，请在“成员和份额”中登记。"))
+            require(
+                existing_stake.shares == stake.shares and (payee or stake.account in {"", existing_stake.account}),
+                change_refusal,
+            )
+            require(stake.kind in {"", existing_stake.kind}, _("成员去世请在“成员和份额”中登记。"))
+            require(
+                stake.household in {"", existing_stake.household}, _("户号与已登记的不一致，请在“成员和份额”中变更。")
+            )
             return "same"
+
         # Nobody may register their own shares or bank account.
         hers = (
             str(stake.person.uuid) == self.by.person
@@ -255,6 +289,6 @@ class StakesImport(CollectiveImport):
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated members and their stakes."""
-        for books, rows in self.rows.items():
-            members.admit_members(books=books, rows=rows, by=self.by, now=self.now)
-            journal.track_created(rows)
+        for books, stakes in self.rows.items():
+            members.admit_members(books=books, rows=stakes, by=self.by, now=self.now)
+            journal.track_created(stakes)

@@ -31,14 +31,14 @@ def join_rows_sharing_rent(draft: ImportDraft, groups: RowGroups) -> RowGroups:
 
 def _are_rows_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> bool:
     """Return whether rows differ only in their assets; later rows may leave the terms empty."""
-    first = group[0]
-    assets = draft.mapped["assets"]
-    terms = [code for code in draft.mapped if code != "assets"]
+    first_line = group[0]
+    assets_column = draft.mapped["assets"]
+    term_codes = [code for code in draft.mapped if code != "assets"]
     return all(
-        line.cells[assets].text
-        and not line.cells[assets].fault
-        and draft.get_row_text(line, "ended") == draft.get_row_text(first, "ended")
-        and all(draft.get_row_text(line, code) in {"", draft.get_row_text(first, code)} for code in terms)
+        line.cells[assets_column].text
+        and not line.cells[assets_column].fault
+        and draft.get_row_text(line, "ended") == draft.get_row_text(first_line, "ended")
+        and all(draft.get_row_text(line, code) in {"", draft.get_row_text(first_line, code)} for code in term_codes)
         for line in group
     )
 
@@ -48,6 +48,7 @@ def _join_contract_rows(draft: ImportDraft, groups: Sequence[Sequence[SheetRow]]
         for code in ("assets", "asset_names"):
             draft.set_text(group[0].number, code, "\n".join(draft.get_row_text(line, code) for line in group))
     draft.skip_rows(line.number for group in groups for line in group[1:])
+
     spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MAX_SPANS_SHOWN]]
     said = _("第 %(lines)s 行共用一个租金单元格，将合并为一份合同，包含这几行的资产。")
     draft.add_note(said % {"lines": _("、").join(spans) + ("…" if groups[MAX_SPANS_SHOWN:] else "")})

@@ -19,7 +19,7 @@ Kind = Asset.Kind
 State = Asset.State
 Found = Contract.Found
 
-_KINDS = {  # the first that fits: 商铺用房 is a shop
+_KINDS = {  # the first match wins, so 商铺用房 is a shop
     Kind.SHOP: "店|铺|门面|摊位",
     Kind.PARKING: "车位|停车",
     Kind.ADVERT: "广告",
@@ -30,7 +30,7 @@ _KINDS = {  # the first that fits: 商铺用房 is a shop
     Kind.LAND: "[土耕林草园荒场用基]地|农田|[果茶菜桑竹]园",
     Kind.OTHER: "其他|其它|设施|无形",
 }
-_ENDINGS = {  # the last word says what a thing is: 机动地 is land, 地磅 a machine, 机耕路 a road. The first that fits.
+_ENDINGS = {  # by the last word, first match wins: 机动地 is land, 地磅 a machine, 机耕路 a road
     Kind.OTHER: "[路桥渠井灯网道墙坝闸沟亭畜牛羊]|[林苗树]木|公园|球场|广场|设施|家具|桌椅|软件",
     Kind.PARKING: "车库|车位|停车场",
     Kind.BUILDING: "机[房库]|幼儿园|[酒饭]店|学校|小学|[敬养]老院|卫生[室院站]|[礼食祠]堂|[宾场]馆|中心|车间|宿舍|厂",
@@ -38,7 +38,7 @@ _ENDINGS = {  # the last word says what a thing is: 机动地 is land, 地磅 a 
     Kind.LAND: "(?<!场)[地田]|[山林滩]|[果茶菜桑竹]园",
 }
 _CLASS_ENDING = re.compile(r"[(（].*|(?:类|资产|资源|等)+$")
-_BROAD = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # the accountant's classes, which do not say what a thing is
+_BROAD = "(?:非?经营性|资源性|固定|公益性)(?:资产)?"  # accounting classes, which do not reveal an asset's kind
 USES = {  # the words for an asset that is gone are in `columns.py`
     State.IDLE: "闲置|空置|空闲|未出租|待租|未使用",
     State.LET: "已?(?:出租|发包|承包|租赁|租出)中?|在租",
@@ -52,7 +52,7 @@ _MONTHS = {
     12: f"(?:每|按|一)?(?:年度?|12个月){_PAID}",
     0: "一次性?(?:[交付缴结]清|支付|缴纳|交纳)?",
 }
-_NO_DENIAL = "(?!.*[非未不没无])"  # 未经招标
+_NO_DENIAL = "(?!.*[非未不没无])"  # rules out negations such as 未经招标
 _FOUND = {
     Found.PLATFORM: f"{_NO_DENIAL}.*(?:平台|交易中心|交易所).*",
     Found.TENDER: f"{_NO_DENIAL}.*(?:招标|招租|竞价|竞标|竞拍|拍卖|招投标).*",
@@ -62,13 +62,14 @@ _FOUND = {
 
 
 def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
-    key = build_name_key(text)
-    named = list(choices)
-    for code, label in named:
-        if key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], key):
+    text_key = build_name_key(text)
+    choice_list = list(choices)
+    for code, label in choice_list:
+        if text_key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], text_key):
             return code
-    offered = _("；").join(str(label) for _code, label in named)
-    raise Refusal(_("无法识别“%(text)s”，请填写以下选项之一：%(words)s") % {"text": text[:40], "words": offered})
+
+    offered_labels = _("；").join(str(label) for _code, label in choice_list)
+    raise Refusal(_("无法识别“%(text)s”，请填写以下选项之一：%(words)s") % {"text": text[:40], "words": offered_labels})
 
 
 def parse_asset_kind(text: str, name: str) -> str:

@@ -21,24 +21,24 @@ def _build_collective_rows_undo_handler(
     remove: Callable[..., Sequence[Any]], why: str | Promise
 ) -> Callable[..., dict[int, str]]:
     def remove_per_collective(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-        stay: dict[int, str] = {}
+        kept_reasons: dict[int, str] = {}
         for books in Books.objects.filter(pk__in={row.books_id for row in rows}).order_by("pk"):
-            some = [row for row in rows if row.books_id == books.pk]
-            stay |= {row.pk: str(why) for row in remove(books=books, rows=some, by=by, now=now)}
-        return stay
+            rows_of_books = [row for row in rows if row.books_id == books.pk]
+            kept_reasons |= {row.pk: str(why) for row in remove(books=books, rows=rows_of_books, by=by, now=now)}
+        return kept_reasons
 
     return remove_per_collective
 
 
-def _revert_asset(row: Asset, old: Values, by: Viewer, now: datetime) -> None:
+def _revert_asset(asset: Asset, old: Values, by: Viewer, now: datetime) -> None:
     for name, value in old.items():
-        setattr(row, name, value)
-    assets.save_assets(books=row.books, rows=[row], by=by, now=now)
+        setattr(asset, name, value)
+    assets.save_assets(books=asset.books, rows=[asset], by=by, now=now)
 
 
-def _drop_imported_contract(row: Contract, *, by: Viewer, now: datetime) -> None:
+def _drop_imported_contract(contract: Contract, *, by: Viewer, now: datetime) -> None:
     """Mark an imported contract as dropped; it keeps its number."""
-    contracts.void_contract(contract=row, why="导入有误，已撤销", by=by, now=now)
+    contracts.void_contract(contract=contract, why="导入有误，已撤销", by=by, now=now)
 
 
 def register_undo_handlers() -> None:

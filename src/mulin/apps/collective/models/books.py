@@ -36,7 +36,8 @@ KINDS = {
     SHARED: money.MoneyCategory(_("成员分红"), incoming=False),
     REFUND: money.MoneyCategory(_("退还租金"), incoming=False),
 }
-CONTRACT_AND_PAYOUT_KINDS = frozenset({RENT, REFUND, SHARED, RETURNED})  # these stand on a contract or a plan
+# Lines of these kinds belong to a contract or a payout.
+CONTRACT_AND_PAYOUT_KINDS = frozenset({RENT, REFUND, SHARED, RETURNED})
 
 
 class Entered(models.Model):
@@ -68,6 +69,7 @@ class Books(Entered):
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="books")
     group = models.OneToOneField("groups.Group", on_delete=models.PROTECT, related_name="books")
     place_path = models.CharField(max_length=120, db_index=True)
+    # The length of a posting period.
     months = models.PositiveSmallIntegerField(choices=[(3, _("每季度")), (1, _("每月（收支多的）"))], default=3)
     opened_on = models.DateField()
     next_on = models.DateField()
@@ -111,11 +113,11 @@ class Asset(Entered):
     kind = models.CharField(max_length=12, choices=Kind.choices)
     area = models.PositiveBigIntegerField(default=0)
     fen = models.PositiveBigIntegerField(default=0)
-    where = models.CharField(max_length=80, blank=True)
+    where = models.CharField(max_length=80, blank=True)  # the asset's location
     state = models.CharField(max_length=8, choices=State.choices, blank=True)
-    keeper = models.CharField(max_length=40, blank=True)
+    keeper = models.CharField(max_length=40, blank=True)  # the custodian (保管人)
     note = models.CharField(max_length=200, blank=True)
-    missing_on = models.DateField(null=True)  # the day a sheet came without it
+    missing_on = models.DateField(null=True)  # the day an imported list no longer contained it
 
     def __str__(self) -> str:
         return self.name
@@ -128,7 +130,7 @@ class Decided(Entered):
 
     resolution = models.CharField(max_length=24, blank=True, db_index=True)
     meeting = models.CharField(max_length=24, blank=True)
-    item = models.PositiveSmallIntegerField(default=0)
+    item = models.PositiveSmallIntegerField(default=0)  # the item of the meeting's agenda
     decided_on = models.DateField(null=True)
     in_force_on = models.DateField(null=True)
     revoked = models.BooleanField(default=False)
@@ -151,14 +153,14 @@ class Statement(Entered):
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="statement")
     books = models.ForeignKey(Books, on_delete=models.PROTECT, related_name="statements")
     kind = models.CharField(max_length=8, choices=Kind.choices)
-    first = models.DateField()
-    last = models.DateField()
+    first = models.DateField()  # the first day of the period
+    last = models.DateField()  # the last day of the period
     content = models.TextField()
     upto = models.PositiveBigIntegerField(default=0)
     posted_on = models.DateField(null=True)
-    where = models.CharField(max_length=80, blank=True)
+    where = models.CharField(max_length=80, blank=True)  # where it was posted
     photo = models.ForeignKey("records.Attachment", null=True, on_delete=models.SET_NULL, related_name="+")
-    objections_on = models.DateField(null=True)  # their last day
+    objections_on = models.DateField(null=True)  # the last day for objections
 
     @property
     def sha256(self) -> str:

@@ -76,22 +76,24 @@ class Contract(Decided):
     area = models.PositiveBigIntegerField(default=0)
     tenant = models.CharField(max_length=80)
     insider = models.CharField(max_length=120, blank=True)
-    found = models.CharField(max_length=10, choices=Found.choices, blank=True)
+    found = models.CharField(max_length=10, choices=Found.choices, blank=True)  # how the tenant was selected
+    # The number of the record that led to it, such as the contract it renews.
     because = models.CharField(max_length=24, blank=True)
     starts_on = models.DateField()
     ends_on = models.DateField()
-    yearly = models.PositiveBigIntegerField()
-    months = models.PositiveSmallIntegerField(choices=MONTHS, default=12)
-    rise = models.PositiveSmallIntegerField(default=0)
-    rise_years = models.PositiveSmallIntegerField(default=1)
+    yearly = models.PositiveBigIntegerField()  # the first year's rent, in fen
+    months = models.PositiveSmallIntegerField(choices=MONTHS, default=12)  # between payments
+    rise = models.PositiveSmallIntegerField(default=0)  # the rent increase, in hundredths of a per cent
+    rise_years = models.PositiveSmallIntegerField(default=1)  # years between increases
     signed_on = models.DateField(null=True)
     counts_from = models.DateField(null=True)
     next_due = models.DateField(null=True)
-    minutes = models.CharField(max_length=120, blank=True)
+    minutes = models.CharField(max_length=120, blank=True)  # the board's minutes that approved it
+    # The signed original.
     paper = models.ForeignKey("records.Attachment", null=True, on_delete=models.SET_NULL, related_name="+")
-    why = models.CharField(max_length=200, blank=True)  # it was dropped, or ended early
-    proposed_on = models.DateField(null=True)
-    rise_fen = models.PositiveBigIntegerField(default=0)
+    why = models.CharField(max_length=200, blank=True)  # why it was dropped or ended early
+    proposed_on = models.DateField(null=True)  # when its expiry was proposed for a meeting's agenda
+    rise_fen = models.PositiveBigIntegerField(default=0)  # a fixed rent increase, instead of `rise`
     adjustments = models.TextField(blank=True, default="")
     agreed_until = models.DateField(null=True)
     called_off_on = models.DateField(null=True)
@@ -134,7 +136,7 @@ class Amendment(Decided):
         DROPPED = "dropped", _("已作废")
 
     contract = models.ForeignKey(Contract, on_delete=models.PROTECT, related_name="amendments")
-    order = models.PositiveSmallIntegerField()
+    order = models.PositiveSmallIntegerField()  # its sequence number within the contract
     kind = models.CharField(max_length=12, choices=Kind.choices)
     state = models.CharField(max_length=8, choices=State.choices, default=State.DRAFT)
     first = models.DateField(null=True)

@@ -32,14 +32,14 @@ class Stake(Entered):
     shares = models.PositiveBigIntegerField()
     starts_on = models.DateField()
     ends_on = models.DateField(null=True)
-    why = models.CharField(max_length=120)
-    ended = models.CharField(max_length=16, blank=True)
-    ended_why = models.CharField(max_length=120, blank=True)
-    account = models.CharField(max_length=32, blank=True)  # at her bank
+    why = models.CharField(max_length=120)  # the basis for the shares
+    ended = models.CharField(max_length=16, blank=True)  # the code of the reason why it ended
+    ended_why = models.CharField(max_length=120, blank=True)  # the evidence for that reason
+    account = models.CharField(max_length=32, blank=True)  # the member's bank account
     kind = models.CharField(max_length=12, choices=Kind.choices, blank=True, default="")
     household = models.CharField(max_length=40, blank=True, default="")
     payee = models.BooleanField(default=False)
-    birth_year = models.PositiveSmallIntegerField(null=True)  # of a member who is no registered resident
+    birth_year = models.PositiveSmallIntegerField(null=True)  # only for a member who is not a registered resident
 
     def __str__(self) -> str:
         return self.name
@@ -80,13 +80,13 @@ class Payout(Decided):
     state = models.CharField(max_length=8, choices=State.choices, default=State.DRAFT)
     title = models.CharField(max_length=60)
     fen = models.PositiveBigIntegerField()
-    reserve = models.PositiveBigIntegerField(default=0)
-    welfare = models.PositiveBigIntegerField(default=0)
+    reserve = models.PositiveBigIntegerField(default=0)  # the reserve fund (公积金), in fen
+    welfare = models.PositiveBigIntegerField(default=0)  # the welfare fund (公益金), in fen
     pay_on = models.DateField()
     members = models.PositiveIntegerField(default=0)
     shares = models.PositiveBigIntegerField(default=0)
-    odd = models.PositiveIntegerField(default=0)
-    proof = models.CharField(max_length=64, blank=True)
+    odd = models.PositiveIntegerField(default=0)  # the fen left over after rounding every portion down
+    proof = models.CharField(max_length=64, blank=True)  # a hash of the portions
     why = models.CharField(max_length=200, blank=True)
     source = models.CharField(max_length=12, choices=Source.choices, blank=True, default="")
     retained = models.PositiveBigIntegerField(default=0)

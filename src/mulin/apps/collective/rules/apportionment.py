@@ -21,5 +21,5 @@ def apportion_by_stakes(fen: int, stakes: Sequence[int]) -> list[int]:
 
 def count_fen_left_by_rounding(fen: int, stakes: Sequence[int]) -> int:
     """Return how many shareholders get one fen (cent) more than their rounded-down part of a payout."""
-    whole = sum(stakes)
-    return fen - sum(fen * stake // whole for stake in stakes)
+    total_stakes = sum(stakes)
+    return fen - sum(fen * stake // total_stakes for stake in stakes)

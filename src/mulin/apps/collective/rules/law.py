@@ -10,10 +10,10 @@ from mulin.core import laws
 from mulin.core.laws import Provision
 from mulin.core.refusals import require
 
-EXPIRY_WARNING_DAYS = 90  # before its end a contract is proposed for the agenda
+EXPIRY_WARNING_DAYS = 90  # a contract is proposed for the agenda this long before it ends
 MISTAKE_DAYS = 7  # a contract dropped later than this stays on the board
-DROPPED_DAYS = 100  # for so long
-POSTING_DAYS = 15  # after a period, to put up its account
+DROPPED_DAYS = 100  # how long a dropped contract stays on the board
+POSTING_DAYS = 15  # the time to post an account after its period ends
 
 LAWFUL_END_REASONS = {
     "died": _("去世"),
@@ -30,7 +30,7 @@ UNLAWFUL_END_REASONS = {
     "work": _("在外务工、经商"),
     "prison": _("服刑"),
 }
-CHANGED = "changed"  # her stake goes on in another row
+CHANGED = "changed"  # an end reason: the stake continues in another row
 _UNLAWFUL_REASON_PATTERN = re.compile(
     "结婚|嫁|入赘|离婚|离异|丧偶|[上就升]学|读书|大学|服役|参军|当兵|务工|打工|经商|服刑|判刑|坐牢"
 )

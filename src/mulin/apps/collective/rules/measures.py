@@ -12,14 +12,14 @@ from mulin.core.refusals import catch_refusal
 
 TIMES_A_YEAR = {"半年": 2, "季": 4, "月": 12, "年": 1, "month": 12, "year": 1}
 _PERIOD = re.compile("|".join(TIMES_A_YEAR))
-# how often it is paid and in which year do not say what the sum is for: 年租金（按季支付）, 2026年月租金
+# A payment interval or a calendar year is not the period that the amount covers: 年租金（按季支付）, 2026年月租金.
 _ASIDE = re.compile(r"[每按]?(?:半年|[季月年])度?(?:支付|缴纳|[交付缴结])|\d{4}年(?=月)")
 _SEVERAL = re.compile(r"(?<![\d第])(?:[2-9]|[1-9]\d) ?(?:个?[月季]|年|months|years)|half")
-MOST_RISE = 100 * 100
+MOST_RISE = 100 * 100  # 100 %, in hundredths of a percent
 _NO_RISE = {"", "0", "无", "否", "不递增", "无递增", "不涨", "不变", "none"}
-_ROUGHLY = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # 每两三年
+_ROUGHLY = re.compile("(?<!点)[一二两三四五六七八九]{2}")  # approximate numbers such as 每两三年
 _RISES = "(?:递增|上涨|上浮|上调|增加|增长|涨|增)"
-_RISE = re.compile(  # 每隔一年 is every year to some and every other year to others
+_RISE = re.compile(  # 每隔一年 is refused: it means every year to some people, every other year to others
     rf"(?P<before>(?:每隔(?=\d)(?!1年)|每|逐)?(?P<years>[1-9]\d?)?年)?(?:1?{_RISES}(?:1次,?)?|按)?"
     rf"(?P<percent>百分之[\d.点]+|[\d.]+%){_RISES}?"
     r"(?P<behind>(?:/|每|every)(?P<every>[1-9]\d?)?(?:年|years?))?"
@@ -43,14 +43,16 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
     >>> parse_yearly_rent("1500元/月", "租金"), parse_yearly_rent("1.8", "年租金", "万元")
     (1800000, 1800000)
     """
-    figure, _slash, per = parsing.normalize_for_parsing(text).partition("/")
-    where = (per or head[: parsing.LONGEST]).lower()
-    if "/" in per or parsing.find_area_unit(where):
+    figure, _slash, after_slash = parsing.normalize_for_parsing(text).partition("/")
+    period_text = (after_slash or head[: parsing.LONGEST]).lower()
+    if "/" in after_slash or parsing.find_area_unit(period_text):
         raise parsing.build_invalid_input_refusal(_("“%(text)s”可能是单价，请填写该合同的年租金总额。"), text)
-    periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", where))}
-    if len(periods) != 1 or _SEVERAL.search(parsing.convert_chinese_numerals(where)):
-        said = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
-        raise parsing.build_invalid_input_refusal(said, text)
+
+    periods = {TIMES_A_YEAR[word] for word in _PERIOD.findall(_ASIDE.sub("", period_text))}
+    if len(periods) != 1 or _SEVERAL.search(parsing.convert_chinese_numerals(period_text)):
+        message = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
+        raise parsing.build_invalid_input_refusal(message, text)
+
     return (
         parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
     ) * periods.pop()
@@ -63,15 +65,17 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
     >>> parse_percent_increase("每三年递增5%"), parse_percent_increase("2.5％"), parse_percent_increase("不递增")
     ((500, 3), (250, 1), (0, 1))
     """
-    written = re.sub(r"(?<!\d) | (?!\d)", "", parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text)))
-    if written in _NO_RISE:
+    normalized = re.sub(r"(?<!\d) | (?!\d)", "", parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text)))
+    if normalized in _NO_RISE:
         return 0, 1
-    found = _RISE.fullmatch(written)
-    if found and not (found["before"] and found["behind"]) and not _ROUGHLY.search(text):
+
+    match = _RISE.fullmatch(normalized)
+    if match and not (match["before"] and match["behind"]) and not _ROUGHLY.search(text):
         with catch_refusal():
-            percent = parsing.parse_percent(found["percent"])
+            percent = parsing.parse_percent(match["percent"])
             if percent.hundredths <= MOST_RISE and not percent.rounded:
-                return percent.hundredths, int(found["years"] or found["every"] or 1)
+                return percent.hundredths, int(match["years"] or match["every"] or 1)
+
     raise parsing.build_invalid_input_refusal(_("无法识别“%(text)s”，请按“每年3%%”或“每3年5%%”的格式填写。"), text)
 
 

@@ -11,7 +11,7 @@ from statistics import median_high, median_low
 from mulin.core.dates import add_months
 
 DAY = timedelta(days=1)
-ONCE = 0  # as `months`: all of it on the first day
+ONCE = 0  # as `months`: the whole rent is due on the first day
 LONGEST_YEARS = 20
 LONG_YEARS = 10
 HUNDRED_PERCENT = 10_000  # a rise is counted in hundredths of a percent
@@ -84,15 +84,17 @@ def divide_half_up(top: int, bottom: int) -> int:
 def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
     """Return a lease year's rent. A new rent replaces the old; increases continue on the agreed dates."""
     fen = terms.yearly
-    risen = 0
-    for one in terms.adjustments:
-        if one.kind == NEW_RENT and one.first <= day:
-            fen = one.fen
-            risen = _count_months_since_lease_start(terms, one.first) // 12 // terms.rise_years
-    steps = max(0, year // terms.rise_years - risen)
-    for _step in range(steps if terms.rise else 0):
+    rises_included = 0
+    for adjustment in terms.adjustments:
+        if adjustment.kind == NEW_RENT and adjustment.first <= day:
+            fen = adjustment.fen
+            rises_included = _count_months_since_lease_start(terms, adjustment.first) // 12 // terms.rise_years
+
+    rises = max(0, year // terms.rise_years - rises_included)
+    for _step in range(rises if terms.rise else 0):
         fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
-    return fen + steps * terms.rise_fen
+
+    return fen + rises * terms.rise_fen
 
 
 def _count_months_since_lease_start(terms: RentTerms, day: date) -> int:
@@ -108,17 +110,19 @@ def compute_yearly_rent(terms: RentTerms, day: date) -> int:
 
 
 def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterator[Instalment]:
-    parts = 12 // months
+    parts_per_year = 12 // months
     for order in count(_count_months_since_lease_start(terms, since) // months):
-        day, following = (add_months(terms.starts_on, n * months) for n in (order, order + 1))
+        day, next_day = (add_months(terms.starts_on, n * months) for n in (order, order + 1))
         if day > terms.ends_on or (order and day == terms.ends_on):  # 1 May to 1 May means whole years
             return
-        year, part = divmod(order, parts)
-        rent = _compute_rent_for_year(terms, year, day)
-        until = min(following - DAY, terms.ends_on)
+
+        year, part = divmod(order, parts_per_year)
+        yearly_rent = _compute_rent_for_year(terms, year, day)
+        until = min(next_day - DAY, terms.ends_on)
+
         # A difference of cumulative amounts, so that a year's instalments add up to its rent exactly.
-        whole = rent * (part + 1) // parts - rent * part // parts
-        yield Instalment(day, until, divide_half_up(whole * ((until - day).days + 1), (following - day).days))
+        full_fen = yearly_rent * (part + 1) // parts_per_year - yearly_rent * part // parts_per_year
+        yield Instalment(day, until, divide_half_up(full_fen * ((until - day).days + 1), (next_day - day).days))
 
 
 def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
@@ -128,58 +132,66 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
     >>> [due.fen for due in list_instalments(terms)]
     [50000, 50001, 13674]
     """
-    first = since or terms.starts_on
+    first_day = since or terms.starts_on
     if terms.months == ONCE:
-        whole = sum(due.fen for due in _generate_instalments(terms, 12, terms.starts_on))
-        found: Iterable[Instalment] = [Instalment(terms.starts_on, terms.ends_on, whole)]
+        total_fen = sum(instalment.fen for instalment in _generate_instalments(terms, 12, terms.starts_on))
+        instalments: Iterable[Instalment] = [Instalment(terms.starts_on, terms.ends_on, total_fen)]
     else:
-        found = _generate_instalments(terms, terms.months, first)
-    return (due for due in found if due.day >= first and due.fen)
+        instalments = _generate_instalments(terms, terms.months, first_day)
+    return (instalment for instalment in instalments if instalment.day >= first_day and instalment.fen)
 
 
 def apply_rent_waivers(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
     """Yield rent instalments less waivers; each waiver starts at its first date and any rest carries over."""
-    waiting = [one for one in terms.adjustments if one.kind == REMISSION]
-    left = 0
-    for due in listed:
-        left += sum(one.fen for one in waiting if one.first <= due.day)
-        waiting = [one for one in waiting if one.first > due.day]
-        taken = min(left, due.fen)
-        left -= taken
-        yield Instalment(due.day, due.until, due.fen - taken) if taken else due
+    pending_waivers = [waiver for waiver in terms.adjustments if waiver.kind == REMISSION]
+    waivable_fen = 0
+    for instalment in listed:
+        waivable_fen += sum(waiver.fen for waiver in pending_waivers if waiver.first <= instalment.day)
+        pending_waivers = [waiver for waiver in pending_waivers if waiver.first > instalment.day]
+        waived_fen = min(waivable_fen, instalment.fen)
+        waivable_fen -= waived_fen
+        yield Instalment(instalment.day, instalment.until, instalment.fen - waived_fen) if waived_fen else instalment
 
 
 def allocate_to_instalments(listed: Iterable[Instalment], fen: int) -> list[Instalment]:
     """Split an amount over instalments in the given order, each up to its own amount."""
     parts = []
-    for due in listed:
+    for instalment in listed:
         if fen <= 0:
             break
-        parts.append(Instalment(due.day, due.until, min(fen, due.fen)))
-        fen -= due.fen
+        parts.append(Instalment(instalment.day, instalment.until, min(fen, instalment.fen)))
+        fen -= instalment.fen
     return parts
 
 
 def list_overpayments(listed: Iterable[Instalment], paid: Mapping[date, int]) -> list[Instalment]:
     """Return the amount paid beyond the rent due, for each overpaid due date."""
-    due = {one.day: one.fen for one in listed}
-    return [Instalment(day, day, over) for day, fen in sorted(paid.items()) if (over := fen - due.get(day, 0)) > 0]
+    due_by_day = {instalment.day: instalment.fen for instalment in listed}
+    return [
+        Instalment(day, day, excess)
+        for day, fen in sorted(paid.items())
+        if (excess := fen - due_by_day.get(day, 0)) > 0
+    ]
 
 
 def compute_rent_balance(listed: Iterable[Instalment], paid: Mapping[date, int], day: date) -> RentBalance:
     """Return the rent due, paid and owed on a day, given the payments for each due date."""
     due = settled = owed = 0
-    for one in takewhile(lambda one: one.day <= day, listed):
-        came = paid.get(one.day, 0)
-        due = due + one.fen
-        settled = settled + min(came, one.fen)
-        owed = owed + max(0, one.fen - came)
+    for instalment in takewhile(lambda instalment: instalment.day <= day, listed):
+        received = paid.get(instalment.day, 0)
+        due = due + instalment.fen
+        settled = settled + min(received, instalment.fen)
+        owed = owed + max(0, instalment.fen - received)
     return RentBalance(due, settled, owed, sum(paid.values()) - settled)
 
 
 def list_unpaid_instalments(listed: Iterable[Instalment], paid: Mapping[date, int]) -> Iterator[Instalment]:
     """Return the unpaid remainder of each instalment that is not paid in full."""
-    return (Instalment(one.day, one.until, left) for one in listed if (left := one.fen - paid.get(one.day, 0)) > 0)
+    return (
+        Instalment(instalment.day, instalment.until, unpaid_fen)
+        for instalment in listed
+        if (unpaid_fen := instalment.fen - paid.get(instalment.day, 0)) > 0
+    )
 
 
 def get_public_arrears_cutoff(today: date) -> date:

@@ -28,27 +28,40 @@ from mulin.core.records import money
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_record
 
-NEIGHBOURS = 8
-PAST = 6
-AHEAD = 2
+NEIGHBOURS = 8  # comparable leases shown
+PAST = 6  # settled instalments shown
+AHEAD = 2  # future instalments shown
 
 
-def _build_instalment_rows(row: Contract, paid: dict[date, int], today: date, *, keeps: bool) -> list[list[str]]:
+def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: date, *, keeps: bool) -> list[list[str]]:
     """Return table rows for recent, overdue and upcoming rent. The public sees arrears only after a month."""
-    listed = list(queries.list_contract_instalments(row))
-    known = today if keeps else rent.get_public_arrears_cutoff(today)
-    past = [one for one in listed if one.day <= today]
+    instalments = list(queries.list_contract_instalments(contract))
+    arrears_cutoff = today if keeps else rent.get_public_arrears_cutoff(today)
+    past_instalments = [instalment for instalment in instalments if instalment.day <= today]
     rows = []
-    for one in (*past, *islice(listed, len(past), len(past) + AHEAD)):
-        left = one.fen - paid.get(one.day, 0)
-        if left > 0 and one.day <= known:
-            said = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(left)}
-        elif one.day <= today and one not in past[-PAST:]:
+    for instalment in (*past_instalments, *islice(instalments, len(past_instalments), len(past_instalments) + AHEAD)):
+        unpaid_fen = instalment.fen - paid.get(instalment.day, 0)
+        if unpaid_fen > 0 and instalment.day <= arrears_cutoff:
+            status = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(unpaid_fen)}
+        elif instalment.day <= today and instalment not in past_instalments[-PAST:]:
             continue
         else:
-            said = _("待收") if left > 0 else _("已交清") if one.fen else _("已减免")
-        day = _("历史欠租") if one.day == queries.get_arrears_due_date(row) else board_text.format_full_date(one.day)
-        rows.append([day, board_text.format_yuan(one.fen), board_text.format_yuan(one.fen - left), said])
+            status = _("待收") if unpaid_fen > 0 else _("已交清") if instalment.fen else _("已减免")
+
+        due_label = (
+            _("历史欠租")
+            if instalment.day == queries.get_arrears_due_date(contract)
+            else board_text.format_full_date(instalment.day)
+        )
+        rows.append(
+            [
+                due_label,
+                board_text.format_yuan(instalment.fen),
+                board_text.format_yuan(instalment.fen - unpaid_fen),
+                status,
+            ]
+        )
+
     return rows
 
 
@@ -57,59 +70,74 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     """Show a contract's terms, comparable prices, approval and rent; the bookkeeper also gets actions."""
     by = request.viewer
     today = timezone.localdate()
-    rows = Contract.objects.select_related("thread", "books__thread", "books__group", "paper")
-    row = gate.get_visible_or_404(rows, by, "read", thread__number=number)
-    keeps = gate.has_permission(by, "keep", row)
-    lines = list(money.list_money_lines(row.thread))
+    contracts = Contract.objects.select_related("thread", "books__thread", "books__group", "paper")
+    contract = gate.get_visible_or_404(contracts, by, "read", thread__number=number)
+    is_bookkeeper = gate.has_permission(by, "keep", contract)
+
+    lines = list(money.list_money_lines(contract.thread))
     paid: dict[date, int] = {}
     for line in lines:
         paid[date.fromisoformat(line.about)] = paid.get(date.fromisoformat(line.about), 0) + (
             line.fen if line.incoming else -line.fen
         )
-    known = board.load_comparison_prices([row], today)
-    near = {key: price for key, _home, price in board.list_comparable_prices(row, known)[-NEIGHBOURS:]}
-    beside = gate.filter_visible(Contract.objects.filter(pk__in=near).select_related("thread"), by, "list")
-    pending = queries.find_pending_amendment(row)
-    plain = board.serialize_lease(row, paid, known, today)
-    waiting = row if row.state == Contract.State.DRAFT and not row.in_force_on else pending
+
+    comparison_prices = board.load_comparison_prices([contract], today)
+    nearby_prices = {
+        contract_id: price
+        for contract_id, _home, price in board.list_comparable_prices(contract, comparison_prices)[-NEIGHBOURS:]
+    }
+    nearby_contracts = gate.filter_visible(
+        Contract.objects.filter(pk__in=nearby_prices).select_related("thread"), by, "list"
+    )
+
+    pending_amendment = queries.find_pending_amendment(contract)
+    lease = board.serialize_lease(contract, paid, comparison_prices, today)
+    undecided_draft = (
+        contract if contract.state == Contract.State.DRAFT and not contract.in_force_on else pending_amendment
+    )
     context: dict[str, Any] = {
-        "contract": row,
-        "books": row.books,
-        "said": board_text.build_lease_description(plain),
-        "area": amounts.format_area(row.area),
-        "beside": [(one, near[one.pk]) for one in sorted(beside, key=lambda one: near[one.pk])],
-        **build_meeting_decision_context(row.thread, waiting),
-        "earlier": board_text.describe_untracked_rent(plain) if row.earns else "",
+        "contract": contract,
+        "books": contract.books,
+        "said": board_text.build_lease_description(lease),
+        "area": amounts.format_area(contract.area),
+        "beside": [
+            (neighbour, nearby_prices[neighbour.pk])
+            for neighbour in sorted(nearby_contracts, key=lambda neighbour: nearby_prices[neighbour.pk])
+        ],
+        **build_meeting_decision_context(contract.thread, undecided_draft),
+        "earlier": board_text.describe_untracked_rent(lease) if contract.earns else "",
         "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
-        "dues": _build_instalment_rows(row, paid, today, keeps=keeps),
-        "ahead": rent.compute_rent_balance(queries.list_contract_instalments(row), paid, date.max).ahead,
+        "dues": _build_instalment_rows(contract, paid, today, keeps=is_bookkeeper),
+        "ahead": rent.compute_rent_balance(queries.list_contract_instalments(contract), paid, date.max).ahead,
         "table": money.build_money_table(lines, KINDS),
     }
-    if not keeps:
+    if not is_bookkeeper:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/contract.html", context)
-    actions = components.build_propose_to_meeting_action(request, pending or row) | build_contract_actions(
-        request, row, paid, lines
-    )
-    actions |= build_contract_change_actions(request, row, pending, context["ahead"])
-    if waiting and not actions["sign"].offered:
-        turn, next_step = get_next_approval_step(waiting, context["items"], by)
+
+    actions = components.build_propose_to_meeting_action(
+        request, pending_amendment or contract
+    ) | build_contract_actions(request, contract, paid, lines)
+    actions |= build_contract_change_actions(request, contract, pending_amendment, context["ahead"])
+    if undecided_draft and not actions["sign"].offered:
+        hint, next_step = get_next_approval_step(undecided_draft, context["items"], by)
     else:
-        turn, next_step = suggest_next_contract_step(row, actions)
+        hint, next_step = suggest_next_contract_step(contract, actions)
+
     context |= {
-        "turn": turn,
-        "status": components.build_contract_state_cell(row),
-        "owed": queries.compute_rent_owed(row, paid, today),
+        "turn": hint,
+        "status": components.build_contract_state_cell(contract),
+        "owed": queries.compute_rent_owed(contract, paid, today),
     }
     record = Record(
-        title=row.what,
+        title=contract.what,
         number=number,
         url=request.path,
-        parent=components.build_account_books_tab_link(row.books, "contracts"),
+        parent=components.build_account_books_tab_link(contract.books, "contracts"),
         template="collective/contract_record.html",
         facts="collective/contract_facts.html",
-        dated=row,
-        context=lambda: context | {"history": components.build_books_timeline(row.thread)},
+        dated=contract,
+        context=lambda: context | {"history": components.build_books_timeline(contract.thread)},
     )
-    return serve_record(request, record, actions, next_step=next_step, links=[build_renewal_link(row)])
+    return serve_record(request, record, actions, next_step=next_step, links=[build_renewal_link(contract)])

@@ -29,58 +29,63 @@ from mulin.core.workbench import Record, serve_record
 @declare_page_access(everybody=True, post=True)
 def show_payout(request: Request, number: str) -> HttpResponse:
     """Show a payout plan and, once decided, how its portions add up; `?save` downloads the bank file."""
-    row = get_payout_or_404(request, number)
+    payout = get_payout_or_404(request, number)
     by = request.viewer
     if "save" in request.GET:
-        portions, discloses = load_portions_for_export(request, row)
+        portions, discloses = load_portions_for_export(request, payout)
         if file := build_spreadsheet_response(
-            request, row.title, partial(paper.list_bank_transfer_rows, row, portions), discloses=discloses
+            request, payout.title, partial(paper.list_bank_transfer_rows, payout, portions), discloses=discloses
         ):
             return file
         raise Http404
-    hers = row.portions.filter(stake__person__uuid=by.person).select_related("stake") if by.person else None
-    draft = row.state == Payout.State.DRAFT
+
+    hers = payout.portions.filter(stake__person__uuid=by.person).select_related("stake") if by.person else None
+    is_draft = payout.state == Payout.State.DRAFT
     context: dict[str, Any] = {
-        "payout": row,
-        "books": row.books,
-        "plan": board_text.describe_payout_plan(row),
-        "proved": board_text.describe_payout_arithmetic(row) if row.members else [],
+        "payout": payout,
+        "books": payout.books,
+        "plan": board_text.describe_payout_plan(payout),
+        "proved": board_text.describe_payout_arithmetic(payout) if payout.members else [],
         "hers": [
-            board_text.describe_member_payout_calculation(one, row) for one in gate.filter_visible(hers, by, "read")
+            board_text.describe_member_payout_calculation(one, payout) for one in gate.filter_visible(hers, by, "read")
         ]
         if hers is not None
         else [],
-        "own_shares": households.describe_collective_shares(row.books, timezone.localdate()) if draft else "",
-        "left_out_summary": households.describe_payout_exclusions(row.books, timezone.localdate()) if draft else "",
-        **build_meeting_decision_context(row.thread, row if draft else None),
+        "own_shares": households.describe_collective_shares(payout.books, timezone.localdate()) if is_draft else "",
+        "left_out_summary": households.describe_payout_exclusions(payout.books, timezone.localdate())
+        if is_draft
+        else "",
+        **build_meeting_decision_context(payout.thread, payout if is_draft else None),
     }
-    if not gate.has_permission(by, "keep", row):
+    if not gate.has_permission(by, "keep", payout):
         if request.method == "POST":
             raise Http404
         return render(request, "collective/payout.html", context)
-    turn, next_step = get_next_approval_step(row, context["items"], by) if draft else ("", "pay")
-    payments = households.list_household_payments(row)
-    waiting = households.filter_outstanding_payments(row, payments)
-    if row.state == Payout.State.DECIDED:
-        turn = (
-            _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": len(waiting)}
-            if row.unpaid
+
+    hint, next_step = get_next_approval_step(payout, context["items"], by) if is_draft else ("", "pay")
+    payments = households.list_household_payments(payout)
+    outstanding_payments = households.filter_outstanding_payments(payout, payments)
+    if payout.state == Payout.State.DECIDED:
+        hint = (
+            _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": len(outstanding_payments)}
+            if payout.unpaid
             else _("决议已生效，发放后请登记。")
         )
+
     context |= {
-        "turn": turn,
-        "status": components.build_payout_state_cell(row),
-        "no_account": sum(not one.payee.account for one in waiting),
-        "unpaid": waiting if row.unpaid else [],
-        **(build_payout_exclusions_context(request, row) if draft else {}),
+        "turn": hint,
+        "status": components.build_payout_state_cell(payout),
+        "no_account": sum(not payment.payee.account for payment in outstanding_payments),
+        "unpaid": outstanding_payments if payout.unpaid else [],
+        **(build_payout_exclusions_context(request, payout) if is_draft else {}),
     }
     record = Record(
-        title=row.title,
+        title=payout.title,
         number=number,
         url=request.path,
-        parent=components.build_account_books_tab_link(row.books, "payouts"),
+        parent=components.build_account_books_tab_link(payout.books, "payouts"),
         template="collective/payout_record.html",
         facts="collective/payout_facts.html",
-        context=lambda: context | {"history": components.build_books_timeline(row.thread)},
+        context=lambda: context | {"history": components.build_books_timeline(payout.thread)},
     )
-    return serve_record(request, record, build_payout_actions(request, row, payments), next_step=next_step)
+    return serve_record(request, record, build_payout_actions(request, payout, payments), next_step=next_step)

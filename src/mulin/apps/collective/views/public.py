@@ -36,10 +36,10 @@ from mulin.core.records.queries import annotate_latest_register_hash, pin_latest
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_list, serve_record
 
-ROWS = 20
-YEARS = 10
-POSTED = 12
-SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of money
+ROWS = 20  # money lines on a page
+YEARS = 10  # years that can be chosen
+POSTED = 12  # posted statements listed
+SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # the loaded fields of a money line
 
 
 @declare_page_access(everybody=True, post=True)
@@ -52,30 +52,35 @@ def list_public_account_books(request: Request) -> HttpResponse:
         return serve_list(request, build_books_listing(request, rule), "collective/books_list.html", context)
     if request.method == "POST":
         raise Http404
-    rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").order_by("place_path", "pk")
-    shown = [(row, get_community_title(row.place_path)) for row in rows]
-    return render(request, "collective/overview.html", {**context, "rows": shown})
+
+    visible_books = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").order_by(
+        "place_path", "pk"
+    )
+    rows = [(books, get_community_title(books.place_path)) for books in visible_books]
+    return render(request, "collective/overview.html", {**context, "rows": rows})
 
 
-def _build_public_accounts_context(plain: dict[str, Any]) -> dict[str, Any]:
-    heads, assets = board_text.build_asset_table(plain)
+def _build_public_accounts_context(content: dict[str, Any]) -> dict[str, Any]:
+    asset_headings, asset_rows = board_text.build_asset_table(content)
     return {
-        "board": plain,
-        "span": board_text.format_date_range(plain["first"], plain["last"]),
-        "leases": [board_text.build_lease_description(one) for one in plain["leases"]],
-        "heads": heads,
-        "assets": assets,
-        "sums": board_text.list_account_totals(plain),
-        "payouts": board_text.describe_recent_payouts(plain),
+        "board": content,
+        "span": board_text.format_date_range(content["first"], content["last"]),
+        "leases": [board_text.build_lease_description(lease) for lease in content["leases"]],
+        "heads": asset_headings,
+        "assets": asset_rows,
+        "sums": board_text.list_account_totals(content),
+        "payouts": board_text.describe_recent_payouts(content),
     }
 
 
 def _annotate_viewer_shares(by: Viewer, today: date) -> QuerySet[Books]:
-    rows = Books.objects.select_related("thread", "group")
+    books = Books.objects.select_related("thread", "group")
     if not by.person:
-        return rows
-    hers = gate.filter_visible(Stake.objects.filter(books=OuterRef("pk"), person__uuid=by.person), by, "read")
-    return rows.annotate(her_shares=Subquery(queries.filter_stakes_held_on_day(hers, today).values("shares")[:1]))
+        return books
+    own_stakes = gate.filter_visible(Stake.objects.filter(books=OuterRef("pk"), person__uuid=by.person), by, "read")
+    return books.annotate(
+        her_shares=Subquery(queries.filter_stakes_held_on_day(own_stakes, today).values("shares")[:1])
+    )
 
 
 @declare_page_access(everybody=True)
@@ -87,97 +92,110 @@ def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
         annotate_latest_register_hash(_annotate_viewer_shares(by, today)), by, "read", thread__number=number
     )
     years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
-    year = next((one for one in years if str(one) == request.GET.get("year")), today.year)
+    year = next((candidate for candidate in years if str(candidate) == request.GET.get("year")), today.year)
 
     def render_board() -> SafeString:
         first = date(year, 1, 1)
         last = min(date(year, 12, 31), today)
-        of_year = queries.list_money_lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
-        lines = of_year.select_related("receipt").only(*SHOWN, "receipt__uuid")
-        shown = Paginator(list(lines), ROWS).get_page(request.GET.get("page"))
-        cancelled = {row.counters_id for row in lines}  # a counter-line bears the day of its line
-        posted = books.statements.exclude(posted_on=None).select_related("thread").defer("content")
+        year_lines = queries.list_money_lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
+        lines = year_lines.select_related("receipt").only(*SHOWN, "receipt__uuid")
+        page = Paginator(list(lines), ROWS).get_page(request.GET.get("page"))
+        cancelled_ids = {line.counters_id for line in lines}  # a reversal has the same date as the line that it cancels
+        posted_statements = books.statements.exclude(posted_on=None).select_related("thread").defer("content")
+
         context = {
             "request": request,  # for the pager's links
             "books": books,
             **_build_public_accounts_context(board.build_public_accounts_content(books, first, last, today)),
-            "years": [one for one in years if one != year],
-            "page": shown,
-            "table": {"rows": [(row, KINDS[row.kind].title, row.pk in cancelled) for row in shown]},
-            "posted": posted.order_by("-posted_on", "-pk")[:POSTED],
+            "years": [other_year for other_year in years if other_year != year],
+            "page": page,
+            "table": {"rows": [(line, KINDS[line.kind].title, line.pk in cancelled_ids) for line in page]},
+            "posted": posted_statements.order_by("-posted_on", "-pk")[:POSTED],
         }
         return render_to_string("collective/board_whole.html", context)
 
     with pin_latest_register_hash(books.head):  # type: ignore[attr-defined]
-        whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", render_board)
+        board_html = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", render_board)
+
     # The cached board is shared by all readers, so the viewer's own shares are added outside it.
     shares = getattr(books, "her_shares", None)
-    stake = None if shares is None else board_text.format_shares(shares)
-    context = {"books": books, "whole": whole, "stake": stake, "keeps": gate.has_permission(by, "keep", books)}
+    shares_text = None if shares is None else board_text.format_shares(shares)
+    context = {
+        "books": books,
+        "whole": board_html,
+        "stake": shares_text,
+        "keeps": gate.has_permission(by, "keep", books),
+    }
     return render(request, "collective/board.html", context)
 
 
 def _get_statement_or_404(request: Request, number: str) -> Statement:
-    rows = Statement.objects.select_related("thread", "books__thread", "books__group__place", "photo")
-    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    statements = Statement.objects.select_related("thread", "books__thread", "books__group__place", "photo")
+    return gate.get_visible_or_404(statements, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True, post=True)
 def show_statement(request: Request, number: str) -> HttpResponse:
     """Show a frozen statement with its hash and any later corrections."""
-    row = _get_statement_or_404(request, number)
-    plain = json.loads(row.content)
-    keeps = gate.has_permission(request.viewer, "keep", row)
-    context: dict[str, Any] = {"statement": row, "books": row.books}
-    if row.kind == Statement.Kind.ACCOUNT:
-        later = list(queries.list_statement_corrections(row))
-        context |= _build_public_accounts_context(plain) | {
-            "table": money.build_money_table(queries.list_statement_lines(row), KINDS),
-            "later": money.build_money_table(later, KINDS),
-            "corrected": plain["closing"] + money.compute_money_totals(later).left,
+    statement = _get_statement_or_404(request, number)
+    content = json.loads(statement.content)
+    is_bookkeeper = gate.has_permission(request.viewer, "keep", statement)
+
+    context: dict[str, Any] = {"statement": statement, "books": statement.books}
+    if statement.kind == Statement.Kind.ACCOUNT:
+        corrections = list(queries.list_statement_corrections(statement))
+        context |= _build_public_accounts_context(content) | {
+            "table": money.build_money_table(queries.list_statement_lines(statement), KINDS),
+            "later": money.build_money_table(corrections, KINDS),
+            "corrected": content["closing"] + money.compute_money_totals(corrections).left,
         }
     else:
         context |= {
-            "members": plain.get("members", len(plain["stakes"])),
-            "shares": board_text.format_shares(plain["shares"]),
+            "members": content.get("members", len(content["stakes"])),
+            "shares": board_text.format_shares(content["shares"]),
         }
-    if not keeps:
+
+    if not is_bookkeeper:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/statement.html", context)
-    post = components.build_form_action(
+
+    post_action = components.build_form_action(
         request,
         _("登记张贴"),
         forms.StatementPostingForm,
-        partial(statements.record_statement_posting, statement=row),
-        offered=row.posted_on is None,
+        partial(statements.record_statement_posting, statement=statement),
+        offered=statement.posted_on is None,
         note=_("异议期自张贴之日起计算。账目的照片公开，成员名单的照片仅工作人员可见。"),
         icon="camera",
     )
     record = Record(
-        title=row.get_kind_display(),
+        title=statement.get_kind_display(),
         number=number,
         url=request.path,
-        parent=components.build_account_books_tab_link(row.books, "statements"),
+        parent=components.build_account_books_tab_link(statement.books, "statements"),
         template="collective/statement_record.html",
         facts="collective/statement_facts.html",
-        dated=row,
-        context=lambda: context | {"history": components.build_books_timeline(row.thread)},
+        dated=statement,
+        context=lambda: context | {"history": components.build_books_timeline(statement.thread)},
     )
-    return serve_record(request, record, {"post": post}, next_step="post")
+    return serve_record(request, record, {"post": post_action}, next_step="post")
 
 
 @declare_page_access(everybody=True)
 def download_statement_pdf(request: Request, number: str) -> HttpResponse:
     """Return a statement as a PDF for posting. Only the bookkeeper gets member lists, which stay off the web."""
-    row = _get_statement_or_404(request, number)
+    statement = _get_statement_or_404(request, number)
     link = request.build_absolute_uri(reverse("collective:statement", args=[number]))
     discloses = NOBODY
-    if row.kind == Statement.Kind.MEMBERS:
-        gate.require_permission(request.viewer, "keep", row)
-        people = (one.person.uuid for one in paper.list_frozen_member_list_stakes(row) if one.person)
+    if statement.kind == Statement.Kind.MEMBERS:
+        gate.require_permission(request.viewer, "keep", statement)
+        people = (stake.person.uuid for stake in paper.list_frozen_member_list_stakes(statement) if stake.person)
         discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
-    made = (paper.build_member_list_notice if row.kind == Statement.Kind.MEMBERS else paper.build_account_notice)(
-        row, timezone.localdate(), link
+
+    notice = (
+        paper.build_member_list_notice if statement.kind == Statement.Kind.MEMBERS else paper.build_account_notice
+    )(statement, timezone.localdate(), link)
+    return render_pdf_response(
+        "record", notice, file=number, place_path=statement.books.place_path, discloses=discloses
     )
-    return render_pdf_response("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

@@ -62,34 +62,36 @@ class AssociationProfile:
 
 def lock_association(number: str, by: Viewer, verb: str = KEEP) -> Association:
     """Lock and return an association, or raise 404 if the actor lacks the permission."""
-    row = lock_row_or_404(Association, "thread", "group", thread__number=number)
-    gate.require_permission(by, verb, row)
-    return row
+    association = lock_row_or_404(Association, "thread", "group", thread__number=number)
+    gate.require_permission(by, verb, association)
+    return association
 
 
-def _require_not_closed(row: Association) -> None:
-    require(row.state != associations.CLOSED, _("%(name)s已解散。") % {"name": row})
+def _require_not_closed(association: Association) -> None:
+    require(association.state != associations.CLOSED, _("%(name)s已解散。") % {"name": association})
 
 
-def _apply_association_transition(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
-    row.state = associations.compute_association_state(
-        [*(line.verb for line in writer.list_thread_entries(row.thread)), verb]
+def _apply_association_transition(writer: RegisterWriter, association: Association, verb: str, **facts: Any) -> None:
+    association.state = associations.compute_association_state(
+        [*(line.verb for line in writer.list_thread_entries(association.thread)), verb]
     )
-    writer.add_entry(row.thread, verb, facts)
-    row.save()
-    writer.update_thread(row.thread, state=row.state)
+    writer.add_entry(association.thread, verb, facts)
+    association.save()
+    writer.update_thread(association.thread, state=association.state)
 
 
 def _find_unfiled_group_by_name(name: str, path: str) -> Group | None:
     """Return an unfiled association or team of this name at the place; refuse any other group so named."""
-    same = Group.objects.filter(
+    namesake = Group.objects.filter(
         name_key=build_name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None
     ).first()
-    if same is not None:
-        require(same.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, associations.EXCLUDED)
-        if known := queries.get_association_queryset().filter(group=same).first():
-            raise Refusal(_("已有同名社团“%(name)s”，编号 %(number)s。") % {"name": known, "number": known.number})
-    return same
+    if namesake is not None:
+        require(namesake.kind in {GroupKind.ASSOCIATION, GroupKind.TEAM}, associations.EXCLUDED)
+        if association := queries.get_association_queryset().filter(group=namesake).first():
+            raise Refusal(
+                _("已有同名社团“%(name)s”，编号 %(number)s。") % {"name": association, "number": association.number}
+            )
+    return namesake
 
 
 def found_association(
@@ -107,8 +109,9 @@ def found_association(
     require_permission_at(by, RUN, place.path)
     associations.require_resident_founders(founders, about.name)
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return queries.get_association_queryset().get(thread__number=earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return queries.get_association_queryset().get(thread__number=earlier_number)
+
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
         group = _find_unfiled_group_by_name(about.name, place.path)
         thread = writer.open_thread(
@@ -120,7 +123,8 @@ def found_association(
             title=collapse_whitespace(about.name),
             public=True,
         )
-        new = group is None
+
+        is_new_group = group is None
         if group is None:
             # As the system: permission was checked above, and workers have none for groups in general.
             group = groups.create_group(
@@ -135,14 +139,16 @@ def found_association(
         elif about.phone:
             group.phone = collapse_whitespace(about.phone)
             group.save(update_fields=["phone"])
-        row = Association.objects.create(
+
+        association = Association.objects.create(
             thread=thread, group=group, **{n: collapse_whitespace(getattr(about, n)) for n in PROFILE_FIELDS}
         )
-        writer.add_entry(thread, "association_begun", {"kind": row.kind, "field": row.field})
-        _appoint_leader(row, leader, now, new=new)
-        _create_memberships(row, [leader, *members], now, new=new)
+        writer.add_entry(thread, "association_begun", {"kind": association.kind, "field": association.field})
+        _appoint_leader(association, leader, now, new=is_new_group)
+        _create_memberships(association, [leader, *members], now, new=is_new_group)
         idempotency.store_form_token_result(key, thread.number)
-    return row
+
+    return association
 
 
 def compute_association_version(row: Association) -> str:
@@ -158,80 +164,88 @@ def update_association(
     Once it is filed, only the sub-district may change its name, kind and field.
     """
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by)
-        _require_not_closed(row)
-        if based_on and based_on != compute_association_version(row):
+        association = lock_association(number, by)
+        _require_not_closed(association)
+        if based_on and based_on != compute_association_version(association):
             raise Changed(_("该组织已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
-        group = row.group
+
+        group = association.group
         name = collapse_whitespace(about.name)
-        if (name, about.kind, about.field) != (group.name, row.kind, row.field):
-            allowed = row.state == associations.IDEA or by.can(FILE, group.place_path)
-            require(allowed, _("名称、类别和领域已备案，如需变更请联系街道办。"))
+        if (name, about.kind, about.field) != (group.name, association.kind, association.field):
+            may_change = association.state == associations.IDEA or by.can(FILE, group.place_path)
+            require(may_change, _("名称、类别和领域已备案，如需变更请联系街道办。"))
             if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
                 associations.require_resident_founders(associations.NEIGHBOURS, name)
                 require(not _find_unfiled_group_by_name(name, group.place_path), _("已有同名组织，请更换名称。"))
-            writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
-            writer.update_thread(row.thread, title=name)
+            writer.add_entry(association.thread, "association_changed", {"kind": about.kind, "field": about.field})
+            writer.update_thread(association.thread, title=name)
+
         groups.update_group(
             group=group, name=name, name_en=group.name_en, phone=about.phone, hours=group.hours, by=SYSTEM, now=now
         )
-        Association.objects.filter(pk=row.pk).update(
+        Association.objects.filter(pk=association.pk).update(
             **{n: collapse_whitespace(getattr(about, n)) for n in PROFILE_FIELDS}
         )
 
 
-def _appoint_leader(row: Association, person: Person, now: datetime, *, new: bool = False) -> None:
+def _appoint_leader(association: Association, person: Person, now: datetime, *, new: bool = False) -> None:
     today = to_local_date(now)
     require(not may_be_under_14(person.birth_year, today, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
-    held = [] if new else list(list_office_holders(row.group, today).filter(title=LEADER).exclude(ends_on=today))
-    if [office.person_id for office in held] == [person.pk]:
+    leader_offices = (
+        [] if new else list(list_office_holders(association.group, today).filter(title=LEADER).exclude(ends_on=today))
+    )
+    if [office.person_id for office in leader_offices] == [person.pk]:
         return
-    for office in held:
-        end = groups.delete_mistaken_office if office.starts_on == today else groups.end_office_term
-        end(office=office, by=SYSTEM, now=now)
-    groups.appoint_to_office(group=row.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
+
+    for office in leader_offices:
+        end_office = groups.delete_mistaken_office if office.starts_on == today else groups.end_office_term
+        end_office(office=office, by=SYSTEM, now=now)
+
+    groups.appoint_to_office(group=association.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
 
 
 def change_association_leader(*, number: str, leader: Person, by: Viewer, now: datetime) -> None:
     """Appoint a new leader of an association; the former leader stays a member."""
     with transaction.atomic():
-        row = lock_association(number, by, RUN)
-        _require_not_closed(row)
-        _appoint_leader(row, leader, now)
-        _create_memberships(row, [leader], now)
+        association = lock_association(number, by, RUN)
+        _require_not_closed(association)
+        _appoint_leader(association, leader, now)
+        _create_memberships(association, [leader], now)
 
 
-def _create_memberships(row: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
-    there = set() if new else set(queries.list_current_memberships(row).values_list("person", flat=True))
-    fresh = [one for one in dict.fromkeys(people) if one.pk not in there]
-    alike = {"group_id": row.group_id, "starts_on": to_local_date(now)}
-    Membership.objects.bulk_create(Membership(person_id=one.pk, **alike) for one in fresh)
-    return len(fresh)
+def _create_memberships(association: Association, people: Sequence[Person], now: datetime, *, new: bool = False) -> int:
+    member_ids = set() if new else set(queries.list_current_memberships(association).values_list("person", flat=True))
+    new_members = [person for person in dict.fromkeys(people) if person.pk not in member_ids]
+    common_fields = {"group_id": association.group_id, "starts_on": to_local_date(now)}
+    Membership.objects.bulk_create(Membership(person_id=person.pk, **common_fields) for person in new_members)
+    return len(new_members)
 
 
 def add_association_members(*, number: str, people: Sequence[Person], by: Viewer, now: datetime) -> int:
     """Add people to an association and return how many were not members before."""
     with transaction.atomic():
-        row = lock_association(number, by, RUN)
-        _require_not_closed(row)
-        return _create_memberships(row, people, now)
+        association = lock_association(number, by, RUN)
+        _require_not_closed(association)
+        return _create_memberships(association, people, now)
 
 
 def remove_association_member(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
-        row = lock_association(number, by)
+        association = lock_association(number, by)
         today = to_local_date(now)
-        leads = list_office_holders(row.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
-        require(not leads.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": person.name})
-        groups.end_group_membership(group=row.group, person=person, by=SYSTEM, now=now)
+        leader_offices = (
+            list_office_holders(association.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
+        )
+        require(not leader_offices.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": person.name})
+        groups.end_group_membership(group=association.group, person=person, by=SYSTEM, now=now)
 
 
-def _notify_officers(row: Association, text: str, by: Viewer, now: datetime) -> None:
-    held = list_office_holders(row.group, to_local_date(now)).select_related("person")
-    people = dict.fromkeys(office.person for office in held if office.person)
+def _notify_officers(association: Association, text: str, by: Viewer, now: datetime) -> None:
+    offices = list_office_holders(association.group, to_local_date(now)).select_related("person")
+    officers = dict.fromkeys(office.person for office in offices if office.person)
     private_notices.queue_personal_notes(
-        [private_notices.PersonalNote(person, row.number, text) for person in people], by=by, now=now
+        [private_notices.PersonalNote(person, association.number, text) for person in officers], by=by, now=now
     )
 
 
@@ -241,28 +255,30 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
     Only the number of members is checked now; the sub-district checks the documents.
     """
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by)
+        association = lock_association(number, by)
         terms = queries.get_filing_requirements(associations.FILED, to_local_date(now))
-        if row.applied_at is None:
+        if association.applied_at is None:
             # The required funds and documents are passed as if present, so that only the member count can fail.
             associations.require_filing_requirements_met(
-                terms, members=queries.list_current_memberships(row).count(), fen=terms.fen, papers=terms.papers
+                terms, members=queries.list_current_memberships(association).count(), fen=terms.fen, papers=terms.papers
             )
-            row.applied_at = now
-            row.why = ""
-            _apply_association_transition(writer, row, "association_applied")
+            association.applied_at = now
+            association.why = ""
+            _apply_association_transition(writer, association, "association_applied")
 
 
 def send_back_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
     """Send back an association's request for official filing, with a reason, and notify its officers."""
     require(why.strip(), _("请填写原因。"))
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by, FILE)
-        require(row.applied_at, _("社团状态已变化，无法执行此操作，请刷新页面。"))
-        row.applied_at = None
-        row.why = collapse_whitespace(why)
-        _apply_association_transition(writer, row, "association_returned")
-        _notify_officers(row, _("%(name)s的备案申请已退回：%(why)s") % {"name": row, "why": row.why}, by, now)
+        association = lock_association(number, by, FILE)
+        require(association.applied_at, _("社团状态已变化，无法执行此操作，请刷新页面。"))
+        association.applied_at = None
+        association.why = collapse_whitespace(why)
+        _apply_association_transition(writer, association, "association_returned")
+        _notify_officers(
+            association, _("%(name)s的备案申请已退回：%(why)s") % {"name": association, "why": association.why}, by, now
+        )
 
 
 def record_association_filing(
@@ -284,36 +300,55 @@ def record_association_filing(
     day = on or today
     groups.require_plausible_year(day)
     require(day <= today, _("办理日期不能晚于今天。"))
+
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by, FILE)
+        association = lock_association(number, by, FILE)
         terms = queries.get_filing_requirements(step, day)
-        require(not may_manage_group(by, row.group, today), _("您在该社团任职，请交由其他同事办理。"))
-        members = queries.list_current_memberships(row).count()
-        row.applied_at = None
-        row.why = ""
+        require(not may_manage_group(by, association.group, today), _("您在该社团任职，请交由其他同事办理。"))
+        member_count = queries.list_current_memberships(association).count()
+
+        association.applied_at = None
+        association.why = ""
         if step == associations.REGISTERED:
-            require(not row.filed_on or row.filed_on <= day, _("登记日期不能早于备案日期。"))
-            row.registered_on = day
-            row.credit_code = associations.parse_credit_code(code)
-            taken = Association.objects.filter(credit_code=row.credit_code).exclude(pk=row.pk)
-            require(not taken.exists(), _("该代码已被其他社团使用。"))
+            require(not association.filed_on or association.filed_on <= day, _("登记日期不能早于备案日期。"))
+            association.registered_on = day
+            association.credit_code = associations.parse_credit_code(code)
+            same_code = Association.objects.filter(credit_code=association.credit_code).exclude(pk=association.pk)
+            require(not same_code.exists(), _("该代码已被其他社团使用。"))
         else:
-            row.filed_on = day
-        asked = {"members": terms.members, "fen": terms.fen, "papers": list(terms.papers), "source": terms.source}
+            association.filed_on = day
+
+        requirements = {
+            "members": terms.members,
+            "fen": terms.fen,
+            "papers": list(terms.papers),
+            "source": terms.source,
+        }
         _apply_association_transition(
-            writer, row, f"association_{step}", on=day.isoformat(), members=members, fen=fen, terms=asked
+            writer,
+            association,
+            f"association_{step}",
+            on=day.isoformat(),
+            members=member_count,
+            fen=fen,
+            terms=requirements,
         )
-        associations.require_filing_requirements_met(terms, members=members, fen=fen, papers=papers)
+        associations.require_filing_requirements_met(terms, members=member_count, fen=fen, papers=papers)
         if day == today:
-            _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
+            _notify_officers(
+                association,
+                _("%(name)s：%(state)s。") % {"name": association, "state": association.get_state_display()},
+                by,
+                now,
+            )
 
 
 def reactivate_association(*, number: str, by: Viewer, now: datetime) -> None:
     """Mark a dormant association as active again."""
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by)
-        row.why = ""
-        _apply_association_transition(writer, row, "association_woke")
+        association = lock_association(number, by)
+        association.why = ""
+        _apply_association_transition(writer, association, "association_woke")
 
 
 def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: Viewer, now: datetime) -> None:
@@ -323,31 +358,47 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
     """
     require(why.strip(), _("请填写原因。"))
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by, RUN if for_good else KEEP)
-        ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False).count()
-        require(not ahead, _("该社团还有 %(n)s 场活动未举办。请先取消这些场次，以便通知已报名的居民。") % {"n": ahead})
-        was = row.state
-        row.why = collapse_whitespace(why)
-        row.applied_at = None
-        _apply_association_transition(writer, row, "association_closed" if for_good else "association_asleep")
+        association = lock_association(number, by, RUN if for_good else KEEP)
+        upcoming_count = Occasion.objects.filter(
+            activity__group=association.group, ends_at__gt=now, cancelled=False
+        ).count()
+        require(
+            not upcoming_count,
+            _("该社团还有 %(n)s 场活动未举办。请先取消这些场次，以便通知已报名的居民。") % {"n": upcoming_count},
+        )
+
+        former_state = association.state
+        association.why = collapse_whitespace(why)
+        association.applied_at = None
+        _apply_association_transition(writer, association, "association_closed" if for_good else "association_asleep")
         if for_good:
-            require(was == associations.IDEA or by.can(FILE, row.group.place_path), _("已备案的社团须由街道办解散。"))
-            _notify_officers(row, _("%(name)s：%(state)s。") % {"name": row, "state": row.get_state_display()}, by, now)
-            if was != associations.IDEA:
-                _store_annual_account(writer, row, to_local_date(now).year)
-            if row.group.ended_on is None:
-                groups.dissolve_group(group=row.group, by=SYSTEM, now=now)
+            require(
+                former_state == associations.IDEA or by.can(FILE, association.group.place_path),
+                _("已备案的社团须由街道办解散。"),
+            )
+            _notify_officers(
+                association,
+                _("%(name)s：%(state)s。") % {"name": association, "state": association.get_state_display()},
+                by,
+                now,
+            )
+            if former_state != associations.IDEA:
+                _store_annual_account(writer, association, to_local_date(now).year)
+            if association.group.ended_on is None:
+                groups.dissolve_group(group=association.group, by=SYSTEM, now=now)
 
 
-def _store_annual_account(writer: RegisterWriter, row: Association, year: int) -> None:
+def _store_annual_account(writer: RegisterWriter, association: Association, year: int) -> None:
     today = to_local_date(writer.now)
-    figures = asdict(queries.compute_annual_figures(row, year, today))
-    whole = year < today.year or row.state == associations.CLOSED
-    if not row.accounts.filter(year=year, figures=canon.to_canonical_json(figures), whole=whole).exists():
-        said = {"figures": canon.to_canonical_json(figures), "whole": whole, "posted_on": today}
-        YearAccount.objects.update_or_create(association=row, year=year, defaults=said)
-        writer.add_entry(row.thread, "association_account", {"year": year, "whole": whole, "figures": figures})
-        writer.update_thread(row.thread)
+    figures = asdict(queries.compute_annual_figures(association, year, today))
+    is_final = year < today.year or association.state == associations.CLOSED
+    if not association.accounts.filter(year=year, figures=canon.to_canonical_json(figures), whole=is_final).exists():
+        defaults = {"figures": canon.to_canonical_json(figures), "whole": is_final, "posted_on": today}
+        YearAccount.objects.update_or_create(association=association, year=year, defaults=defaults)
+        writer.add_entry(
+            association.thread, "association_account", {"year": year, "whole": is_final, "figures": figures}
+        )
+        writer.update_thread(association.thread)
 
 
 def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) -> None:
@@ -356,11 +407,12 @@ def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) ->
     Posting again corrects them; the register keeps every version.
     """
     with write_to_register(by=by, now=now) as writer:
-        row = lock_association(number, by)
+        association = lock_association(number, by)
         require(
-            to_local_date(row.thread.opened_at).year <= year <= to_local_date(now).year, _("该年度没有此社团的记录。")
+            to_local_date(association.thread.opened_at).year <= year <= to_local_date(now).year,
+            _("该年度没有此社团的记录。"),
         )
-        _store_annual_account(writer, row, year)
+        _store_annual_account(writer, association, year)
 
 
 def set_filing_requirements(
@@ -372,8 +424,9 @@ def set_filing_requirements(
     """
     if not by.can_somewhere(FILE):
         raise Http404
+
     groups.require_plausible_year(terms.starts_on)
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
-            said = asdict(terms) | {"papers": "\n".join(terms.papers)}
-            FilingRule.objects.create(step=step, set_by=by.ref, set_at=now, **said)
+            rule_fields = asdict(terms) | {"papers": "\n".join(terms.papers)}
+            FilingRule.objects.create(step=step, set_by=by.ref, set_at=now, **rule_fields)

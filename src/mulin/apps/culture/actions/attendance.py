@@ -23,7 +23,7 @@ from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Changed, require
 
-SERVICE = "activity"  # the time bank's key for helping at one
+SERVICE = "activity"  # the time bank's service code for helping at an activity
 MAX_UNNAMED_ATTENDEES = 50_000
 Attendee = Person | SignUp | GuestDetails | str
 
@@ -34,35 +34,35 @@ def _get_timebank_actor_id(by: Viewer) -> str:
 
 
 def _send_shifts_to_timebank(
-    held: ActivityTransaction, occasion: Occasion, rows: Sequence[Presence], confirmer: str
+    locked: ActivityTransaction, occasion: Occasion, presences: Sequence[Presence], confirmer: str
 ) -> None:
     """Send residents' confirmed shifts to the time bank, where a third person approves them.
 
     A guest's shift is held back in case the guest turns out to be a resident.
     """
-    rows = [row for row in rows if row.person and not row.person.guest]
-    given = tuple(
+    presences = [presence for presence in presences if presence.person and not presence.person.guest]
+    shifts = tuple(
         HelpGiven(
-            help=str(row.sign_up.uuid),
+            help=str(presence.sign_up.uuid),
             service=SERVICE,
-            place_path=held.activity.place_path,
-            helper=str(row.person.uuid),
+            place_path=locked.activity.place_path,
+            helper=str(presence.person.uuid),
             served="",
             recorder=occasion.recorder,
             confirmer=confirmer,
-            planned_at=row.sign_up.signed_at,
-            planned_from=max(occasion.starts_at, row.sign_up.signed_at),  # who stepped in helped from then on
+            planned_at=presence.sign_up.signed_at,
+            planned_from=max(occasion.starts_at, presence.sign_up.signed_at),  # a late helper counts from signing up
             planned_until=occasion.ends_at,
-            began=max(occasion.starts_at, row.sign_up.signed_at),
+            began=max(occasion.starts_at, presence.sign_up.signed_at),
             ended=occasion.ends_at,
-            arranger=row.sign_up.recorded_by,
+            arranger=presence.sign_up.recorded_by,
         )
-        for row in rows
-        if row.person and row.sign_up
+        for presence in presences
+        if presence.person and presence.sign_up
     )
-    if given:
-        Presence.objects.filter(pk__in=[row.pk for row in rows]).update(confirmer=confirmer)
-        publish_event(HelpConfirmed(given, held.writer.now))
+    if shifts:
+        Presence.objects.filter(pk__in=[presence.pk for presence in presences]).update(confirmer=confirmer)
+        publish_event(HelpConfirmed(shifts, locked.writer.now))
 
 
 def _get_attendee_key(row: SignUp | Presence) -> int | str:
@@ -71,23 +71,31 @@ def _get_attendee_key(row: SignUp | Presence) -> int | str:
 
 
 def _build_attendance_records(
-    occasion: Occasion, came: Sequence[Person | SignUp | str], expected: Sequence[SignUp]
+    occasion: Occasion, attendees: Sequence[Person | SignUp | str], expected: Sequence[SignUp]
 ) -> dict[int | str, Presence]:
     """Build one attendance row per attendee, linked to the attendee's shift or else sign-up."""
-    listed = {_get_attendee_key(row): row for row in reversed(expected)}  # a helper's row wins
-    wanted = {}
-    for who in came:
-        if isinstance(who, str):
-            row = Presence(occasion_id=occasion.pk, name=clean_place_name(who, 120))
-        elif isinstance(who, Person):
-            row = Presence(occasion_id=occasion.pk, person=who)
+    # A helper's shift takes precedence.
+    sign_ups_by_attendee = {
+        _get_attendee_key(expected_sign_up): expected_sign_up for expected_sign_up in reversed(expected)
+    }
+    presences = {}
+    for attendee in attendees:
+        if isinstance(attendee, str):
+            presence = Presence(occasion_id=occasion.pk, name=clean_place_name(attendee, 120))
+        elif isinstance(attendee, Person):
+            presence = Presence(occasion_id=occasion.pk, person=attendee)
         else:
-            row = Presence(occasion_id=occasion.pk, person_id=who.person_id, name=who.name, sign_up=who)
-        if sign_up := listed.get(_get_attendee_key(row)) or row.sign_up:
-            row.sign_up = sign_up
-            row.helped = sign_up.occasion_id == occasion.pk
-        wanted[_get_attendee_key(row)] = row
-    return wanted
+            presence = Presence(
+                occasion_id=occasion.pk, person_id=attendee.person_id, name=attendee.name, sign_up=attendee
+            )
+
+        if sign_up := sign_ups_by_attendee.get(_get_attendee_key(presence)) or presence.sign_up:
+            presence.sign_up = sign_up
+            presence.helped = sign_up.occasion_id == occasion.pk
+
+        presences[_get_attendee_key(presence)] = presence
+
+    return presences
 
 
 def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Collection[int]) -> None:
@@ -115,47 +123,69 @@ def record_attendance(
     People who never signed up count like everybody else. `guests` were counted without names. With
     `signed` the leader signed the paper list, which vouches for the helpers.
     """
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        occasion = held.get_occasion(order)
-        activity = held.activity
-        if held.is_replay:
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        occasion = locked.get_occasion(order)
+        activity = locked.activity
+        if locked.is_replay:
             return occasion
+
         require(not occasion.cancelled, _("该场次已取消，不能点名或登记服务时长。"))
         require(occasion.starts_at <= now, _("该场次尚未开始，请在开始后点名。"))
         require(0 <= guests <= MAX_UNNAMED_ATTENDEES, _("请核对未留名的人数。"))
         if based_on is not None and based_on != attendance.get_attendance_version(occasion):
             raise Changed(_("点名册已被他人修改，请刷新页面，核对后再保存。"))
-        expected = attendance.list_expected_sign_ups(occasion, names=False)
-        known = [
-            get_or_create_participant(who, activity.place_path, now) if isinstance(who, GuestDetails) else who
-            for who in came
+
+        expected_sign_ups = attendance.list_expected_sign_ups(occasion, names=False)
+        attendees = [
+            get_or_create_participant(attendee, activity.place_path, now)
+            if isinstance(attendee, GuestDetails)
+            else attendee
+            for attendee in came
         ]
-        wanted = _build_attendance_records(occasion, known, expected)
-        before = list(occasion.presences.select_related("sign_up")) if occasion.came else []
-        there = {_get_attendee_key(row): row for row in before if row.person_id or row.name}  # the erased stay counted
-        gone = [row for name, row in there.items() if name not in wanted]
-        for row in gone:
+        new_presences = _build_attendance_records(occasion, attendees, expected_sign_ups)
+
+        old_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
+        identified_presences = {
+            _get_attendee_key(presence): presence for presence in old_presences if presence.person_id or presence.name
+        }  # the erased stay counted
+        removed_presences = [
+            presence for attendee_key, presence in identified_presences.items() if attendee_key not in new_presences
+        ]
+        for presence in removed_presences:
             # This shift has already gone to the time bank, which must learn that it did not happen.
-            if row.confirmer and row.sign_up:
-                publish_event(VisitDenied(str(row.sign_up.uuid), now))
-        if gone:
-            Presence.objects.filter(pk__in=[row.pk for row in gone]).delete()
-        Presence.objects.bulk_create(row for name, row in wanted.items() if name not in there)
-        for name, row in there.items():
-            if name in wanted and wanted[name].helped and not row.helped:  # took the shift after a first roll
-                Presence.objects.filter(pk=row.pk).update(helped=True, sign_up=wanted[name].sign_up)
-        _update_excused_absences(expected, order, {row.pk for row in excused if _get_attendee_key(row) not in wanted})
-        occasion.came = len(before) - len(there) + len(wanted) + guests
+            if presence.confirmer and presence.sign_up:
+                publish_event(VisitDenied(str(presence.sign_up.uuid), now))
+
+        if removed_presences:
+            Presence.objects.filter(pk__in=[presence.pk for presence in removed_presences]).delete()
+
+        Presence.objects.bulk_create(
+            presence for attendee_key, presence in new_presences.items() if attendee_key not in identified_presences
+        )
+        for attendee_key, presence in identified_presences.items():
+            if (
+                attendee_key in new_presences and new_presences[attendee_key].helped and not presence.helped
+            ):  # took the shift after a first roll
+                Presence.objects.filter(pk=presence.pk).update(helped=True, sign_up=new_presences[attendee_key].sign_up)
+
+        _update_excused_absences(
+            expected_sign_ups,
+            order,
+            {presence.pk for presence in excused if _get_attendee_key(presence) not in new_presences},
+        )
+        occasion.came = len(old_presences) - len(identified_presences) + len(new_presences) + guests
         occasion.guests = guests
         occasion.rolled_at = now
         occasion.recorder = _get_timebank_actor_id(by)
         occasion.save(update_fields=["came", "guests", "rolled_at", "recorder"])
-        helpers = sum(row.helped for row in wanted.values())
-        held.writer.add_entry(
-            activity.thread, "roll_taken", {"order": order, "came": occasion.came, "helpers": helpers}
+
+        helper_count = sum(presence.helped for presence in new_presences.values())
+        locked.writer.add_entry(
+            activity.thread, "roll_taken", {"order": order, "came": occasion.came, "helpers": helper_count}
         )
+
         leader = activity.leader
-        vouched = signed and helpers and activity.traits.earns and occasion.ends_at <= now
+        vouched = signed and helper_count and activity.traits.earns and occasion.ends_at <= now
         # A leader who records the list cannot also confirm it. Names are compared too, because staff logins are
         # seldom tied to a resident.
         if (
@@ -166,28 +196,39 @@ def record_attendance(
         ):
             waiting = (
                 list(attendance.list_occasion_unconfirmed_shifts(occasion))
-                if before
-                else [row for row in wanted.values() if row.helped]
+                if old_presences
+                else [presence for presence in new_presences.values() if presence.helped]
             )
             _send_shifts_to_timebank(
-                held, occasion, [row for row in waiting if row.person not in (None, leader)], str(leader.uuid)
+                locked,
+                occasion,
+                [presence for presence in waiting if presence.person not in (None, leader)],
+                str(leader.uuid),
             )
+
     return occasion
 
 
 def confirm_helper_shifts(*, number: str, order: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Confirm an occasion's shifts; the actor must be neither the helper nor the recorder of attendance."""
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        occasion = held.get_occasion(order)
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        occasion = locked.get_occasion(order)
         require(not occasion.cancelled, _("该场次已取消，不能点名或登记服务时长。"))
-        waiting = list(attendance.list_occasion_unconfirmed_shifts(occasion))
-        if held.is_replay or not waiting:
+        unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
+        if locked.is_replay or not unconfirmed_shifts:
             return
+
         require(occasion.ends_at <= now, _("服务尚未结束，请在结束后登记。"))
-        # staff logins are seldom tied to a resident, so a helper's namesake stands aside too
-        others = [row for row in waiting if row.person and str(row.person.uuid) != by.person and row.who != by.name]
-        require(others and _get_timebank_actor_id(by) != occasion.recorder, _("须由志愿者和记录人以外的人确认。"))
-        _send_shifts_to_timebank(held, occasion, others, _get_timebank_actor_id(by))
+        # Staff logins are seldom tied to a resident, so nobody may confirm the shift of a namesake either.
+        others_shifts = [
+            shift
+            for shift in unconfirmed_shifts
+            if shift.person and str(shift.person.uuid) != by.person and shift.who != by.name
+        ]
+        require(
+            others_shifts and _get_timebank_actor_id(by) != occasion.recorder, _("须由志愿者和记录人以外的人确认。")
+        )
+        _send_shifts_to_timebank(locked, occasion, others_shifts, _get_timebank_actor_id(by))
 
 
 def issue_course_certificates(
@@ -197,20 +238,21 @@ def issue_course_certificates(
 
     Asking again returns the same certificate number while the attendance is unchanged.
     """
-    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        activity = held.activity
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
+        activity = locked.activity
         if not (
-            held.actor_is_organiser
+            locked.actor_is_organiser
             or (person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)))
         ):
             raise Http404
+
         require(activity.traits.learning, _("只有课程和讲座可以开具学习证明。"))
-        unfinished = activity.occasions.filter(cancelled=False, rolled_at=None)
-        require(not unfinished.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
-        attended = attendance.list_attended_occasions(activity, person)
-        require(attended, _("点名册中没有到课记录，无法开具证明。"))
+        unfinished_occasions = activity.occasions.filter(cancelled=False, rolled_at=None)
+        require(not unfinished_occasions.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
+        occasions_by_person = attendance.list_attended_occasions(activity, person)
+        require(occasions_by_person, _("点名册中没有到课记录，无法开具证明。"))
         known = {(row.person_id, row.times, row.minutes): row for row in Proof.objects.filter(thread=activity.thread)}
-        made = [
+        proofs = [
             known.get((who, len(rows), sum(row.minutes for row in rows)))
             or Proof(
                 number=certificates.generate_certificate_number(),
@@ -223,7 +265,8 @@ def issue_course_certificates(
                 minutes=sum(row.minutes for row in rows),
                 issued_at=now,
             )
-            for who, rows in attended.items()
+            for who, rows in occasions_by_person.items()
         ]
-        Proof.objects.bulk_create([row for row in made if row.pk is None])
-    return made
+        Proof.objects.bulk_create([row for row in proofs if row.pk is None])
+
+    return proofs

@@ -49,21 +49,23 @@ def _serialize_receipt(number: str, receipt: SignUpReceipt) -> str:
 
 def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | None:
     """Return the sign-up that matches a receipt, under the server's current key or a former one."""
-    rows = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
-    row = rows.select_related("occasion__room").first()
+    candidates = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
+    sign_up = candidates.select_related("occasion__room").first()
     macs = tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(number, receipt))
-    return row if row and any(constant_time_compare(row.secret_mac, mac) for mac in macs) else None
+    return sign_up if sign_up and any(constant_time_compare(sign_up.secret_mac, mac) for mac in macs) else None
 
 
 def choose_sign_up_state(held: ActivityTransaction, shift: Occasion | None) -> str:
     """Return the state that one more sign-up for the activity or shift would get now."""
     activity = held.activity
     if shift or activity.places is None:
-        room = cardless_review.count_public_seats(activity, shift, held.writer.now)
-        taken = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
-        return State.FULL if room is not None and taken >= room else State.IN
+        seat_count = cardless_review.count_public_seats(activity, shift, held.writer.now)
+        taken_count = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
+        return State.FULL if seat_count is not None and taken_count >= seat_count else State.IN
+
     if activity.stage == Stage.OPEN:
         return State.ENTERED
+
     return (
         State.IN if activity.stage != Stage.CLOSED and sign_up_lists.count_free_seats(activity) > 0 else State.WAITING
     )
@@ -91,35 +93,38 @@ def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) 
         notify_admitted_people(held, [row])
 
 
-def _is_below_unverified_sign_up_limit(held: ActivityTransaction, shift: Occasion | None) -> bool:
-    limit = cardless_review.find_unverified_sign_up_limit(held.activity, shift, held.writer.now)
-    counting = held.activity.sign_ups.filter(occasion=shift, unchecked=True, state__in=ACTIVE)
-    return limit is None or counting.count() < limit
+def _is_below_unverified_sign_up_limit(locked: ActivityTransaction, shift: Occasion | None) -> bool:
+    limit = cardless_review.find_unverified_sign_up_limit(locked.activity, shift, locked.writer.now)
+    unverified_sign_ups = locked.activity.sign_ups.filter(occasion=shift, unchecked=True, state__in=ACTIVE)
+    return limit is None or unverified_sign_ups.count() < limit
 
 
 def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) -> None:
     """Activate a list's earliest pending sign-ups, up to the limit on those with an unverified identity."""
-    rows = cardless_review.list_unverified_sign_ups(held.writer.now).filter(
+    pending_sign_ups = cardless_review.list_unverified_sign_ups(held.writer.now).filter(
         activity=held.activity, occasion=shift, state=State.PENDING
     )
-    for row in rows.select_related("person", "occasion"):
+    for sign_up in pending_sign_ups.select_related("person", "occasion"):
         if (
             not _is_below_unverified_sign_up_limit(held, shift)
             or (state := choose_sign_up_state(held, shift)) == State.FULL
         ):
             return
-        resolve_pending_sign_up(held, row, state)
+        resolve_pending_sign_up(held, sign_up, state)
 
 
-def _require_sign_up_open(held: ActivityTransaction, shift: Occasion | None) -> None:
+def _require_sign_up_open(locked: ActivityTransaction, shift: Occasion | None) -> None:
     if shift:
         require(not shift.cancelled, _("该场次已取消。"))
-        require(held.writer.now < shift.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
+        require(locked.writer.now < shift.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
     else:
-        require(held.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
-        require(held.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
-    waiting = cardless_review.list_unverified_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
-    require(waiting.count() < MOST_UNCHECKED, _("待核对的报名较多，请致电社区或到窗口报名。"))
+        require(locked.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+        require(locked.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
+
+    unverified_sign_ups = cardless_review.list_unverified_sign_ups(locked.writer.now).filter(
+        activity=locked.activity, occasion=shift
+    )
+    require(unverified_sign_ups.count() < MOST_UNCHECKED, _("待核对的报名较多，请致电社区或到窗口报名。"))
 
 
 def sign_up_without_card(
@@ -129,26 +134,36 @@ def sign_up_without_card(
 
     Beyond the limit on unchecked sign-ups, the sign-up is pending until a worker checks it.
     """
-    # The name is part of the token: whoever goes back a page to sign up her husband sends the same one again.
+    # The name is part of the token, because going back a page to sign up a spouse sends the same form key.
     token = tokens.compute_mac("sign-up-form", f"{key or secrets.token_hex()}\n{number}\n{order}\n{name}\n{phone}")
     # Derived from the token, so a repeated submission gets the same receipt although only its MAC is stored.
     secret = canon.compute_check_code(tokens.compute_mac("sign-up-secret", token), 8, 4)
-    with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as held:
-        if held.earlier_result is not None:
-            return SignUpReceipt(held.earlier_result, secret)
-        activity = held.activity
-        shift = None if order is None else held.get_occasion(order)
+
+    with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as locked:
+        if locked.earlier_result is not None:
+            return SignUpReceipt(locked.earlier_result, secret)
+
+        activity = locked.activity
+        shift = None if order is None else locked.get_occasion(order)
         require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请填写门牌和电话。"))
-        _require_sign_up_open(held, shift)
-        lottery.advance_lottery(held)
-        admit_pending_sign_ups(held, shift)
-        state = choose_sign_up_state(held, shift)
-        full = _("该场次志愿者已招满，感谢您的支持，请选择其他场次。") if shift else _("场地座位有限，报名已满。")
-        require(state != State.FULL, full)
+        _require_sign_up_open(locked, shift)
+
+        lottery.advance_lottery(locked)
+        admit_pending_sign_ups(locked, shift)
+        state = choose_sign_up_state(locked, shift)
+        full_message = (
+            _("该场次志愿者已招满，感谢您的支持，请选择其他场次。") if shift else _("场地座位有限，报名已满。")
+        )
+        require(state != State.FULL, full_message)
+
         # Always a new guest: matching the name would reveal who lives here or has signed up.
         guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
-        agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": formatting.describe_sign_up_consent()}
-        Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **agreed)
+        consent_fields = {
+            "purpose": Purpose.CONTACT,
+            "subject": number,
+            "wording": formatting.describe_sign_up_consent(),
+        }
+        Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **consent_fields)
         receipt = SignUpReceipt(
             sign_ups.pick_sign_up_code(set(activity.sign_ups.values_list("code", flat=True))), secret
         )
@@ -159,35 +174,36 @@ def sign_up_without_card(
             person=guest,
             name=guest.name,
             door=door.strip(),
-            state=state if _is_below_unverified_sign_up_limit(held, shift) else State.PENDING,
+            state=state if _is_below_unverified_sign_up_limit(locked, shift) else State.PENDING,
             unchecked=True,
             secret_mac=tokens.compute_mac(_MAC, _serialize_receipt(number, receipt)),
             signed_at=now,
             recorded_by=by.ref,
         )
-        held.store_result(receipt.code)
+        locked.store_result(receipt.code)
+
     return receipt
 
 
 def _get_sign_up_or_404(number: str, receipt: SignUpReceipt) -> SignUp:
-    if (row := find_sign_up_by_receipt(number, receipt)) is None:
+    if (sign_up := find_sign_up_by_receipt(number, receipt)) is None:
         raise Http404
-    return row
+    return sign_up
 
 
 def accept_offer_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, now: datetime) -> None:
     """Accept the place offered to the sign-up that a receipt identifies."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
-        row = _get_sign_up_or_404(number, receipt)
-        require(row.state != State.PENDING, _("该报名号尚未获得递补名额。"))
-        sign_ups.accept_offered_seat(number=number, code=row.code, by=SYSTEM, now=now)
+        sign_up = _get_sign_up_or_404(number, receipt)
+        require(sign_up.state != State.PENDING, _("该报名号尚未获得递补名额。"))
+        sign_ups.accept_offered_seat(number=number, code=sign_up.code, by=SYSTEM, now=now)
 
 
 def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, now: datetime) -> None:
     """Cancel the sign-up or shift that a receipt identifies, and admit pending sign-ups."""
     with activity_transaction(number, by=by, now=now, check_permission=False):
-        row = _get_sign_up_or_404(number, receipt)
-        SignUp.objects.filter(pk=row.pk, state=State.PENDING).update(state=State.GONE)
-        sign_ups.cancel_sign_up(number=number, code=row.code, by=SYSTEM, now=now)
-    with activity_transaction(number, by=SYSTEM, now=now) as held:  # anew, because leaving may have moved the list on
-        admit_pending_sign_ups(held, row.occasion)
+        sign_up = _get_sign_up_or_404(number, receipt)
+        SignUp.objects.filter(pk=sign_up.pk, state=State.PENDING).update(state=State.GONE)
+        sign_ups.cancel_sign_up(number=number, code=sign_up.code, by=SYSTEM, now=now)
+    with activity_transaction(number, by=SYSTEM, now=now) as locked:  # anew, because leaving may have moved the list on
+        admit_pending_sign_ups(locked, sign_up.occasion)

@@ -34,12 +34,12 @@ def may_verify_sign_up_identities(viewer: Viewer, place_path: str) -> bool:
     return viewer.can(RUN_PERMISSION, place_path) and viewer.can("people.edit", place_path)
 
 
-def _close_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
-    row.state = state
-    row.lost = False
-    row.untold = False
-    row.save(update_fields=["state", "lost", "untold"])
-    private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=held.writer.now)
+def _close_sign_up(locked: ActivityTransaction, sign_up: SignUp, state: str) -> None:
+    sign_up.state = state
+    sign_up.lost = False
+    sign_up.untold = False
+    sign_up.save(update_fields=["state", "lost", "untold"])
+    private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up)], now=locked.writer.now)
 
 
 def _find_matching_verified_guest(guest: Person) -> Person:
@@ -47,49 +47,58 @@ def _find_matching_verified_guest(guest: Person) -> Person:
 
     Reusing that record carries lost draws over and lists the person only once.
     """
-    alike = guests.list_guests().filter(name_key=guest.name_key, place_path=guest.place_path)
-    known = alike.exclude(pk__in=cardless_review.list_unverified_guest_ids()).order_by("pk")
+    namesakes = guests.list_guests().filter(name_key=guest.name_key, place_path=guest.place_path)
+    verified_namesakes = namesakes.exclude(pk__in=cardless_review.list_unverified_guest_ids()).order_by("pk")
     return next(
-        (one for one in known if phone.extract_phone_digits(one.phone) == phone.extract_phone_digits(guest.phone)),
+        (
+            one
+            for one in verified_namesakes
+            if phone.extract_phone_digits(one.phone) == phone.extract_phone_digits(guest.phone)
+        ),
         guest,
     )
 
 
-def _drop_duplicate_sign_up(held: ActivityTransaction, row: SignUp, person: Person) -> None:
+def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person: Person) -> None:
     """Drop one of a person's two sign-ups, normally the later one; the lottery rank plays no part.
 
-    What a person got with her card or from a worker is never lost to a sign-up that anybody could have
-    typed.
+    A sign-up made with a card or by a worker is never lost to one that anybody could have typed.
     """
-    hers = held.activity.sign_ups.filter(person=person, occasion=row.occasion, state__in=ACTIVE)
-    if twin := hers.exclude(pk=row.pk).first():
-        as_good = not twin.secret_mac and (twin.state in (State.IN, State.OFFERED) or twin.state == row.state)
-        _close_sign_up(held, row if row.state == State.PENDING or twin.pk < row.pk or as_good else twin, State.DOUBLE)
-    elif (shift := row.occasion) and person != row.person and shift.ends_at > held.writer.now:
+    hers = locked.activity.sign_ups.filter(person=person, occasion=sign_up.occasion, state__in=ACTIVE)
+    if twin := hers.exclude(pk=sign_up.pk).first():
+        as_good = not twin.secret_mac and (twin.state in (State.IN, State.OFFERED) or twin.state == sign_up.state)
+        _close_sign_up(
+            locked, sign_up if sign_up.state == State.PENDING or twin.pk < sign_up.pk or as_good else twin, State.DOUBLE
+        )
+    elif (shift := sign_up.occasion) and person != sign_up.person and shift.ends_at > locked.writer.now:
         availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
 
 
-def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
-    by = held.writer.by
-    now = held.writer.now
+def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person, resident: Person | None) -> None:
+    by = locked.writer.by
+    now = locked.writer.now
     person = resident or _find_matching_verified_guest(guest)
     require(not person.left_on, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
     require(person == guest or guest.guest, _("该报名已合并到居民档案，请刷新页面。"))
-    _drop_duplicate_sign_up(held, row, person)
-    row.person = person
-    row.unchecked = False
-    row.door = row.door if person.guest else ""
-    row.save(update_fields=["unchecked", "door"])
+
+    _drop_duplicate_sign_up(locked, sign_up, person)
+    sign_up.person = person
+    sign_up.unchecked = False
+    sign_up.door = sign_up.door if person.guest else ""
+    sign_up.save(update_fields=["unchecked", "door"])
     if person != guest:
         merge_people(keep=person, other=guest, by=by, now=now)
-        held.activity.refresh_from_db()
+        locked.activity.refresh_from_db()
+
     for namesake in guests.list_resident_namesakes(person) if person.guest else ():
         record_not_duplicates(one=person, other=namesake, by=by, now=now)
-    if row.state == State.PENDING:
-        cardless.resolve_pending_sign_up(held, row, cardless.choose_sign_up_state(held, row.occasion))
-    closes_at = held.activity.closes_at
-    if closes_at and row.signed_at < closes_at and not row.occasion:
-        paper_sign_ups.add_sign_ups_to_lottery(held, [row.code])
+
+    if sign_up.state == State.PENDING:
+        cardless.resolve_pending_sign_up(locked, sign_up, cardless.choose_sign_up_state(locked, sign_up.occasion))
+
+    closes_at = locked.activity.closes_at
+    if closes_at and sign_up.signed_at < closes_at and not sign_up.occasion:
+        paper_sign_ups.add_sign_ups_to_lottery(locked, [sign_up.code])
 
 
 def confirm_or_decline_unverified_sign_ups(
@@ -99,21 +108,26 @@ def confirm_or_decline_unverified_sign_ups(
 
     A person who signed up in time and is confirmed on the closing day still joins the draw.
     """
-    with activity_transaction(number, by=by, now=now) as held:
-        if not may_verify_sign_up_identities(by, held.activity.place_path):
+    with activity_transaction(number, by=by, now=now) as locked:
+        if not may_verify_sign_up_identities(by, locked.activity.place_path):
             raise Http404
-        lottery.advance_lottery(held)
-        waiting = cardless_review.list_unverified_sign_ups(now).filter(activity=held.activity, uuid__in=answers)
-        rows = list(waiting.select_related("person", "occasion"))
-        for row in rows:
-            row.refresh_from_db(fields=["state"])  # an earlier row's merge may have offered her a place
-            answer = answers[row.uuid]
+
+        lottery.advance_lottery(locked)
+        unverified_sign_ups = cardless_review.list_unverified_sign_ups(now).filter(
+            activity=locked.activity, uuid__in=answers
+        )
+        answered_sign_ups = list(unverified_sign_ups.select_related("person", "occasion"))
+        for sign_up in answered_sign_ups:
+            sign_up.refresh_from_db(fields=["state"])  # merging an earlier sign-up may have offered this one a seat
+            answer = answers[sign_up.uuid]
             if answer == "decline":
-                _close_sign_up(held, row, State.DECLINED)
-                drop_date_notices_for_leavers(held, [row.person])
-            elif row.person:
-                _confirm_sign_up(held, row, row.person, answer if isinstance(answer, Person) else None)
-        lottery.advance_lottery(held)
-        for shift in dict.fromkeys(row.occasion for row in rows):
-            cardless.admit_pending_sign_ups(held, shift)
-    return len(rows)
+                _close_sign_up(locked, sign_up, State.DECLINED)
+                drop_date_notices_for_leavers(locked, [sign_up.person])
+            elif sign_up.person:
+                _confirm_sign_up(locked, sign_up, sign_up.person, answer if isinstance(answer, Person) else None)
+
+        lottery.advance_lottery(locked)
+        for shift in dict.fromkeys(sign_up.occasion for sign_up in answered_sign_ups):
+            cardless.admit_pending_sign_ups(locked, shift)
+
+    return len(answered_sign_ups)

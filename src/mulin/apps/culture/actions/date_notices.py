@@ -46,38 +46,44 @@ def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list
     departure was a mistake.
     """
     today = to_local_date(now)
-    gone = Q(person__left_on__gte=today - MAY_COME_BACK)
-    listed = activity.sign_ups.filter(Q(state__in=ACTIVE) | gone, person__isnull=False)
-    leaders = [activity.leader_id, activity.parent.leader_id if activity.parent else None]
-    found = Q(pk__in=listed.filter(occasion=None).values("person")) | Q(pk__in=[key for key in leaders if key])
+    recently_left = Q(person__left_on__gte=today - MAY_COME_BACK)
+    sign_ups = activity.sign_ups.filter(Q(state__in=ACTIVE) | recently_left, person__isnull=False)
+    leader_ids = [activity.leader_id, activity.parent.leader_id if activity.parent else None]
+    is_recipient = Q(pk__in=sign_ups.filter(occasion=None).values("person")) | Q(
+        pk__in=[key for key in leader_ids if key]
+    )
     vacant = [format_leader_vacancy_key(one) for one in (activity, activity.parent) if one]
-    found |= Q(pk__in=Vacancy.objects.filter(subject__in=vacant).values("departure__person"))
+    is_recipient |= Q(pk__in=Vacancy.objects.filter(subject__in=vacant).values("departure__person"))
     if activity.group_id:
         offices = Office.objects.filter(group=activity.group_id)
-        found |= Q(pk__in=filter_offices_held_on(offices, today).values("person")) | Q(
-            pk__in=offices.filter(gone).values("person")
+        is_recipient |= Q(pk__in=filter_offices_held_on(offices, today).values("person")) | Q(
+            pk__in=offices.filter(recently_left).values("person")
         )
         if activity.traits.regular:
-            members = Membership.objects.filter(Q(ends_on=None) | Q(ends_on__gte=today) | gone, group=activity.group_id)
-            found |= Q(pk__in=members.values("person"))
+            memberships = Membership.objects.filter(
+                Q(ends_on=None) | Q(ends_on__gte=today) | recently_left, group=activity.group_id
+            )
+            is_recipient |= Q(pk__in=memberships.values("person"))
+
     helpers: dict[int, list[Person]] = {}
-    for row in listed.exclude(occasion=None).select_related("person").order_by("pk"):
-        if row.person and row.occasion_id:
-            helpers.setdefault(row.occasion_id, []).append(row.person)
-    return list(Person.with_guests.filter(found).order_by("pk")), helpers
+    for sign_up in sign_ups.exclude(occasion=None).select_related("person").order_by("pk"):
+        if sign_up.person and sign_up.occasion_id:
+            helpers.setdefault(sign_up.occasion_id, []).append(sign_up.person)
+
+    return list(Person.with_guests.filter(is_recipient).order_by("pk")), helpers
 
 
 def list_participants_and_helpers(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
     """Return an activity's participants together with the helpers of the given dates."""
     everybody, helpers = list_date_notice_recipients(activity, now)
-    return [*everybody, *(person for row in dates for person in helpers.get(row.pk, ()))]
+    return [*everybody, *(person for occasion in dates for person in helpers.get(occasion.pk, ()))]
 
 
 def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     """Return the names of the activity's rooms that people were warned are closed."""
-    closed = Setback.objects.filter(key__startswith=f"{activity.number}/", cause=Setback.Cause.ROOM_CLOSED)
-    rooms = [key.partition("/")[2] for key in closed.values_list("key", flat=True)]
-    return tuple(Facility.objects.filter(uuid__in=rooms).values_list("name", flat=True)) if rooms else ()
+    closures = Setback.objects.filter(key__startswith=f"{activity.number}/", cause=Setback.Cause.ROOM_CLOSED)
+    room_uuids = [key.partition("/")[2] for key in closures.values_list("key", flat=True)]
+    return tuple(Facility.objects.filter(uuid__in=room_uuids).values_list("name", flat=True)) if room_uuids else ()
 
 
 def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
@@ -88,21 +94,23 @@ def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occas
         activity.number, STYLE, activity.title, link, nothing_left=not held.list_upcoming_occasions().exists()
     )
     everybody, helpers = list_date_notice_recipients(activity, held.writer.now)
-    warned = _list_closed_rooms(activity)
+    closed_rooms = _list_closed_rooms(activity)
     changes = {
         row.pk: DateChange(
             str(row.order),
             was,
             get_occasion_time_and_location(row),
             row.why,
-            bool(was and was.place.startswith(warned)),
+            bool(was and was.place.startswith(closed_rooms)),
         )
         for row, was in changed
     }
     notices = [
         notice
-        for key, change in changes.items()
-        for notice in appointments.build_notices_for_people([*everybody, *helpers.get(key, ())], subject, change)
+        for occasion_id, change in changes.items()
+        for notice in appointments.build_notices_for_people(
+            [*everybody, *helpers.get(occasion_id, ())], subject, change
+        )
     ]
     bystanders = [(subject, change) for change in changes.values()]
     appointments.announce_date_changes(notices, now=held.writer.now, by=held.writer.by, bystanders=bystanders)
@@ -120,25 +128,29 @@ def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
     """
     activity = held.activity
     now = held.writer.now
-    about = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
-    private_notices.cancel_pending_private_notices([about], now=now)
+    reference = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
+    private_notices.cancel_pending_private_notices([reference], now=now)
     if activity.leader is None or not held.list_upcoming_occasions().exists():
         return
-    listed = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
-    people = Person.with_guests.filter(pk__in=listed.values("person")).exclude(pk=activity.leader.pk).order_by("pk")
-    sought = Notification.objects.filter(
-        person__in=listed.values("person"), text=format_leader_vacancy_message(former_title)
+
+    active_sign_ups = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
+    people = (
+        Person.with_guests.filter(pk__in=active_sign_ups.values("person")).exclude(pk=activity.leader.pk).order_by("pk")
     )
-    delivery_records.expire_pending_notifications(sought, now)
-    held.notify_people((person, about, "老师或带队人已调整，活动已安排妥当。") for person in people)
+    vacancy_notifications = Notification.objects.filter(
+        person__in=active_sign_ups.values("person"), text=format_leader_vacancy_message(former_title)
+    )
+    delivery_records.expire_pending_notifications(vacancy_notifications, now)
+    held.notify_people((person, reference, "老师或带队人已调整，活动已安排妥当。") for person in people)
 
 
 def drop_date_notices_for_leavers(held: ActivityTransaction, people: Collection[Person | None]) -> None:
     """Drop the unsent date notifications of people who no longer take part in the activity."""
     if not appointments.list_pending_date_messages([held.activity.number]).exists():
         return
+
     everybody, helpers = list_date_notice_recipients(held.activity, held.writer.now)
-    left = set(people).difference(everybody, *helpers.values())
+    leavers = set(people).difference(everybody, *helpers.values())
     appointments.cancel_pending_date_messages(
-        [held.activity.number], people=[one for one in left if one], now=held.writer.now
+        [held.activity.number], people=[person for person in leavers if person], now=held.writer.now
     )

@@ -39,7 +39,7 @@ WRITE = "press.write"
 PUBLISH = "press.publish"
 OFFER = "culture.films"
 State = Lesson.State
-STEPS = {  # from which states an entry leads to which
+STEPS = {  # verb: (the states that allow it, the state that follows)
     "lesson_begun": ((State.DRAFT,), State.DRAFT),
     "lesson_sent": ((State.DRAFT,), State.REVIEW),
     "lesson_published": ((State.REVIEW,), State.PUBLISHED),
@@ -61,51 +61,54 @@ class LessonContent:
 
 def lock_lesson(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
     """Lock and return a lesson, or raise 404 if the actor lacks the permission."""
-    row = lock_row_or_404(Lesson, "thread", "place", thread__number=number)
-    gate.require_permission(by, verb, row)
-    return row
+    lesson = lock_row_or_404(Lesson, "thread", "place", thread__number=number)
+    gate.require_permission(by, verb, lesson)
+    return lesson
 
 
 def lock_draft_for_editing(number: str, by: Viewer) -> Lesson:
     """Lock a draft lesson and add the actor to its writers; the caller saves the row."""
-    row = lock_lesson(number, by)
-    require(row.state == State.DRAFT, _("该课时已提交审核，如需编辑请先退回修改。"))
-    row.writers = " ".join(sorted({*row.writers.split(), by.ref}))
-    return row
+    lesson = lock_lesson(number, by)
+    require(lesson.state == State.DRAFT, _("该课时已提交审核，如需编辑请先退回修改。"))
+    lesson.writers = " ".join(sorted({*lesson.writers.split(), by.ref}))
+    return lesson
 
 
-def _apply_lesson_transition(writer: RegisterWriter, row: Lesson, verb: str, **facts: Any) -> None:
-    before, after = STEPS[verb]
-    require(row.state in before, _("课时状态已变化，无法执行此操作，请刷新页面。"))
-    row.state = after
-    row.save()
-    writer.add_entry(row.thread, verb, facts)
-    writer.update_thread(row.thread, state=after, public=after == State.PUBLISHED, title=row.title)
+def _apply_lesson_transition(writer: RegisterWriter, lesson: Lesson, verb: str, **facts: Any) -> None:
+    allowed_states, new_state = STEPS[verb]
+    require(lesson.state in allowed_states, _("课时状态已变化，无法执行此操作，请刷新页面。"))
+    lesson.state = new_state
+    lesson.save()
+    writer.add_entry(lesson.thread, verb, facts)
+    writer.update_thread(lesson.thread, state=new_state, public=new_state == State.PUBLISHED, title=lesson.title)
 
 
-def _set_lesson_content(row: Lesson, words: LessonContent) -> None:
-    row.title = collapse_whitespace(words.title)
-    row.teacher = collapse_whitespace(words.teacher)
-    row.course = words.course
-    row.text = "\n".join(words.text.strip().splitlines())
-    require(row.title, _("请填写标题。"))
-    require(row.parts, _("请填写正文。"))
+def _set_lesson_content(lesson: Lesson, content: LessonContent) -> None:
+    lesson.title = collapse_whitespace(content.title)
+    lesson.teacher = collapse_whitespace(content.teacher)
+    lesson.course = content.course
+    lesson.text = "\n".join(content.text.strip().splitlines())
+    require(lesson.title, _("请填写标题。"))
+    require(lesson.parts, _("请填写正文。"))
 
 
 def create_lesson(*, words: LessonContent, place: Place, by: Viewer, now: datetime, key: str = "") -> Lesson:
     """Create a lesson as a draft that is not yet public."""
     require_permission_at(by, WRITE, place.path)
-    row = Lesson(place=place, writers=by.ref)
-    _set_lesson_content(row, words)
+    lesson = Lesson(place=place, writers=by.ref)
+    _set_lesson_content(lesson, words)
+
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Lesson.objects.select_related("thread").get(thread__number=earlier)
-        row.thread = writer.open_thread(
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return Lesson.objects.select_related("thread").get(thread__number=earlier_number)
+
+        lesson.thread = writer.open_thread(
             kind=THREAD, place_code=place.code, place_path=place.path, state=State.DRAFT, year=to_local_date(now).year
         )
-        _apply_lesson_transition(writer, row, "lesson_begun")
-        idempotency.store_form_token_result(key, row.number)
-    return row
+        _apply_lesson_transition(writer, lesson, "lesson_begun")
+        idempotency.store_form_token_result(key, lesson.number)
+
+    return lesson
 
 
 def compute_lesson_version(row: Lesson) -> str:
@@ -116,20 +119,20 @@ def compute_lesson_version(row: Lesson) -> str:
 def update_lesson_draft(*, number: str, words: LessonContent, by: Viewer, now: datetime, based_on: str = "") -> None:
     """Update a draft lesson; refuse if somebody else has changed it meanwhile."""
     with write_to_register(by=by, now=now) as writer:
-        row = lock_draft_for_editing(number, by)
-        if based_on and based_on != compute_lesson_version(row):
+        lesson = lock_draft_for_editing(number, by)
+        if based_on and based_on != compute_lesson_version(lesson):
             raise Changed(_("内容已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
-        _set_lesson_content(row, words)
-        row.save()
-        writer.update_thread(row.thread, title=row.title)
+        _set_lesson_content(lesson, words)
+        lesson.save()
+        writer.update_thread(lesson.thread, title=lesson.title)
 
 
 def set_lesson_captions(*, number: str, data: bytes, by: Viewer) -> None:
     """Store uploaded captions for a draft lesson's video, converted to WebVTT."""
     with transaction.atomic():
-        row = lock_draft_for_editing(number, by)
-        row.captions = captions.convert_to_webvtt(data)
-        row.save()
+        lesson = lock_draft_for_editing(number, by)
+        lesson.captions = captions.convert_to_webvtt(data)
+        lesson.save()
 
 
 def discard_lesson_uploads(row: Lesson) -> None:
@@ -139,49 +142,50 @@ def discard_lesson_uploads(row: Lesson) -> None:
         upload.delete()
 
 
-def _clear_recordings(row: Lesson) -> None:
+def _clear_recordings(lesson: Lesson) -> None:
     # Files go only after the commit, because a rollback could not bring them back.
-    transaction.on_commit(partial(delete_unused_recordings, row.film, row.sound), robust=True)
-    row.film = row.sound = row.captions = row.problem = ""
-    row.shown.clear()
-    discard_lesson_uploads(row)
+    transaction.on_commit(partial(delete_unused_recordings, lesson.film, lesson.sound), robust=True)
+    lesson.film = lesson.sound = lesson.captions = lesson.problem = ""
+    lesson.shown.clear()
+    discard_lesson_uploads(lesson)
 
 
 def remove_draft_recordings(*, number: str, by: Viewer) -> None:
     """Remove the video, audio and captions from a draft lesson."""
     with transaction.atomic():
-        row = lock_draft_for_editing(number, by)
-        _clear_recordings(row)
-        row.save()
+        lesson = lock_draft_for_editing(number, by)
+        _clear_recordings(lesson)
+        lesson.save()
 
 
 def submit_lesson_for_review(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()) -> None:
     """Submit a lesson for review, naming the consenting residents who are recognisable in its recording."""
     with write_to_register(by=by, now=now) as writer:
-        row = lock_lesson(number, by)
-        waits = Upload.objects.filter(lesson=row).exists()
-        require(not waits, _("录像或录音尚未上传或转换完成，请稍候，或将其删除。"))
+        lesson = lock_lesson(number, by)
+        has_unfinished_upload = Upload.objects.filter(lesson=lesson).exists()
+        require(not has_unfinished_upload, _("录像或录音尚未上传或转换完成，请稍候，或将其删除。"))
         for person in shown:
             # A child under 14 cannot consent: the guardian's consent must already be on record.
             if needs_guardian_consent(person, now=now):
-                why = _("%(name)s未满十四周岁，请先在其档案中登记监护人对使用照片的同意。") % {"name": person.name}
-                require(has_consented(person, Purpose.PHOTO, subject=number, now=now), why)
+                message = _("%(name)s未满十四周岁，请先在其档案中登记监护人对使用照片的同意。") % {"name": person.name}
+                require(has_consented(person, Purpose.PHOTO, subject=number, now=now), message)
             else:
                 wording = _("同意在空中课堂播放含有本人的录像和录音。")
                 record_consent(person=person, purpose=Purpose.PHOTO, subject=number, wording=wording, by=by, now=now)
-        row.shown.add(*shown)
-        row.note = row.problem = ""
-        _apply_lesson_transition(writer, row, "lesson_sent")
+
+        lesson.shown.add(*shown)
+        lesson.note = lesson.problem = ""
+        _apply_lesson_transition(writer, lesson, "lesson_sent")
 
 
 def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
     """Publish a reviewed lesson and queue the job that copies its recordings to the proxy."""
     with write_to_register(by=by, now=now) as writer:
-        row = lock_lesson(number, by, PUBLISH)
-        require(by.ref not in row.writers.split(), _("您参与过该课时的编写，须由他人审核发布。"))
-        row.published_at = row.published_at or now
-        _apply_lesson_transition(writer, row, "lesson_published", content=row.digest)
-        if recording_storage.get_proxy_recordings_folder() and (row.film or row.sound):
+        lesson = lock_lesson(number, by, PUBLISH)
+        require(by.ref not in lesson.writers.split(), _("您参与过该课时的编写，须由他人审核发布。"))
+        lesson.published_at = lesson.published_at or now
+        _apply_lesson_transition(writer, lesson, "lesson_published", content=lesson.digest)
+        if recording_storage.get_proxy_recordings_folder() and (lesson.film or lesson.sound):
             jobs.enqueue_job(OFFER, by=by, now=now)
 
 
@@ -189,20 +193,20 @@ def return_lesson_to_draft(*, number: str, note: str, by: Viewer, now: datetime)
     """Return a lesson under review, or a published one, to draft with a note."""
     require(note.strip(), _("请填写修改意见。"))
     with write_to_register(by=by, now=now) as writer:
-        row = lock_lesson(number, by)
-        if row.state == State.PUBLISHED:
-            row.writers = by.ref  # it stays on her Today, and those who wrote it long ago may review it
-        row.note = collapse_whitespace(note)
-        _apply_lesson_transition(writer, row, "lesson_returned")
+        lesson = lock_lesson(number, by)
+        if lesson.state == State.PUBLISHED:
+            lesson.writers = by.ref  # it stays on the actor's Today page, and the earlier writers may now review it
+        lesson.note = collapse_whitespace(note)
+        _apply_lesson_transition(writer, lesson, "lesson_returned")
         transaction.on_commit(withdraw_unpublished_recordings, robust=True)
 
 
 def discard_lesson_draft(*, number: str, by: Viewer, now: datetime) -> None:
     """Discard a draft lesson and its recordings."""
     with write_to_register(by=by, now=now) as writer:
-        row = lock_lesson(number, by)
-        _clear_recordings(row)
-        _apply_lesson_transition(writer, row, "lesson_dropped")
+        lesson = lock_lesson(number, by)
+        _clear_recordings(lesson)
+        _apply_lesson_transition(writer, lesson, "lesson_dropped")
 
 
 def withdraw_lesson_recordings(rows: QuerySet[Lesson], *, now: datetime) -> int:
@@ -210,11 +214,12 @@ def withdraw_lesson_recordings(rows: QuerySet[Lesson], *, now: datetime) -> int:
     numbers = list(rows.order_by("pk").values_list("thread__number", flat=True))
     for number in numbers:
         with write_to_register(by=SYSTEM, now=now) as writer:
-            row = lock_lesson(number, SYSTEM)
-            _clear_recordings(row)
-            row.save()
-            if row.state == State.PUBLISHED:
-                _apply_lesson_transition(writer, row, "lesson_muted", content=row.digest)
+            lesson = lock_lesson(number, SYSTEM)
+            _clear_recordings(lesson)
+            lesson.save()
+            if lesson.state == State.PUBLISHED:
+                _apply_lesson_transition(writer, lesson, "lesson_muted", content=lesson.digest)
+
     return len(numbers)
 
 
@@ -227,8 +232,8 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
 
 def list_recording_names(*, published: bool) -> set[str]:
     """Return the file names of the recordings of all lessons, or only of the published ones."""
-    rows = Lesson.objects.filter(state=State.PUBLISHED) if published else Lesson.objects.all()
-    return {name for both in rows.values_list("film", "sound") for name in both if name}
+    lessons = Lesson.objects.filter(state=State.PUBLISHED) if published else Lesson.objects.all()
+    return {name for names in lessons.values_list("film", "sound") for name in names if name}
 
 
 def withdraw_unpublished_recordings() -> None:

@@ -40,10 +40,10 @@ class ActivityTransaction(ActionTransaction):
 
     def get_occasion(self, order: int) -> Occasion:
         """Return the activity's date (occasion) with this number, or raise 404."""
-        found = next(iter(self.activity.occasions.filter(order=order)), None)
-        if found is None:
+        occasion = next(iter(self.activity.occasions.filter(order=order)), None)
+        if occasion is None:
             raise Http404
-        return found
+        return occasion
 
     def list_upcoming_occasions(self) -> QuerySet[Occasion]:
         """Return the activity's occasions that are neither cancelled nor over."""
@@ -51,13 +51,13 @@ class ActivityTransaction(ActionTransaction):
 
     def notify_people(self, notes: Iterable[tuple[Person | None, str, str]]) -> None:
         """Notify each person once per reference, through the channel that the person chose."""
-        wanted = {
-            (person.pk, about): private_notices.PersonalNote(person, about, f"“{self.activity.title}”：{text}")
-            for person, about, text in notes
+        unique_notes = {
+            (person.pk, reference): private_notices.PersonalNote(person, reference, f"“{self.activity.title}”：{text}")
+            for person, reference, text in notes
             if person is not None
         }
-        if wanted:
-            private_notices.queue_personal_notes(list(wanted.values()), now=self.writer.now, by=self.writer.by)
+        if unique_notes:
+            private_notices.queue_personal_notes(list(unique_notes.values()), now=self.writer.now, by=self.writer.by)
 
 
 @contextmanager
@@ -75,8 +75,8 @@ def activity_transaction(
 
     with action_transaction(
         lock_activity, require_organiser if check_permission else None, by=by, now=now, key=key
-    ) as held:
-        yield held
+    ) as locked:
+        yield locked
 
 
 def format_leader_vacancy_key(activity: Activity) -> str:

@@ -24,12 +24,14 @@ def may_enter_paper_sign_ups(activity: Activity, viewer: Viewer) -> bool:
 
 def compute_paper_sign_up_time(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
-    announced = held.activity.thread.opened_at
+    announced_at = held.activity.thread.opened_at
     require(may_enter_paper_sign_ups(held.activity, held.writer.by), _("纸质报名须由社区工作人员补录。"))
-    require(announced < occasion.starts_at, _("该场次在开始后才发布，不能补录报名。"))
-    last = to_local_date(min(occasion.starts_at, held.writer.now))
-    require(to_local_date(announced) <= day <= last, _("报名日期须在活动发布之后、场次开始之前，且不能晚于今天。"))
-    return max(start_of_day(day), announced)
+    require(announced_at < occasion.starts_at, _("该场次在开始后才发布，不能补录报名。"))
+    last_day = to_local_date(min(occasion.starts_at, held.writer.now))
+    require(
+        to_local_date(announced_at) <= day <= last_day, _("报名日期须在活动发布之后、场次开始之前，且不能晚于今天。")
+    )
+    return max(start_of_day(day), announced_at)
 
 
 def can_paper_sign_ups_join_lottery(activity: Activity, viewer: Viewer, now: datetime) -> bool:
@@ -47,12 +49,16 @@ def add_sign_ups_to_lottery(held: ActivityTransaction, codes: Collection[str]) -
     The list's new hash enters the register while the day's code is still unknown.
     """
     activity = held.activity
-    rows = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
-    if not (can_paper_sign_ups_join_lottery(activity, held.writer.by, held.writer.now) and rows.exists()):
+    waiting_sign_ups = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
+    if not (can_paper_sign_ups_join_lottery(activity, held.writer.by, held.writer.now) and waiting_sign_ups.exists()):
         return
-    losses = sign_up_lists.count_lost_seat_lotteries(rows.values("person"))
-    for code, person in list(rows.filter(first=True).values_list("code", "person")):
-        rows.filter(code=code).update(state=SignUp.State.ENTERED, slips=1 + losses.get(person or 0, 0))
+
+    lost_draws = sign_up_lists.count_lost_seat_lotteries(waiting_sign_ups.values("person"))
+    for code, person_id in list(waiting_sign_ups.filter(first=True).values_list("code", "person")):
+        waiting_sign_ups.filter(code=code).update(
+            state=SignUp.State.ENTERED, slips=1 + lost_draws.get(person_id or 0, 0)
+        )
+
     tickets = sign_up_lists.list_lottery_tickets(activity)
-    facts = {"codes": len(tickets), "people": sum(one.people for one in tickets), "places": activity.drawn_for}
+    facts = {"codes": len(tickets), "people": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
     held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})

@@ -44,6 +44,7 @@ def resolve_sign_up_companion(who: Participant, first: Person, now: datetime) ->
         if resident is not None:
             return resident, resident.name
         who = GuestDetails(name)
+
     person = get_or_create_participant(who, first.place_path, now)
     return person, "" if isinstance(who, Person) else person.name
 
@@ -54,37 +55,44 @@ def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said:
     Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the
     sole resident of that name.
     """
-    rows = held.activity.sign_ups.filter(Q(person=None) | Q(person__guest=True), occasion=None, state__in=ACTIVE)
-    found = [
-        row
-        for row in rows.filter(unchecked=False).select_related("person")
-        if build_name_key(row.who) == person.name_key
+    unlinked_sign_ups = held.activity.sign_ups.filter(
+        Q(person=None) | Q(person__guest=True), occasion=None, state__in=ACTIVE
+    )
+    matches = [
+        sign_up
+        for sign_up in unlinked_sign_ups.filter(unchecked=False).select_related("person")
+        if build_name_key(sign_up.who) == person.name_key
     ]
-    if len(found) != 1 or held.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
+    if len(matches) != 1 or held.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
         return ""
-    row = found[0]
-    guest = found[0].person
+
+    sign_up = matches[0]
+    guest = matches[0].person
     namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
-    if not said and (row.first or (guest and guest.phone) or namesakes.count() != 1):
+    if not said and (sign_up.first or (guest and guest.phone) or namesakes.count() != 1):
         return ""
-    SignUp.objects.filter(pk=row.pk).update(person=person)
-    _reassign_attendance(row, person)
-    # A guest who has more than this row stays, and a worker is asked whether to merge her.
+
+    SignUp.objects.filter(pk=sign_up.pk).update(person=person)
+    _reassign_attendance(sign_up, person)
+    # A guest with other records stays, and a worker is asked whether to merge the two.
     if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
         _readdress_guest_notifications(guest, person, held.writer.now)
         guest.delete()
-    return row.code
+
+    return sign_up.code
 
 
 def _readdress_guest_notifications(guest: Person, person: Person, now: datetime) -> None:
-    draft = direct_recipients.build_person_addressee(person)
-    Notification.objects.filter(person=guest).update(person=person, number=draft.number, place_path=draft.place_path)
-    notifications.readdress_pending_notifications(draft, now=now)
+    addressee = direct_recipients.build_person_addressee(person)
+    Notification.objects.filter(person=guest).update(
+        person=person, number=addressee.number, place_path=addressee.place_path
+    )
+    notifications.readdress_pending_notifications(addressee, now=now)
 
 
-def _reassign_attendance(row: SignUp, person: Person) -> None:
-    there = Presence.objects.filter(occasion=OuterRef("occasion"), person=person)
-    Presence.objects.filter(~Exists(there), sign_up=row).update(person=person)
+def _reassign_attendance(sign_up: SignUp, person: Person) -> None:
+    own_presence = Presence.objects.filter(occasion=OuterRef("occasion"), person=person)
+    Presence.objects.filter(~Exists(own_presence), sign_up=sign_up).update(person=person)
 
 
 def create_guests_for_name_only_sign_ups(*, now: datetime) -> None:
@@ -92,12 +100,14 @@ def create_guests_for_name_only_sign_ups(*, now: datetime) -> None:
 
     Older versions stored such sign-ups. The periodic tick calls this.
     """
-    ahead = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
-    bare = SignUp.objects.filter(Exists(ahead), person=None, state__in=ACTIVE).exclude(name="")
-    for row in bare.select_related("activity").order_by("pk"):
+    upcoming_occasions = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
+    name_only_sign_ups = SignUp.objects.filter(Exists(upcoming_occasions), person=None, state__in=ACTIVE).exclude(
+        name=""
+    )
+    for sign_up in name_only_sign_ups.select_related("activity").order_by("pk"):
         with transaction.atomic():
             # Check again under the lock: the row may have changed since the list was read.
-            if SignUp.objects.select_for_update().filter(pk=row.pk, person=None, name=row.name).exists():
-                guest = get_or_create_participant(row.name, row.activity.place_path, now)
-                SignUp.objects.filter(pk=row.pk).update(person=guest)
-                _reassign_attendance(row, guest)
+            if SignUp.objects.select_for_update().filter(pk=sign_up.pk, person=None, name=sign_up.name).exists():
+                guest = get_or_create_participant(sign_up.name, sign_up.activity.place_path, now)
+                SignUp.objects.filter(pk=sign_up.pk).update(person=guest)
+                _reassign_attendance(sign_up, guest)

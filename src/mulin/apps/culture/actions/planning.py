@@ -85,21 +85,26 @@ class PlaceSettings:
     words: str = ""
 
 
-def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequence[OccasionPlan], now: datetime) -> None:
+def _open_sign_up_period(
+    activity: Activity, seats: PlaceSettings, plans: Sequence[OccasionPlan], now: datetime
+) -> None:
     if not activity.traits.signs_up:
         require(seats == PlaceSettings(), _("此类活动无需报名。请清空名额和截止时间，或更换类别。"))
         return
-    first = min(one.starts for one in when)
-    closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first, now)
-    room = min((one.room.capacity for one in when if one.room and one.room.capacity), default=None)
-    places = seats.places or (room if closes_at else None)
+
+    first_start = min(plan.starts for plan in plans)
+    closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first_start, now)
+    capacity = min((plan.room.capacity for plan in plans if plan.room and plan.room.capacity), default=None)
+    places = seats.places or (capacity if closes_at else None)
     if places is None:
         require(seats == PlaceSettings(), _("请填写名额总数。"))
         return
+
     require(0 <= seats.kept < places, _("预留名额须少于总名额。"))
     require(closes_at, _("限名额的活动须留出报名和抽签时间，报名最迟在首场前一天截止。"))
     assert closes_at is not None  # noqa: S101 - just insisted on
     require(closes_at >= now + timedelta(hours=1), _("报名截止时间须至少在一小时以后。"))
+
     activity.places = places
     activity.kept = seats.kept
     activity.words = sign_up_period.normalize_lottery_seed_phrase(seats.words)
@@ -140,6 +145,7 @@ def announce_activity(
     place = parent.place if parent else place
     if not _may_announce_activity(by, place, group, parent, now):
         raise Http404
+
     require(kind in kinds.KINDS, _("请选择活动类别。"))
     require(when, _("请填写日期和起止时间。"))
     require(group is None or group.ended_on is None, _("该组织已终止，不能再举办活动。"))
@@ -147,11 +153,13 @@ def announce_activity(
         parent is None or (parent.traits.whole and not kinds.KINDS[kind].whole),
         _("只有睦邻节和公益行动可以下设项目，且项目不能再细分。"),
     )
+
     activity = Activity(kind=kind, place=place, place_path=place.path, group=group, parent=parent)
     words.copy_to_activity(activity)
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Activity.objects.select_related("thread").get(thread__number=earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return Activity.objects.select_related("thread").get(thread__number=earlier_number)
+
         _open_sign_up_period(activity, seats or PlaceSettings(), when, now)
         activity.thread = writer.open_thread(
             kind=THREAD,
@@ -165,6 +173,7 @@ def announce_activity(
         )
         activity.leader = get_or_create_participant(leader, place.path, now) if leader else None
         activity.save()
+
         facts = {
             "kind": kind,
             "part_of": parent.number if parent else "",
@@ -177,6 +186,7 @@ def announce_activity(
         }
         writer.add_entry(activity.thread, "activity_announced", facts)
         idempotency.store_form_token_result(key, activity.number)
+
     return activity
 
 
@@ -190,52 +200,59 @@ def update_activity(
     key: str = "",
 ) -> None:
     """Update an activity's description and leader; its goals are fixed once attendance has been recorded."""
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        activity = held.activity
+
+        activity = locked.activity
         if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
-            counted = Occasion.objects.filter(build_occasions_filter(activity), rolled_at__isnull=False)
-            require(not counted.exists(), _("活动已点名，不能再修改活动目标。如需说明，请写入活动总结。"))
-        title = activity.title
-        before = activity.leader
+            rolled_occasions = Occasion.objects.filter(build_occasions_filter(activity), rolled_at__isnull=False)
+            require(not rolled_occasions.exists(), _("活动已点名，不能再修改活动目标。如需说明，请写入活动总结。"))
+
+        former_title = activity.title
+        former_leader = activity.leader
         words.copy_to_activity(activity)
         activity.leader = get_or_create_participant(leader, activity.place_path, now) if leader else None
-        succeeds = leader is not None and fill_vacancy(format_leader_vacancy_key(activity))
+        fills_vacancy = leader is not None and fill_vacancy(format_leader_vacancy_key(activity))
         activity.save()
         # by name: a guest without a telephone gets a new record whenever she is typed
-        if succeeds or (before and before.name != (activity.leader.name if activity.leader else "")):
-            notify_leader_changed(held, title)
-        held.writer.update_thread(activity.thread, title=activity.title)
-        held.writer.add_entry(activity.thread, "activity_described", {"hoped": activity.hoped})
+        if fills_vacancy or (former_leader and former_leader.name != (activity.leader.name if activity.leader else "")):
+            notify_leader_changed(locked, former_title)
+
+        locked.writer.update_thread(activity.thread, title=activity.title)
+        locked.writer.add_entry(activity.thread, "activity_described", {"hoped": activity.hoped})
 
 
 def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Store the written outcome of a finished activity; the figures shown beside it are computed."""
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        activity = held.activity
-        coming = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now)
-        require(not coming.exists(), _("还有场次未结束，请在全部结束后填写。"))
+
+        activity = locked.activity
+        upcoming_occasions = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now)
+        require(not upcoming_occasions.exists(), _("还有场次未结束，请在全部结束后填写。"))
+
         activity.outcome = clean_long_text(outcome, MAX_TEXT_LENGTH)
         require(activity.outcome, _("请填写内容。"))
         activity.save(update_fields=["outcome"])
-        held.writer.update_thread(activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED)
-        held.writer.add_entry(activity.thread, "activity_reported", {})
+        locked.writer.update_thread(
+            activity.thread, state=CANCELLED if activity.thread.state == CANCELLED else REPORTED
+        )
+        locked.writer.add_entry(activity.thread, "activity_reported", {})
 
 
 def record_activity_money(
     *, number: str, sums: Sequence[money.MoneyLineInput], by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record an activity's planned or actual income and spending."""
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            money.record_money_lines(held.activity.thread, sums, by=by, now=now)
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            money.record_money_lines(locked.activity.thread, sums, by=by, now=now)
 
 
 def reverse_activity_money(*, number: str, uuid: str, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel a wrong line of an activity's money with a reversing line."""
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            money.reverse_money_line(held.activity.thread, uuid, why=why, by=by, now=now)
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            money.reverse_money_line(locked.activity.thread, uuid, why=why, by=by, now=now)

@@ -96,11 +96,15 @@ def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity
     erased_count = presences.filter(name="").count()
 
     # A name that stands for a sign-up is sent as that sign-up, so that its attendance row is kept.
-    sign_ups = {row.name: row.sign_up for row in presences.exclude(sign_up=None).select_related("sign_up")}
+    sign_ups = {
+        presence.name: presence.sign_up for presence in presences.exclude(sign_up=None).select_related("sign_up")
+    }
     came = [
         sign_ups.get(attendee) or attendee if isinstance(attendee, str) else attendee for attendee in past.attendees
     ]
-    excused = [row for row in list_expected_sign_ups(occasion, names=False) if str(order) in row.excused.split()]
+    excused = [
+        sign_up for sign_up in list_expected_sign_ups(occasion, names=False) if str(order) in sign_up.excused.split()
+    ]
 
     record_attendance(
         number=locked.activity.number,

@@ -26,7 +26,7 @@ from mulin.core.refusals import require
 CONVERT = "culture.convert"
 MAX_GIGABYTES = 4
 CHUNK_BYTES = 2 * 2**20  # what a browser sends at once: little is lost when a phone's connection breaks
-SPARE_DISK_BYTES = 2**30  # a film never takes the last of the disk from the database
+SPARE_DISK_BYTES = 2**30  # always left free for the database
 UPLOAD_EXPIRY = timedelta(days=7)
 Problem = Lesson.Problem
 
@@ -41,27 +41,31 @@ def receive_upload_chunk(
     """
     require(size > 0, _("文件为空。"))
     require(size <= MAX_GIGABYTES * 2**30, _("文件不能超过 %(n)s GB，请拆分为多个课时。") % {"n": MAX_GIGABYTES})
+
     pieces = iter(data)
-    first = next(pieces, b"")
+    first_piece = next(pieces, b"")
     with transaction.atomic():
         lesson = lessons.lock_draft_for_editing(number, by)
         upload = Upload.objects.filter(lesson=lesson, size=size, mark=mark).first()
         if upload is None:
-            if offset or not first:
+            if offset or not first_piece:
                 return 0
-            upload = _start_upload(lesson, size, mark, first, now)
+            upload = _start_upload(lesson, size, mark, first_piece, now)
+
         if upload.whole:
             return size
-        if first and offset == upload_parts.count_received_bytes(upload.uuid):
-            upload_parts.append_chunks(upload.uuid, chain([first], pieces), offset=offset, size=size)
-        have = upload_parts.count_received_bytes(upload.uuid)
-        upload.whole = have == size
+        if first_piece and offset == upload_parts.count_received_bytes(upload.uuid):
+            upload_parts.append_chunks(upload.uuid, chain([first_piece], pieces), offset=offset, size=size)
+
+        received_bytes = upload_parts.count_received_bytes(upload.uuid)
+        upload.whole = received_bytes == size
         upload.touched_at = now
         upload.save()
         lesson.save()
         if upload.whole:
             jobs.enqueue_job(CONVERT, by=by, now=now, facts={"upload": str(upload.uuid), "step": 0})
-    return have
+
+    return received_bytes
 
 
 def _start_upload(lesson: Lesson, size: int, mark: str, head: bytes, now: datetime) -> Upload:
@@ -80,16 +84,19 @@ def _store_without_conversion(source: Path) -> dict[str, str]:
         kind = recordings.detect_container_format(file.read(16))
         if kind == recordings.MP3:
             return {"sound": recording_storage.store_recording(source, "mp3")}
-        found = (
+
+        codecs = (
             recordings.read_mp4_codecs(file)
             if kind == recordings.MP4
             else recordings.Mp4Codecs(frozenset(), frozenset())
         )
-        if found.film & recordings.HEVC:
+        if codecs.film & recordings.HEVC:
             return {"problem": Problem.HEVC}
-        if not found.film & recordings.PLAYABLE or (found.sound and b"mp4a" not in found.sound):
+        if not codecs.film & recordings.PLAYABLE or (codecs.sound and b"mp4a" not in codecs.sound):
             return {"problem": Problem.FORMAT}
+
         recordings.blank_mp4_metadata(file)
+
     return {"film": recording_storage.store_recording(source, "mp4")}
 
 
@@ -103,26 +110,29 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
 
     The last step returns the lesson's new field values; the others return None.
     """
-    part = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
-    found = ffmpeg.probe_recording(part())
+    temp_path = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
+    probe = ffmpeg.probe_recording(temp_path())
     upload.done = step + 1
-    upload.steps = found.spans + 2
-    if step < found.spans:
-        ffmpeg.convert_video_segment(part(), part(str(step)), step, last=step == found.spans - 1)
+    upload.steps = probe.spans + 2
+    if step < probe.spans:
+        ffmpeg.convert_video_segment(temp_path(), temp_path(str(step)), step, last=step == probe.spans - 1)
         upload_parts.store_conversion_step_output(upload.uuid, str(step))
         return None
-    if step == found.spans:
-        if found.sound:
-            ffmpeg.convert_audio_to_mp3(part(), part("sound"))
+
+    if step == probe.spans:
+        if probe.sound:
+            ffmpeg.convert_audio_to_mp3(temp_path(), temp_path("sound"))
             upload_parts.store_conversion_step_output(upload.uuid, "sound")
         return None
+
     fetch = partial(upload_parts.fetch_conversion_step_output, upload.uuid)
-    got = {"sound": recording_storage.store_recording(fetch("sound"), "mp3")} if found.sound else {}
-    if spans := [part(str(one)) for one in range(found.spans) if _has_video_track(fetch(str(one)))]:
-        part("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
-        ffmpeg.join_video_segments(spans, part(), part("list"), part("film"))
-        got["film"] = recording_storage.store_recording(part("film"), "mp4")
-    return got or {"problem": Problem.BROKEN}
+    lesson_fields = {"sound": recording_storage.store_recording(fetch("sound"), "mp3")} if probe.sound else {}
+    if spans := [temp_path(str(one)) for one in range(probe.spans) if _has_video_track(fetch(str(one)))]:
+        temp_path("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
+        ffmpeg.join_video_segments(spans, temp_path(), temp_path("list"), temp_path("film"))
+        lesson_fields["film"] = recording_storage.store_recording(temp_path("film"), "mp4")
+
+    return lesson_fields or {"problem": Problem.BROKEN}
 
 
 def _run_conversion_job(work: JobRun) -> None:
@@ -134,28 +144,31 @@ def _run_conversion_job(work: JobRun) -> None:
     upload = Upload.objects.filter(uuid=work.facts["upload"], done=step).first()
     if upload is None:
         return
+
     with work.keep_lease_alive():
         try:
             source = upload_parts.fetch_upload_source(upload.uuid, upload.size)
-            got = (
+            lesson_fields = (
                 _run_conversion_step(upload, step)
                 if ffmpeg.is_ffmpeg_installed()
                 else _store_without_conversion(source)
             )
         except (recordings.Broken, FileNotFoundError):
-            got = {"problem": Problem.BROKEN}
+            lesson_fields = {"problem": Problem.BROKEN}
+
     with work.step():
         # The lesson is locked only now, after the slow conversion, so the upload may be gone by this time.
         lesson = lock_row(Lesson, pk=upload.lesson_id)
         now = work.now()
-        there = Upload.objects.filter(pk=upload.pk).update(done=upload.done, steps=upload.steps, touched_at=now)
-        if lesson is None or not there:  # given up meanwhile; the sweep takes what is left
+        upload_exists = Upload.objects.filter(pk=upload.pk).update(done=upload.done, steps=upload.steps, touched_at=now)
+        if lesson is None or not upload_exists:  # abandoned meanwhile; the sweep deletes its files
             return
-        if got is None:
+        if lesson_fields is None:
             jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={**work.facts, "step": step + 1})
             return
+
         transaction.on_commit(partial(lessons.delete_unused_recordings, lesson.film, lesson.sound), robust=True)
-        Lesson.objects.filter(pk=lesson.pk).update(**got)
+        Lesson.objects.filter(pk=lesson.pk).update(**lesson_fields)
         lessons.discard_lesson_uploads(lesson)
 
 
@@ -169,6 +182,7 @@ def _run_proxy_copy_job(work: JobRun) -> None:
         if work.now() - work.job.asked_at < timedelta(hours=1):
             raise ForAnotherServer
         return
+
     with work.keep_lease_alive():
         recording_storage.copy_recordings_to_proxy(lessons.list_recording_names(published=True))
     lessons.withdraw_unpublished_recordings()
@@ -176,23 +190,28 @@ def _run_proxy_copy_job(work: JobRun) -> None:
 
 def sweep_recordings(*, now: datetime) -> None:
     """Delete abandoned uploads and stray files, and bring the proxy's folder up to date, also after a restore."""
-    names = lessons.list_recording_names(published=True) if recording_storage.get_proxy_recordings_folder() else set()
-    recording_storage.prune_proxy_folder(names)  # first: it needs no store
+    published_names = (
+        lessons.list_recording_names(published=True) if recording_storage.get_proxy_recordings_folder() else set()
+    )
+    # First, because it works even if the file store is unavailable.
+    recording_storage.prune_proxy_folder(published_names)
+
     files = storage.list_files(recording_storage.get_recording_storage_name(""))
     if files or upload_parts.get_working_folder().is_dir():
         Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
-        waiting = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
-        upload_parts.clear_working_folder(waiting)
+        upload_names = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
+        upload_parts.clear_working_folder(upload_names)
         recording_storage.remove_stray_files(
-            files, waiting | lessons.list_recording_names(published=False), now - timedelta(hours=1)
+            files, upload_names | lessons.list_recording_names(published=False), now - timedelta(hours=1)
         )
-    if missing := [
+
+    if missing_from_proxy := [
         name
-        for name in names
+        for name in published_names
         if not recording_storage.get_recording_url(name) and recording_storage.get_recording_size(name)
     ]:
         server = servers.get_server_id()
-        key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing)[:16]}"
+        key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing_from_proxy)[:16]}"
         jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})
 
 

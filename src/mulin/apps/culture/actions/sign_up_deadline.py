@@ -22,11 +22,11 @@ from mulin.core.refusals import require
 MINIMUM_NOTICE = timedelta(hours=1)
 
 
-def _store_sign_up_deadline(held: ActivityTransaction, closes_at: datetime) -> None:
-    activity = held.activity
+def _store_sign_up_deadline(locked: ActivityTransaction, closes_at: datetime) -> None:
+    activity = locked.activity
     activity.closes_at = activity.look_at = closes_at
     activity.save(update_fields=["closes_at", "look_at"])
-    held.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
+    locked.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
 
 
 def bring_sign_up_deadline_forward(held: ActivityTransaction, starts: datetime) -> None:
@@ -35,6 +35,7 @@ def bring_sign_up_deadline_forward(held: ActivityTransaction, starts: datetime) 
     now = held.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
         return
+
     if to_local_date(starts) <= to_local_date(activity.closes_at):
         last_hour = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
         closes_at = sign_up_period.compute_default_sign_up_deadline(starts, now) or last_hour
@@ -47,28 +48,33 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
 
     A closed list stays closed, because its hash is in the register.
     """
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        activity = held.activity
-        lottery.advance_lottery(held)
+
+        activity = locked.activity
+        lottery.advance_lottery(locked)
         require(activity.stage == Activity.Stage.OPEN, _("报名已截止，不能再修改截止时间。居民仍可报名候补。"))
         if closes_at == activity.closes_at:
             return
+
         require(closes_at >= now + MINIMUM_NOTICE, _("报名截止时间须至少在一小时以后。"))
-        first = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-        require(first, _("该活动已结束或已取消。"))
+        first_start = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
+        require(first_start, _("该活动已结束或已取消。"))
         # The draw takes place in the night after the deadline, so the first date must be on a later day.
-        require(to_local_date(closes_at) < to_local_date(first), _("报名最迟须在首场前一天截止，以便当晚抽签。"))
-        _store_sign_up_deadline(held, closes_at)
-        entered = activity.sign_ups.filter(state=lottery.State.ENTERED).select_related("person").order_by("pk")
+        require(to_local_date(closes_at) < to_local_date(first_start), _("报名最迟须在首场前一天截止，以便当晚抽签。"))
+        _store_sign_up_deadline(locked, closes_at)
+
+        entrants = activity.sign_ups.filter(state=lottery.State.ENTERED).select_related("person").order_by("pk")
         title = activity.title
         text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，次日早上公布结果。"
         short = ShortMessage(f"报名改到{format_brief_time(closes_at)}截止", title=title)
         notes = [
-            private_notices.PersonalNote(row.person, format_sign_up_reference(row), text, short=short, until=closes_at)
-            for row in entered
-            if row.person
+            private_notices.PersonalNote(
+                sign_up.person, format_sign_up_reference(sign_up), text, short=short, until=closes_at
+            )
+            for sign_up in entrants
+            if sign_up.person
         ]
         private_notices.cancel_pending_private_notices([note.about for note in notes], now=now)
         private_notices.queue_personal_notes(notes, now=now, by=by)

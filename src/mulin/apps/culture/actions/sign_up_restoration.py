@@ -19,8 +19,8 @@ Stage = Activity.Stage
 State = SignUp.State
 
 
-def _save_sign_up_state(row: SignUp, **values: object) -> str:
-    SignUp.objects.filter(pk=row.pk).update(**values)
+def _save_sign_up_state(sign_up: SignUp, **values: object) -> str:
+    SignUp.objects.filter(pk=sign_up.pk).update(**values)
     return str(values["state"])
 
 
@@ -36,11 +36,16 @@ def restore_sign_up(
     activity = held.activity
     if row.occasion:
         return _restore_helper_shift(held, row)
+
     if activity.places is None:
-        seats = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+        capacity = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         return _save_sign_up_state(
-            row, state=State.GONE if seats and sign_up_lists.compute_sign_up_totals(activity).all >= seats else State.IN
+            row,
+            state=State.GONE
+            if capacity and sign_up_lists.compute_sign_up_totals(activity).all >= capacity
+            else State.IN,
         )
+
     if row.kept and sign_up_lists.compute_sign_up_totals(activity).kept < activity.kept:
         return _save_sign_up_state(row, state=State.IN)
     if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and row.slips):
@@ -48,80 +53,86 @@ def restore_sign_up(
     if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, row):
         state = State.WAITING
         row.lost = bool(row.slips)
+
     if state == State.WAITING:
         for party in _list_parties_newly_offered_seats(activity, offered):
             if not _was_seat_offer_delivered(party, since):
                 _withdraw_mistaken_seat_offer(held, party, since)
         return _save_sign_up_state(row, state=State.WAITING, lost=row.lost)
+
     return _restore_activity_seat(held, row, state, since, offered)
 
 
 def _restore_activity_seat(
-    held: ActivityTransaction, row: SignUp, state: str, since: datetime, offered: Collection[int]
+    locked: ActivityTransaction, sign_up: SignUp, state: str, since: datetime, offered: Collection[int]
 ) -> str:
-    if held.activity.stage != Stage.CLOSED and _try_to_free_seat(held, since, offered):
-        # An offer is made anew, because her time to answer was cut short.
-        return _save_sign_up_state(row, state=State.WAITING if state == State.OFFERED else State.IN, kept=False)
-    return _save_sign_up_state(row, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
+    if locked.activity.stage != Stage.CLOSED and _try_to_free_seat(locked, since, offered):
+        # An offer is made again, because the time to answer it was cut short.
+        return _save_sign_up_state(sign_up, state=State.WAITING if state == State.OFFERED else State.IN, kept=False)
+    return _save_sign_up_state(sign_up, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
 
 
-def _has_won_seat_lottery(activity: Activity, row: SignUp) -> bool:
-    if activity.stage != Stage.DRAWN or not row.slips:
+def _has_won_seat_lottery(activity: Activity, sign_up: SignUp) -> bool:
+    if activity.stage != Stage.DRAWN or not sign_up.slips:
         return False
     return any(
         lot.placed
         for lot in sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
-        if lot.ticket.code == row.code
+        if lot.ticket.code == sign_up.code
     )
 
 
-def _restore_helper_shift(held: ActivityTransaction, row: SignUp) -> str:
-    shift = row.occasion
+def _restore_helper_shift(locked: ActivityTransaction, sign_up: SignUp) -> str:
+    shift = sign_up.occasion
     if shift is None or shift.helpers.filter(state=State.IN).count() >= shift.helpers_wanted:
-        return _save_sign_up_state(row, state=State.GONE)
+        return _save_sign_up_state(sign_up, state=State.GONE)
+
     try:
-        if row.person_id and not shift.cancelled and shift.ends_at > held.writer.now:
+        if sign_up.person_id and not shift.cancelled and shift.ends_at > locked.writer.now:
             availability.require_helpers_available(
-                [availability.BusyPeriod(row.person_id, shift.starts_at, shift.ends_at)]
+                [availability.BusyPeriod(sign_up.person_id, shift.starts_at, shift.ends_at)]
             )
     except Refusal:
-        return _save_sign_up_state(row, state=State.GONE)
-    return _save_sign_up_state(row, state=State.IN)
+        return _save_sign_up_state(sign_up, state=State.GONE)
+
+    return _save_sign_up_state(sign_up, state=State.IN)
 
 
 def _list_parties_newly_offered_seats(activity: Activity, offered: Collection[int]) -> list[list[SignUp]]:
     """Return the sign-up groups offered a seat since a sign-up was cancelled, the last in line first."""
-    rows = activity.sign_ups.filter(state=State.OFFERED).exclude(pk__in=offered).select_related("person")
-    return sign_up_lists.group_sign_ups_into_parties(rows.order_by(F("rank").desc(nulls_first=True), "-pk"))
+    new_offers = activity.sign_ups.filter(state=State.OFFERED).exclude(pk__in=offered).select_related("person")
+    return sign_up_lists.group_sign_ups_into_parties(new_offers.order_by(F("rank").desc(nulls_first=True), "-pk"))
 
 
 def _was_seat_offer_delivered(party: list[SignUp], since: datetime) -> bool:
     return (
-        delivery_records.list_delivered_notifications([format_sign_up_reference(row) for row in party])
+        delivery_records.list_delivered_notifications([format_sign_up_reference(sign_up) for sign_up in party])
         .filter(at__gte=since)
         .exists()
     )
 
 
-def _withdraw_mistaken_seat_offer(held: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
-    heard = _was_seat_offer_delivered(party, since)
-    SignUp.objects.filter(pk__in=[row.pk for row in party]).update(state=State.WAITING, untold=False)
+def _withdraw_mistaken_seat_offer(locked: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
+    was_delivered = _was_seat_offer_delivered(party, since)
+    SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in party]).update(state=State.WAITING, untold=False)
     private_notices.cancel_pending_private_notices(
-        [format_sign_up_reference(row) for row in party], now=held.writer.now
+        [format_sign_up_reference(sign_up) for sign_up in party], now=locked.writer.now
     )
-    if heard:
+    if was_delivered:
         text = "很抱歉，此前通知的空余名额系登记有误。您仍在候补名单中，顺序不变。"
-        held.notify_people((row.person, format_sign_up_reference(row), text) for row in party)
+        locked.notify_people((sign_up.person, format_sign_up_reference(sign_up), text) for sign_up in party)
 
 
-def _try_to_free_seat(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
+def _try_to_free_seat(locked: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
     """Return whether an activity has a free seat, withdrawing unaccepted offers if that frees one."""
-    free = sign_up_lists.count_free_seats(held.activity)
-    going = []
-    for party in _list_parties_newly_offered_seats(held.activity, offered):
-        if free < 1:
-            going.append(party)
-            free += len(party)
-    for party in going if free >= 1 else ():
-        _withdraw_mistaken_seat_offer(held, party, since)
-    return free >= 1
+    free_seats = sign_up_lists.count_free_seats(locked.activity)
+    parties_to_withdraw = []
+    for party in _list_parties_newly_offered_seats(locked.activity, offered):
+        if free_seats < 1:
+            parties_to_withdraw.append(party)
+            free_seats += len(party)
+
+    for party in parties_to_withdraw if free_seats >= 1 else ():
+        _withdraw_mistaken_seat_offer(locked, party, since)
+
+    return free_seats >= 1

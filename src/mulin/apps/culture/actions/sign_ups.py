@@ -39,35 +39,37 @@ Stage = Activity.Stage
 State = SignUp.State
 
 
-def _may_act_for_person(held: ActivityTransaction, person: Person | None) -> bool:
+def _may_act_for_person(locked: ActivityTransaction, person: Person | None) -> bool:
     """Return whether the actor is the person, a worker for the person's home, or runs the activity."""
-    by = held.writer.by
+    by = locked.writer.by
     return (
         bool(person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)))
-        or held.actor_is_organiser
+        or locked.actor_is_organiser
     )
 
 
 def _build_sign_up(
-    held: ActivityTransaction, who: Participant, comes_with: Person | None = None, **more: object
+    locked: ActivityTransaction, participant: Participant, comes_with: Person | None = None, **fields: object
 ) -> SignUp:
     if comes_with is not None:
-        person, name = resolve_sign_up_companion(who, comes_with, held.writer.now)
+        person, name = resolve_sign_up_companion(participant, comes_with, locked.writer.now)
     else:
-        person = get_or_create_participant(who, held.activity.place_path, held.writer.now)
-        name = "" if isinstance(who, Person) else person.name
+        person = get_or_create_participant(participant, locked.activity.place_path, locked.writer.now)
+        name = "" if isinstance(participant, Person) else person.name
+
     if person.left_on:
         raise Refusal(_("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
-    writer = held.writer
+
+    writer = locked.writer
     return SignUp(
-        activity=held.activity, person=person, name=name, signed_at=writer.now, recorded_by=writer.by.ref, **more
+        activity=locked.activity, person=person, name=name, signed_at=writer.now, recorded_by=writer.by.ref, **fields
     )
 
 
 def pick_sign_up_code(taken: Collection[str]) -> str:
     """Return a random sign-up code that is not yet taken."""
-    least = 1000 if len(taken) < 3000 else 100_000
-    while (code := str(least + secrets.randbelow(9 * least))) in taken:
+    lowest_code = 1000 if len(taken) < 3000 else 100_000
+    while (code := str(lowest_code + secrets.randbelow(9 * lowest_code))) in taken:
         continue
     return code
 
@@ -80,17 +82,18 @@ class _SignUpRoster:
         rows = held.activity.sign_ups.values_list(*columns)
         self.codes: set[str] = set()
         self.people: set[int] = set()
-        self.names: dict[str, set[bool]] = {}  # whether those of a name are registered
+        self.names: dict[str, set[bool]] = {}  # name key: for the people of that name, whether each is a resident
         self.size = 0
-        for code, person, registered, guest, name, state, where, unchecked in rows:
+
+        for code, person_id, record_name, is_guest, name, state, occasion_id, unchecked in rows:
             self.codes.add(code)
-            if state not in ACTIVE or where != occasion:
+            if state not in ACTIVE or occasion_id != occasion:
                 continue
-            if unchecked and guest:  # anybody can type a name, so it keeps nobody of that name off the list
+            if unchecked and is_guest:  # anybody can type a name, so an unverified one blocks no namesake
                 self.size += 1
-                self.people.add(person)
+                self.people.add(person_id)
             else:
-                self._record_member(person, registered or name, resident=bool(person) and not guest)
+                self._record_member(person_id, record_name or name, resident=bool(person_id) and not is_guest)
 
     def _record_member(self, person: int | None, name: str, *, resident: bool) -> None:
         self.size += 1
@@ -108,24 +111,25 @@ class _SignUpRoster:
         """
         code = pick_sign_up_code(self.codes)
         self.codes.add(code)
-        for index, row in enumerate(party):
-            said = {"name": row.who}
-            alike = self.names.get(build_name_key(row.who), set())
-            require(row.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % said)
-            if not namesake and (False in alike or (alike and not row.is_resident)):
+        for index, sign_up in enumerate(party):
+            said = {"name": sign_up.who}
+            alike = self.names.get(build_name_key(sign_up.who), set())
+            require(sign_up.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % said)
+            if not namesake and (False in alike or (alike and not sign_up.is_resident)):
                 raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % said)
-            row.code = code
-            row.first = index == 0
-            self._record_member(row.person_id, row.who, resident=row.is_resident)
+            sign_up.code = code
+            sign_up.first = index == 0
+            self._record_member(sign_up.person_id, sign_up.who, resident=sign_up.is_resident)
+
         return code
 
 
-def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
+def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
-    activity = held.activity
+    activity = locked.activity
     said = {"size": size}
     seats = (
-        held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+        locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         if activity.places is None
         else None
     )
@@ -134,6 +138,7 @@ def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int
         left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
         require(size <= left, _("预留名额仅剩 %(n)s 个。") % {"n": left})
         return State.IN
+
     require(not room or size <= room, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % (said | {"n": room}))
     require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
     if activity.places is None:
@@ -141,6 +146,7 @@ def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int
         return State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
+
     return (
         State.IN
         if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_seats(activity)
@@ -148,17 +154,17 @@ def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int
     )
 
 
-def _is_actor_or_household(row: SignUp, by: Viewer) -> bool:
+def _is_actor_or_household(sign_up: SignUp, by: Viewer) -> bool:
     """Return whether a sign-up is for the actor or a member of the actor's household.
 
     Names are compared too, because staff logins are seldom tied to a resident.
     """
-    if row.who == by.name:
+    if sign_up.who == by.name:
         return True
-    if not (by.person and row.person):
+    if not (by.person and sign_up.person):
         return False
-    household = Person.objects.filter(uuid=by.person, household__people=row.person)
-    return str(row.person.uuid) == by.person or household.exists()
+    household = Person.objects.filter(uuid=by.person, household__people=sign_up.person)
+    return str(sign_up.person.uuid) == by.person or household.exists()
 
 
 def sign_up_parties(
@@ -182,63 +188,81 @@ def sign_up_parties(
     else, and `same` that the two are one. Sign-ups collected `on_paper` in time, and typed by a worker on
     the closing day, still join the draw.
     """
-    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         for party in parties:
-            if not party or not _may_act_for_person(held, party[0] if isinstance(party[0], Person) else None):
+            if not party or not _may_act_for_person(locked, party[0] if isinstance(party[0], Person) else None):
                 raise Http404
-        if (kept and not held.actor_is_organiser) or (
-            (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or held.actor_is_organiser)
+
+        if (kept and not locked.actor_is_organiser) or (
+            (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or locked.actor_is_organiser)
         ):
             raise Http404
-        if held.earlier_result is not None:
-            return held.earlier_result.split()
-        require(held.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
-        require(held.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
+
+        if locked.earlier_result is not None:
+            return locked.earlier_result.split()
+
+        require(locked.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+        require(locked.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
+
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
-        lottery.advance_lottery(held)
-        listed = _SignUpRoster(held)
+        lottery.advance_lottery(locked)
+
+        roster = _SignUpRoster(locked)
         codes = []
-        entered = []
-        named = []
-        claimed = set()
+        entrants = []
+        named_residents = []
+        linked_codes = set()
         for party in parties:
-            alone = party[0] if len(party) == 1 and isinstance(party[0], Person) and not (namesake or kept) else None
+            lone_person = (
+                party[0] if len(party) == 1 and isinstance(party[0], Person) and not (namesake or kept) else None
+            )
             if (
-                alone
-                and listed.has_unlinked_namesake(alone)
-                and (code := link_sign_up_to_resident(held, alone, said=same))
+                lone_person
+                and roster.has_unlinked_namesake(lone_person)
+                and (code := link_sign_up_to_resident(locked, lone_person, said=same))
             ):
                 codes.append(code)
-                claimed.add(code)
-                listed.people.add(alone.pk)
+                linked_codes.add(code)
+                roster.people.add(lone_person.pk)
                 continue
-            state = _choose_party_sign_up_state(held, len(party), listed.size, kept=kept)
-            rows = [_build_sign_up(held, party[0], state=state, kept=kept)]
-            rows += [_build_sign_up(held, who, rows[0].person, state=state, kept=kept) for who in party[1:]]
-            named += [row for row in rows[1:] if row.name and row.is_resident]
-            codes.append(listed.add_party(rows, namesake=namesake))
+
+            state = _choose_party_sign_up_state(locked, len(party), roster.size, kept=kept)
+            party_sign_ups = [_build_sign_up(locked, party[0], state=state, kept=kept)]
+            party_sign_ups += [
+                _build_sign_up(locked, companion, party_sign_ups[0].person, state=state, kept=kept)
+                for companion in party[1:]
+            ]
+            named_residents += [sign_up for sign_up in party_sign_ups[1:] if sign_up.name and sign_up.is_resident]
+            codes.append(roster.add_party(party_sign_ups, namesake=namesake))
+
             require(
-                not (kept and any(_is_actor_or_household(row, by) for row in rows)),
+                not (kept and any(_is_actor_or_household(sign_up, by) for sign_up in party_sign_ups)),
                 _("不能将预留名额给本人或家人，请交由他人办理。"),
             )
+
             if state == State.ENTERED:
-                entered += rows
-            else:  # takes a place from the next party
-                SignUp.objects.bulk_create(rows)
-        SignUp.objects.bulk_create(entered, batch_size=500)
+                entrants += party_sign_ups
+            else:  # saved at once, because it takes seats that the next party cannot have
+                SignUp.objects.bulk_create(party_sign_ups)
+
+        SignUp.objects.bulk_create(entrants, batch_size=500)
         text = "亲友已为您报名，报名号%s。如不参加，请告知社区。"
-        held.notify_people((row.person, format_sign_up_reference(row), text % row.code) for row in named)
+        locked.notify_people(
+            (sign_up.person, format_sign_up_reference(sign_up), text % sign_up.code) for sign_up in named_residents
+        )
         if on_paper:
-            paper_sign_ups.add_sign_ups_to_lottery(held, [code for code in codes if code not in claimed])
-        held.store_result(" ".join(codes[:20]))
+            paper_sign_ups.add_sign_ups_to_lottery(locked, [code for code in codes if code not in linked_codes])
+
+        locked.store_result(" ".join(codes[:20]))
+
     return codes
 
 
 def sign_up_party(
-    *, number: str, party: Sequence[Participant], by: Viewer, now: datetime, key: str = "", **more: bool
+    *, number: str, party: Sequence[Participant], by: Viewer, now: datetime, key: str = "", **options: bool
 ) -> str:
     """Sign up one person or party, at the counter or online, and return the sign-up code."""
-    return sign_up_parties(number=number, parties=[party], by=by, now=now, key=key, **more)[0]
+    return sign_up_parties(number=number, parties=[party], by=by, now=now, key=key, **options)[0]
 
 
 def sign_up_helpers(
@@ -256,80 +280,98 @@ def sign_up_helpers(
     Nobody may help in two places at once, whichever app arranged the other. A worker who types in a paper
     sign-up afterwards gives its day as `signed_on`.
     """
-    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        if not all(_may_act_for_person(held, who if isinstance(who, Person) else None) for who in people):
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
+        if not all(
+            _may_act_for_person(locked, participant if isinstance(participant, Person) else None)
+            for participant in people
+        ):
             raise Http404
-        if held.earlier_result is not None:
-            return held.earlier_result.split()
-        occasion = held.get_occasion(order)
+        if locked.earlier_result is not None:
+            return locked.earlier_result.split()
+
+        occasion = locked.get_occasion(order)
         require(not occasion.cancelled, _("该场次已取消。"))
         require(signed_on or now < occasion.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
-        listed = _SignUpRoster(held, occasion.pk)
-        gap = occasion.helpers_wanted - listed.size
-        rows = [_build_sign_up(held, who, state=State.IN, occasion=occasion) for who in people]
+
+        roster = _SignUpRoster(locked, occasion.pk)
+        open_places = occasion.helpers_wanted - roster.size
+        shift_sign_ups = [
+            _build_sign_up(locked, participant, state=State.IN, occasion=occasion) for participant in people
+        ]
         if signed_on:
-            signed_at = paper_sign_ups.compute_paper_sign_up_time(held, occasion, signed_on)
-            for row in rows:
-                require(not _is_actor_or_household(row, by), _("本人或家人的报名须由同事补录。"))
-                row.signed_at = signed_at
-        codes = [listed.add_party([row]) for row in rows]
-        require(len(rows) <= gap, _("该场次志愿者已招满，感谢您的支持，请选择其他场次。"))
+            signed_at = paper_sign_ups.compute_paper_sign_up_time(locked, occasion, signed_on)
+            for sign_up in shift_sign_ups:
+                require(not _is_actor_or_household(sign_up, by), _("本人或家人的报名须由同事补录。"))
+                sign_up.signed_at = signed_at
+
+        codes = [roster.add_party([sign_up]) for sign_up in shift_sign_ups]
+        require(len(shift_sign_ups) <= open_places, _("该场次志愿者已招满，感谢您的支持，请选择其他场次。"))
         availability.require_helpers_available(
             [
-                availability.BusyPeriod(row.person_id, occasion.starts_at, occasion.ends_at)
-                for row in rows
-                if row.person_id
+                availability.BusyPeriod(sign_up.person_id, occasion.starts_at, occasion.ends_at)
+                for sign_up in shift_sign_ups
+                if sign_up.person_id
             ]
         )
-        SignUp.objects.bulk_create(rows)
-        held.store_result(" ".join(codes[:20]))
+
+        SignUp.objects.bulk_create(shift_sign_ups)
+        locked.store_result(" ".join(codes[:20]))
+
     return codes
 
 
-def _list_party_sign_ups_or_404(held: ActivityTransaction, code: str) -> list[SignUp]:
+def _list_party_sign_ups_or_404(locked: ActivityTransaction, code: str) -> list[SignUp]:
     """Return the active sign-ups with this code; raise 404 unless the actor may act for one of the party."""
-    rows = list(held.activity.sign_ups.filter(code=code).select_related("person", "occasion").order_by("pk"))
-    if not any(_may_act_for_person(held, row.person) for row in rows):
+    party = list(locked.activity.sign_ups.filter(code=code).select_related("person", "occasion").order_by("pk"))
+    if not any(_may_act_for_person(locked, sign_up.person) for sign_up in party):
         raise Http404
-    return [row for row in rows if row.state in ACTIVE]
+    return [sign_up for sign_up in party if sign_up.state in ACTIVE]
 
 
 def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept a seat in an activity that was offered from the waiting list."""
-    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        lottery.advance_lottery(held)
-        rows = _list_party_sign_ups_or_404(held, code)
-        rows = [row for row in rows if row.state == State.OFFERED] or rows  # one of a party may have waited alone
-        if held.is_replay or (rows and rows[0].state == State.IN):
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
+        lottery.advance_lottery(locked)
+        party = _list_party_sign_ups_or_404(locked, code)
+        party = [
+            sign_up for sign_up in party if sign_up.state == State.OFFERED
+        ] or party  # one of a party may have waited alone
+        if locked.is_replay or (party and party[0].state == State.IN):
             return
-        last_start = waiting_list_offers.find_last_occasion_start_time(held.activity)
+
+        last_start = waiting_list_offers.find_last_occasion_start_time(locked.activity)
         require(last_start and now < last_start, _("活动已开始、结束或取消，无法再确认名额。"))
-        require(rows, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
-        require(rows[0].state == State.OFFERED, _("该报名号尚未获得递补名额。"))
-        SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(state=State.IN, lost=False, untold=False)
-        private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in rows], now=now)
-        lottery.advance_lottery(held)
+        require(party, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
+        require(party[0].state == State.OFFERED, _("该报名号尚未获得递补名额。"))
+
+        SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in party]).update(state=State.IN, lost=False, untold=False)
+        private_notices.cancel_pending_private_notices(
+            [format_sign_up_reference(sign_up) for sign_up in party], now=now
+        )
+        lottery.advance_lottery(locked)
 
 
-def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
-    activity = held.activity
-    now = held.writer.now
-    first = going[0]
-    SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
-    private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in going], now=now)
-    drop_date_notices_for_leavers(held, [row.person for row in going])
-    if first.occasion:
+def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) -> None:
+    activity = locked.activity
+    now = locked.writer.now
+    first_sign_up = sign_ups[0]
+    SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in sign_ups]).update(state=State.GONE)
+    private_notices.cancel_pending_private_notices([format_sign_up_reference(sign_up) for sign_up in sign_ups], now=now)
+    drop_date_notices_for_leavers(locked, [sign_up.person for sign_up in sign_ups])
+
+    if first_sign_up.occasion:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
-        if leader != first.person:
-            text = f"{format_spoken_time(first.occasion.starts_at)}的场次有一名志愿者退出，需要补人。"
-            held.notify_people([(leader, activity.number, text)])
-    by = held.writer.by
+        if leader != first_sign_up.person:
+            text = f"{format_spoken_time(first_sign_up.occasion.starts_at)}的场次有一名志愿者退出，需要补人。"
+            locked.notify_people([(leader, activity.number, text)])
+
+    by = locked.writer.by
     asked = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)  # at the counter the first is there herself
-    held.notify_people(
-        (row.person, format_sign_up_reference(row), f"报名号{row.code}已取消。")
-        for row in (going[1:] if asked else going)
+    locked.notify_people(
+        (sign_up.person, format_sign_up_reference(sign_up), f"报名号{sign_up.code}已取消。")
+        for sign_up in (sign_ups[1:] if asked else sign_ups)
     )
-    lottery.advance_lottery(held)
+    lottery.advance_lottery(locked)
 
 
 def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: str = "", key: str = "") -> None:
@@ -337,26 +379,30 @@ def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: s
 
     `only` is the UUID of a single row to cancel. A member other than the first can cancel only her own row.
     """
-    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        lottery.advance_lottery(held)
-        rows = _list_party_sign_ups_or_404(held, code)
-        if rows and not _may_act_for_person(held, rows[0].person):
-            rows = [row for row in rows if _may_act_for_person(held, row.person)]
-        rows = [row for row in rows if not only or str(row.uuid) == only]
-        if held.is_replay or not rows:
+    with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
+        lottery.advance_lottery(locked)
+        party = _list_party_sign_ups_or_404(locked, code)
+        if party and not _may_act_for_person(locked, party[0].person):
+            party = [sign_up for sign_up in party if _may_act_for_person(locked, sign_up.person)]
+
+        party = [sign_up for sign_up in party if not only or str(sign_up.uuid) == only]
+        if locked.is_replay or not party:
             return
-        shift = rows[0].occasion
-        over = (
-            shift.ends_at <= now or rows[0].presences.exists() if shift else not held.list_upcoming_occasions().exists()
+
+        shift = party[0].occasion
+        is_over = (
+            shift.ends_at <= now or party[0].presences.exists()
+            if shift
+            else not locked.list_upcoming_occasions().exists()
         )
-        require(not over, _("活动已结束，无需取消报名。"))
-        _cancel_sign_ups(held, rows)
+        require(not is_over, _("活动已结束，无需取消报名。"))
+        _cancel_sign_ups(locked, party)
 
 
 def cancel_future_signups(person: Person, *, now: datetime) -> None:
     """Cancel all of a person's sign-ups for activities and shifts that are still to come."""
-    coming = Q(occasion__ends_at__gt=now) | Q(occasion=None, activity__occasions__ends_at__gt=now)
-    hers = SignUp.objects.filter(coming, person=person, state__in=ACTIVE).distinct()
-    for row in hers.select_related("activity__thread", "occasion", "person").order_by("activity", "pk"):
-        with activity_transaction(row.activity.number, by=SYSTEM, now=now) as held:
-            _cancel_sign_ups(held, [row])
+    is_upcoming = Q(occasion__ends_at__gt=now) | Q(occasion=None, activity__occasions__ends_at__gt=now)
+    sign_ups = SignUp.objects.filter(is_upcoming, person=person, state__in=ACTIVE).distinct()
+    for sign_up in sign_ups.select_related("activity__thread", "occasion", "person").order_by("activity", "pk"):
+        with activity_transaction(sign_up.activity.number, by=SYSTEM, now=now) as locked:
+            _cancel_sign_ups(locked, [sign_up])

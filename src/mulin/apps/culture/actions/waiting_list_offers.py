@@ -37,12 +37,12 @@ def format_sign_up_reference(row: SignUp) -> str:
 
 def find_last_occasion_start_time(activity: Activity) -> datetime | None:
     """Return when an activity's last date begins, after which a seat is of no use."""
-    last: datetime | None = activity.occasions.filter(cancelled=False).aggregate(at=Max("starts_at"))["at"]
-    return last
+    last_start: datetime | None = activity.occasions.filter(cancelled=False).aggregate(at=Max("starts_at"))["at"]
+    return last_start
 
 
-def _update_sign_ups(rows: Sequence[SignUp], **values: object) -> None:
-    SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(**values)
+def _update_sign_ups(sign_ups: Sequence[SignUp], **values: object) -> None:
+    SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in sign_ups]).update(**values)
 
 
 def _build_seat_offer_message(activity: Activity, until: datetime) -> MessageWording:
@@ -54,71 +54,76 @@ def _build_seat_offer_message(activity: Activity, until: datetime) -> MessageWor
 
 
 def _find_party_member_to_notify(party: Sequence[SignUp]) -> SignUp | None:
-    return next((row for row in party if row.person_id), None)
+    return next((sign_up for sign_up in party if sign_up.person_id), None)
 
 
-def _notify_of_seat_offer(held: ActivityTransaction, rows: Sequence[SignUp], until: datetime) -> None:
-    wording = _build_seat_offer_message(held.activity, until)
-    link = reverse("culture:activity", args=[held.activity.number])
-    private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in rows], now=held.writer.now)
+def _notify_of_seat_offer(locked: ActivityTransaction, sign_ups: Sequence[SignUp], until: datetime) -> None:
+    wording = _build_seat_offer_message(locked.activity, until)
+    link = reverse("culture:activity", args=[locked.activity.number])
+    private_notices.cancel_pending_private_notices(
+        [format_sign_up_reference(sign_up) for sign_up in sign_ups], now=locked.writer.now
+    )
     notes = [
         private_notices.PersonalNote(
-            row.person, format_sign_up_reference(row), wording.text, kind=KIND, short=wording.short, link=link
+            sign_up.person, format_sign_up_reference(sign_up), wording.text, kind=KIND, short=wording.short, link=link
         )
-        for row in rows
-        if row.person
+        for sign_up in sign_ups
+        if sign_up.person
     ]
-    private_notices.queue_personal_notes(notes, now=held.writer.now)
+    private_notices.queue_personal_notes(notes, now=locked.writer.now)
 
 
 def _list_open_seat_offers() -> list[SignUp]:
     """Return every sign-up with an open offer of a seat, each with the start of its activity's last date."""
-    dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False).order_by("-starts_at")
-    rows = SignUp.objects.filter(state=State.OFFERED).annotate(last_start=Subquery(dates.values("starts_at")[:1]))
-    return list(rows.select_related("activity").order_by("pk"))
+    occasions = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False).order_by("-starts_at")
+    sign_ups = SignUp.objects.filter(state=State.OFFERED).annotate(
+        last_start=Subquery(occasions.values("starts_at")[:1])
+    )
+    return list(sign_ups.select_related("activity").order_by("pk"))
 
 
 def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    offers = {format_sign_up_reference(row): row for row in _list_open_seat_offers()}
+    offers = {format_sign_up_reference(sign_up): sign_up for sign_up in _list_open_seat_offers()}
     open_days = OpenDays()
-    worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
+    wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
-        if (row := offers.get(message.about)) and (latest := vars(row)["last_start"]):
-            rung = deadlines.is_delivered_by_worker(message)
+        if (sign_up := offers.get(message.about)) and (last_start := vars(sign_up)["last_start"]):
+            by_worker = deadlines.is_delivered_by_worker(message)
             until = deadlines.compute_response_deadline(
-                ANSWER_ALLOWANCE, now, rung=rung, latest=latest, open_days=open_days
+                ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
             )
-            if row.offer_until and not row.untold:
-                until = min(row.offer_until, latest)
-            worded[message.pk] = _build_seat_offer_message(row.activity, until) if until > now else None
-    return worded
+            if sign_up.offer_until and not sign_up.untold:
+                until = min(sign_up.offer_until, last_start)
+            wordings[message.pk] = _build_seat_offer_message(sign_up.activity, until) if until > now else None
+
+    return wordings
 
 
 def _start_seat_offer_answer_period(message: Notification, now: datetime) -> None:
     for party in sign_up_lists.group_sign_ups_into_parties(_list_open_seat_offers()):
-        head = _find_party_member_to_notify(party)
-        if head and head.untold and format_sign_up_reference(head) == message.about:
-            latest = vars(head)["last_start"]
+        contact = _find_party_member_to_notify(party)
+        if contact and contact.untold and format_sign_up_reference(contact) == message.about:
+            last_start = vars(contact)["last_start"]
             until = deadlines.compute_response_deadline(
-                ANSWER_ALLOWANCE, now, rung=deadlines.is_delivered_by_worker(message), latest=latest
+                ANSWER_ALLOWANCE, now, rung=deadlines.is_delivered_by_worker(message), latest=last_start
             )
             _update_sign_ups(party, untold=False, offer_until=until)
-            Activity.objects.filter(pk=head.activity_id).update(look_at=now)
+            Activity.objects.filter(pk=contact.activity_id).update(look_at=now)
 
 
 def record_seat_offer_notified(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an organiser told waiting people of the seats offered, which starts their time to answer."""
-    with activity_transaction(number, by=by, now=now, key=key) as held:
-        party = list(held.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        party = list(locked.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
         if party:
             until = deadlines.compute_response_deadline(
-                ANSWER_ALLOWANCE, now, rung=True, latest=find_last_occasion_start_time(held.activity)
+                ANSWER_ALLOWANCE, now, rung=True, latest=find_last_occasion_start_time(locked.activity)
             )
             _update_sign_ups(party, untold=False, offer_until=until)
             private_notices.mark_notifications_told_in_person(
-                [format_sign_up_reference(row) for row in party], by=by, now=now
+                [format_sign_up_reference(sign_up) for sign_up in party], by=by, now=now
             )
-            Activity.objects.filter(pk=held.activity.pk).update(look_at=now)
+            Activity.objects.filter(pk=locked.activity.pk).update(look_at=now)
 
 
 def withdraw_all_seat_offers(held: ActivityTransaction) -> None:
@@ -129,100 +134,123 @@ def withdraw_all_seat_offers(held: ActivityTransaction) -> None:
     _withdraw_seat_offers(list(held.activity.sign_ups.filter(state=State.OFFERED)), held.writer.now)
 
 
-def _withdraw_seat_offers(rows: Sequence[SignUp], now: datetime) -> None:
-    if rows:
-        _update_sign_ups(rows, state=State.WAITING, untold=False)
-        private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in rows], now=now)
+def _withdraw_seat_offers(sign_ups: Sequence[SignUp], now: datetime) -> None:
+    if sign_ups:
+        _update_sign_ups(sign_ups, state=State.WAITING, untold=False)
+        private_notices.cancel_pending_private_notices(
+            [format_sign_up_reference(sign_up) for sign_up in sign_ups], now=now
+        )
 
 
 def _expire_or_renew_seat_offer(
-    held: ActivityTransaction, party: list[SignUp], latest: datetime, if_told_now: datetime
+    locked: ActivityTransaction, party: list[SignUp], last_start: datetime, new_deadline: datetime
 ) -> None:
     """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed."""
-    now = held.writer.now
-    head = _find_party_member_to_notify(party)
-    until = party[0].offer_until or latest
+    now = locked.writer.now
+    contact = _find_party_member_to_notify(party)
+    until = party[0].offer_until or last_start
+
     if party[0].untold:
-        if latest <= now:
+        if last_start <= now:
             _withdraw_seat_offers(party, now)
             return
-        _update_sign_ups(party, offer_until=if_told_now)
-        if head and (format_sign_up_reference(head), head.person_id) not in deadlines.list_undelivered_recipients(KIND):
-            _notify_of_seat_offer(held, [head], if_told_now)
-    elif latest <= now < until:  # the last dates were cancelled, and may be put back
+        _update_sign_ups(party, offer_until=new_deadline)
+        if contact and (
+            format_sign_up_reference(contact),
+            contact.person_id,
+        ) not in deadlines.list_undelivered_recipients(KIND):
+            _notify_of_seat_offer(locked, [contact], new_deadline)
+    elif last_start <= now < until:  # the last dates were cancelled, and may be put back
         _withdraw_seat_offers(party, now)
     elif until <= now:
         _update_sign_ups(party, state=State.LAPSED)
-        private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in party], now=now)
-        if latest > now:
-            held.notify_people(
-                (row.person, format_sign_up_reference(row), "因未按时收到您的答复，名额已顺延给下一位。")
-                for row in party
+        private_notices.cancel_pending_private_notices(
+            [format_sign_up_reference(sign_up) for sign_up in party], now=now
+        )
+        if last_start > now:
+            locked.notify_people(
+                (sign_up.person, format_sign_up_reference(sign_up), "因未按时收到您的答复，名额已顺延给下一位。")
+                for sign_up in party
             )
-    elif latest < until:
-        _update_sign_ups(party, untold=True, offer_until=if_told_now)
-        _notify_of_seat_offer(held, party, if_told_now)
+    elif last_start < until:
+        _update_sign_ups(party, untold=True, offer_until=new_deadline)
+        _notify_of_seat_offer(locked, party, new_deadline)
 
 
-def _compute_reserved_seats_release_time(held: ActivityTransaction) -> datetime:
+def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetime:
     """Return when unused reserved seats go to the waiting list: noon on the working day before the start."""
-    activity = held.activity
-    first: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
-    noon = start_of_day(OpenDays().calendar.subtract_working_days(to_local_date(first), 1)) + NOON
+    activity = locked.activity
+    first_start: datetime = activity.occasions.filter(cancelled=False).aggregate(at=Min("starts_at"))["at"]
+    noon = start_of_day(OpenDays().calendar.subtract_working_days(to_local_date(first_start), 1)) + NOON
     if activity.closed_on:
         noon = max(noon, end_of_day(activity.closed_on) + NOON)
-    changes = (line for line in held.writer.list_thread_entries(activity.thread) if line.verb == "places_changed")
+
+    changes = (line for line in locked.writer.list_thread_entries(activity.thread) if line.verb == "places_changed")
     return max(
-        [min(noon, first - BEFORE_START), *(line.at + KEPT_PLACE_GRACE for line in changes if line.actor != SYSTEM.ref)]
+        [
+            min(noon, first_start - BEFORE_START),
+            *(line.at + KEPT_PLACE_GRACE for line in changes if line.actor != SYSTEM.ref),
+        ]
     )
 
 
-def _offer_free_seats(held: ActivityTransaction, until: datetime) -> datetime | None:
+def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime | None:
     """Offer free seats to the next waiting groups that fit; return when reserved seats will be released."""
-    activity = held.activity
-    waiting = activity.sign_ups.filter(state=State.WAITING).select_related("person")
-    parties = sign_up_lists.group_sign_ups_into_parties(waiting.order_by(F("rank").asc(nulls_last=True), "pk"))
+    activity = locked.activity
+    waiting_sign_ups = activity.sign_ups.filter(state=State.WAITING).select_related("person")
+    parties = sign_up_lists.group_sign_ups_into_parties(waiting_sign_ups.order_by(F("rank").asc(nulls_last=True), "pk"))
     if not parties:
         return None
-    free = left = sign_up_lists.count_free_seats(activity)
-    empty = activity.kept and activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
-    release = _compute_reserved_seats_release_time(held) if empty else None
-    if release and release <= held.writer.now:
-        left = left + empty
-        release = None
-    offered: list[SignUp] = []
+
+    free_seats = seats_left = sign_up_lists.count_free_seats(activity)
+    unused_kept = activity.kept and activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
+    release_at = _compute_reserved_seats_release_time(locked) if unused_kept else None
+    if release_at and release_at <= locked.writer.now:
+        seats_left = seats_left + unused_kept
+        release_at = None
+
+    offered_sign_ups: list[SignUp] = []
     for party in parties:
-        if len(party) <= left:
-            left -= len(party)
-            offered += party
-    if len(offered) > max(free, 0):
-        activity.kept -= len(offered) - free
+        if len(party) <= seats_left:
+            seats_left -= len(party)
+            offered_sign_ups += party
+
+    # Offers beyond the free seats use up reserved ones, so the published number changes.
+    if len(offered_sign_ups) > max(free_seats, 0):
+        activity.kept -= len(offered_sign_ups) - free_seats
         activity.save(update_fields=["kept"])
-        held.writer.add_entry(activity.thread, "places_changed", {"places": activity.places, "kept": activity.kept})
-    if offered:
-        _update_sign_ups(offered, state=State.OFFERED, untold=True, offer_until=until)
-        _notify_of_seat_offer(held, offered, until)
-    return release
+        locked.writer.add_entry(activity.thread, "places_changed", {"places": activity.places, "kept": activity.kept})
+
+    if offered_sign_ups:
+        _update_sign_ups(offered_sign_ups, state=State.OFFERED, untold=True, offer_until=until)
+        _notify_of_seat_offer(locked, offered_sign_ups, until)
+
+    return release_at
 
 
 def advance_waiting_list(held: ActivityTransaction) -> datetime | None:
     """End expired offers of seats and make new ones; return when the activity next needs processing."""
     activity = held.activity
     now = held.writer.now
-    offered = activity.sign_ups.filter(state=State.OFFERED)
+    open_offers = activity.sign_ups.filter(state=State.OFFERED)
     if not activity.sign_ups.filter(state__in=(State.OFFERED, State.WAITING)).exists():
         return None
-    latest = find_last_occasion_start_time(activity)
-    if latest is None:
+
+    last_start = find_last_occasion_start_time(activity)
+    if last_start is None:
         withdraw_all_seat_offers(held)
         return None
-    if_told_now = deadlines.compute_response_deadline(ANSWER_ALLOWANCE, now, rung=True, latest=latest)
-    for party in sign_up_lists.group_sign_ups_into_parties(offered.select_related("person").order_by("pk")):
-        _expire_or_renew_seat_offer(held, party, latest, if_told_now)
-    release = _offer_free_seats(held, if_told_now) if latest > now else None
+
+    new_deadline = deadlines.compute_response_deadline(ANSWER_ALLOWANCE, now, rung=True, latest=last_start)
+    for party in sign_up_lists.group_sign_ups_into_parties(open_offers.select_related("person").order_by("pk")):
+        _expire_or_renew_seat_offer(held, party, last_start, new_deadline)
+
+    release_at = _offer_free_seats(held, new_deadline) if last_start > now else None
     tonight = end_of_day(to_local_date(now))
-    ends = (min(until, tonight) if untold else until for until, untold in offered.values_list("offer_until", "untold"))  # type: ignore[type-var]
-    return min(filter(None, (release, *ends)), default=None)
+    offer_ends = (
+        min(until, tonight) if untold else until for until, untold in open_offers.values_list("offer_until", "untold")
+    )  # type: ignore[type-var]
+    return min(filter(None, (release_at, *offer_ends)), default=None)
 
 
 def register_seat_offer_notifications() -> None:

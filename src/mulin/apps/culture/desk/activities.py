@@ -51,8 +51,8 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.action_pages import Text
 
-LATEST = 5
-DATES = 120
+LATEST = 5  # sign-ups shown
+DATES = 120  # occasions shown in each list
 TITLE = _("活动课程")
 
 
@@ -74,16 +74,20 @@ def list_managed_activities(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     over = bool(request.GET.get("over"))
-    signed = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)
+
+    active_sign_ups = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)
     rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
     if viewer.grants and not (request.GET.get("kind") or request.GET.get("q")):  # a stall is found under its festival
         rows = rows.filter(parent=None)
-    logged = Activity.objects.filter(viewer.build_scope_filter(RUN_PERMISSION)).exclude(thread__state="cancelled")
-    rows = rows.filter(Q(thread__public=True) | Q(pk__in=logged))
-    theirs = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
-    short = Exists(activities.list_understaffed_occasions(now).filter(theirs))
+    recorded_activities = Activity.objects.filter(viewer.build_scope_filter(RUN_PERMISSION)).exclude(
+        thread__state="cancelled"
+    )
+    rows = rows.filter(Q(thread__public=True) | Q(pk__in=recorded_activities))
+
+    own_or_parts = Q(activity=OuterRef("pk")) | Q(activity__parent=OuterRef("pk"))
+    lacks_helpers = Exists(activities.list_understaffed_occasions(now).filter(own_or_parts))
     flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺志愿者"), Q(short=True))}
-    held = Occasion.objects.filter(cancelled=False)
+    live_occasions = Occasion.objects.filter(cancelled=False)
 
     def build_title_cell(row: Any) -> Cell:
         tags = ((flags["helpers"][0], "warm"),) if row.short else ()
@@ -97,24 +101,24 @@ def list_managed_activities(request: Request) -> HttpResponse:
     listing = Listing(
         title=TITLE if viewer.grants else _("我负责的活动"),
         rows=rows.annotate(
-            signed=activities.build_count_subquery(signed, "activity"),
-            dates=activities.build_count_subquery(held, "activity"),
-            short=short,
+            signed=activities.build_count_subquery(active_sign_ups, "activity"),
+            dates=activities.build_count_subquery(live_occasions, "activity"),
+            short=lacks_helpers,
         ),
         columns=[
             Column(pgettext_lazy("kind", "活动"), build_title_cell, sort="title"),
             Column(_("编号"), "number", shown=False),
             Column(_("状态"), partial(build_activity_state_cell, over=over)),
             Column(_("类别"), "traits__title", sort="kind"),
-            Column(_("主办"), lambda row: row.group.title if row.group else row.place.title),
+            Column(_("主办"), lambda activity: activity.group.title if activity.group else activity.place.title),
             Column(_("最后一场") if over else _("下一场"), "at", sort="at"),
             Column(_("场次"), "dates", sort="dates", numeric=True),
-            Column(_("报名人数"), lambda row: row.signed if row.traits.signs_up else None, numeric=True),
+            Column(_("报名人数"), lambda activity: activity.signed if activity.traits.signs_up else None, numeric=True),
             Column(pgettext_lazy("activity", "名额"), "places", numeric=True),
         ],
         views=[
             ListTab(_("未结束")),
-            *(ListTab(word, f"?only={name}") for name, (word, _condition) in flags.items()),
+            *(ListTab(label, f"?only={name}") for name, (label, _condition) in flags.items()),
             ListTab(_("已结束"), "?over=1"),
         ],
         filters=[
@@ -123,14 +127,14 @@ def list_managed_activities(request: Request) -> HttpResponse:
             ChoiceFilter(
                 "place",
                 _("社区"),
-                [(one.path, one.title) for one in list_communities()],
+                [(community.path, community.title) for community in list_communities()],
                 apply=_filter_activities_by_community,
             ),
             ChoiceFilter(
                 "only",
                 _("只看"),
-                [(name, word) for name, (word, _condition) in flags.items()],
-                apply=lambda found, ticked: found.filter(*(flags[name][1] for name in ticked)),
+                [(name, label) for name, (label, _condition) in flags.items()],
+                apply=lambda activity_rows, ticked: activity_rows.filter(*(flags[name][1] for name in ticked)),
             ),
             DateFilter(_("日期"), "at__date"),
         ],
@@ -158,13 +162,14 @@ def create_activity(request: Request) -> HttpResponse:
     parent = None
     initial: dict[str, Any] = {name: request.GET[name] for name in ("kind", "group") if name in request.GET}
     back = Link(TITLE, reverse("culture:desk"))
+
     # PostgreSQL does not accept NUL characters in text.
     if number := request.GET.get("parent", "").replace("\x00", ""):
-        file = activities.get_activity_or_404(number, viewer, now, "run")
-        parent = file.row
+        details = activities.get_activity_or_404(number, viewer, now, "run")
+        parent = details.row
         initial = {"kind": "stall", **initial}
-        back = ActivityDesk(request, file).parent
-        for row in [slot.row for slot in file.slots if slot.activity == parent and slot.open][:1]:
+        back = ActivityDesk(request, details).parent
+        for row in [slot.row for slot in details.slots if slot.activity == parent and slot.open][:1]:
             starts = row.starts_at.astimezone(ZONE)
             ends = row.ends_at.astimezone(ZONE)
             initial |= {"day": starts.date(), "starts": starts.time(), "ends": ends.time()}
@@ -173,9 +178,9 @@ def create_activity(request: Request) -> HttpResponse:
         raise Http404
 
     def save_new_activity(form: forms.NewActivityForm) -> str:
-        made = planning.announce_activity(by=viewer, now=now, **form.arguments())
-        after = "group-post" if form.cleaned_data.get("then_post") else "culture:keep"
-        return reverse(after, args=[(parent or made).number])
+        activity = planning.announce_activity(by=viewer, now=now, **form.arguments())
+        next_page = "group-post" if form.cleaned_data.get("then_post") else "culture:keep"
+        return reverse(next_page, args=[(parent or activity).number])
 
     action = Action(
         _("新增项目") if parent else _("发布活动"),
@@ -191,58 +196,58 @@ def create_activity(request: Request) -> HttpResponse:
 
 
 def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -> dict[str, Action]:
-    file = desk.file
-    row = desk.file.row
-    plan = partial(desk.build_action, group=_("活动安排"))
-    close = partial(desk.build_action, group=_("经费和总结"))
+    details = desk.file
+    activity = desk.file.row
+    planning_action = partial(desk.build_action, group=_("活动安排"))
+    closing_action = partial(desk.build_action, group=_("经费和总结"))
     return {
-        "posted": plan(
+        "posted": planning_action(
             _("张贴抽签结果"),
             ActivityActionForm,
             lottery.record_lottery_result_posted,
-            offered=row.stage == Activity.Stage.DRAWN and not row.posted_on,
+            offered=activity.stage == Activity.Stage.DRAWN and not activity.posted_on,
             note=_("请先打印并张贴。张贴日期记入公开台账。"),
             button=_("确认已张贴"),
             intro="culture/posted_intro.html",
             icon="megaphone",
         ),
-        "day": plan(
+        "day": planning_action(
             _("整天改期或取消"),
             forms.ChangeDayForm,
             dates.move_or_cancel_activity_day,
-            offered=file.open,
+            offered=details.open,
             note=_("原因将公开，并通知已报名的居民和志愿者。"),
             button=_("保存并通知"),
             frequent=True,
             icon="calendar-days",
         ),
-        "dates": plan(
+        "dates": planning_action(
             _("新增场次"),
             forms.AddOccasionsForm,
             dates.add_occasions_to_activity,
             note=_("新增场次将立即公开。"),
             icon="plus",
         ),
-        "places": plan(
+        "places": planning_action(
             _("调整名额"),
             forms.PlaceCountsForm,
             lottery.change_activity_seat_counts,
-            offered=bool(row.places),
+            offered=bool(activity.places),
             note=_("名额数量公开。抽签后新增的名额按候补顺序递补。"),
             frequent=True,
             icon="users-round",
             edits=True,
         ),
-        "closing": plan(
+        "closing": planning_action(
             _("调整报名截止时间"),
             forms.SignUpDeadlineForm,
             sign_up_deadline.change_sign_up_deadline,
-            offered=row.stage == Activity.Stage.OPEN and file.open,
+            offered=activity.stage == Activity.Stage.OPEN and details.open,
             note=_("新的截止时间将记入公开台账，并通知已报名的居民。已张贴的通知请重新打印。"),
             icon="clock",
             edits=True,
         ),
-        "words": plan(
+        "words": planning_action(
             _("编辑活动介绍"),
             forms.EditActivityForm,
             planning.update_activity,
@@ -251,37 +256,39 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             icon="pencil-line",
             edits=True,
         ),
-        "money": close(
+        "money": closing_action(
             _("登记收支"),
             forms.ActivityMoneyForm,
             planning.record_activity_money,
             note=_("保存后立即公开，不能修改，只能冲销。"),
             icon="piggy-bank",
         ),
-        "counter": close(
+        "counter": closing_action(
             _("冲销"),
             forms.ReverseMoneyForm,
             planning.reverse_activity_money,
-            offered=any(one.thread_id == row.thread_id for one in money.list_unreversed_money_lines(file.money)),
+            offered=any(
+                line.thread_id == activity.thread_id for line in money.list_unreversed_money_lines(details.money)
+            ),
             note=_("原记录和冲销原因均公开。"),
             icon="undo-2",
         ),
-        "report": close(
+        "report": closing_action(
             _("填写活动总结"),
             forms.OutcomeForm,
             planning.report_activity_outcome,
-            offered=not file.open,
+            offered=not details.open,
             note=_("总结将公开，请勿填写居民姓名。"),
             button=_("保存"),
             icon="file-text",
             edits=True,
         ),
-        "certify": close(
+        "certify": closing_action(
             _("开具学习证明"),
             ActivityActionForm,
             attendance.issue_course_certificates,
             then=lambda _proofs: desk.build_page_url("paper", "certificate"),
-            offered=bool(row.traits.learning and not file.open and file.outcome.came and not unrolled),
+            offered=bool(activity.traits.learning and not details.open and details.outcome.came and not unrolled),
             note=_("为每位到课居民开具一份，学时按点名册计算。"),
             success="",
             icon="graduation-cap",
@@ -292,8 +299,8 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
 def _suggest_next_activity_step(
     desk: ActivityDesk, actions: dict[str, Action], unrolled: list[ProgrammeSlot]
 ) -> tuple[Text, str | Link]:
-    file = desk.file
-    row = desk.file.row
+    details = desk.file
+    activity = desk.file.row
 
     def build_occasion_link(slot: ProgrammeSlot, label: Text, name: str, icon: str) -> Link:
         href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": name})
@@ -301,16 +308,20 @@ def _suggest_next_activity_step(
 
     if actions["posted"].offered:
         return _("已抽签，请打印并张贴结果。"), "posted"
-    if n := len(unrolled):
-        text = ngettext("有 %(n)s 场的点名册尚未录入。", "有 %(n)s 场的点名册尚未录入。", n) % {"n": n}
+
+    if unrolled_count := len(unrolled):
+        text = ngettext("有 %(n)s 场的点名册尚未录入。", "有 %(n)s 场的点名册尚未录入。", unrolled_count) % {
+            "n": unrolled_count
+        }
         return text, build_occasion_link(unrolled[0], _("录入点名册"), "roll", "list-checks")
-    if file.open and row.traits.signs_up:
+    if details.open and activity.traits.signs_up:
         return "", Link(_("登记报名"), desk.build_page_url("sign_ups", do="come"), "plus")
-    if file.gaps:
-        gap = sum(slot.gap for slot in file.gaps)
+
+    if details.gaps:
+        gap = sum(slot.gap for slot in details.gaps)
         text = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", gap) % {"n": gap}
-        return text, build_occasion_link(file.gaps[0], _("登记志愿者"), "help", "hand-heart")
-    if not file.open and file.outcome.came and not row.outcome:
+        return text, build_occasion_link(details.gaps[0], _("登记志愿者"), "help", "hand-heart")
+    if not details.open and details.outcome.came and not activity.outcome:
         return _("活动已结束，请填写总结。"), "report"
     return "", "certify"
 
@@ -319,43 +330,47 @@ def _suggest_next_activity_step(
 def manage_activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's management page: dates, missing helpers, latest sign-ups, money and history."""
     viewer = request.viewer
-    file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
-    row = file.row
-    desk = ActivityDesk(request, file)
-    unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
-    actions = _build_activity_actions(desk, unrolled)
-    actions["places"] = add_dependency_check(request, actions["places"], row)
-    turn, next_step = _suggest_next_activity_step(desk, actions, unrolled)
+    details = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
+    activity = details.row
+    desk = ActivityDesk(request, details)
+
+    unrolled_slots = [slot for slot in details.slots if slot.unrolled and slot.row.ends_at <= details.now]
+    actions = _build_activity_actions(desk, unrolled_slots)
+    actions["places"] = add_dependency_check(request, actions["places"], activity)
+    hint, next_step = _suggest_next_activity_step(desk, actions, unrolled_slots)
 
     def build_context() -> dict[str, Any]:
-        listed = gate.filter_visible(row.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list")
+        sign_ups = gate.filter_visible(
+            activity.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list"
+        )
         return desk.build_context("keep") | {
-            "turn": turn,
+            "turn": hint,
             "visible_links": [
-                *(desk.list_paste_links() if row.traits.signs_up and file.open else []),
+                *(desk.list_paste_links() if activity.traits.signs_up and details.open else []),
                 *desk.list_sign_up_check_links(),
             ],
-            "setbacks": arrangements.list_activity_setbacks(row),
-            "status": build_activity_state_cell(row, over=not file.open),
-            "current": [*(slot for slot in file.past if slot.unrolled), *file.coming][:DATES],
-            "past": [slot for slot in file.past if not slot.unrolled][-DATES:],
-            "latest": listed.select_related("person").order_by("-pk")[:LATEST] if row.traits.signs_up else [],
-            "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up else None,
-            "real": money.build_money_table(file.money, MONEY_KINDS),
-            "planned": money.build_money_table(file.money, MONEY_KINDS, planned=True),
-            "history": list_activity_history(row),
+            "setbacks": arrangements.list_activity_setbacks(activity),
+            "status": build_activity_state_cell(activity, over=not details.open),
+            "current": [*(slot for slot in details.past if slot.unrolled), *details.coming][:DATES],
+            "past": [slot for slot in details.past if not slot.unrolled][-DATES:],
+            "latest": sign_ups.select_related("person").order_by("-pk")[:LATEST] if activity.traits.signs_up else [],
+            "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up else None,
+            "real": money.build_money_table(details.money, MONEY_KINDS),
+            "planned": money.build_money_table(details.money, MONEY_KINDS, planned=True),
+            "history": list_activity_history(activity),
         }
 
     group = _("打印和查看")
     links = [Link(_("打印通知"), desk.build_page_url("notice", "notice"), "printer", group, frequent=True)]
-    if row.traits.whole:
+    if activity.traits.whole:
         links.append(Link(_("新增项目"), reverse("culture:new", query={"parent": number}), "plus", _("活动安排")))
         links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", group))
-    if file.outcome.came:
+    if details.outcome.came:
         links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", group))
     links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", group))
+
     record = Record(
-        title=row.title,
+        title=activity.title,
         number=number,
         url=request.path,
         parent=Link(TITLE, reverse("culture:desk")),

@@ -50,8 +50,12 @@ def build_activity_state_cell(row: Activity, *, over: bool) -> Cell:
         return Cell(_("已取消"), style=ENDED)
     if over:
         return Cell(_("已结束"), style=DONE)
-    waiting: dict[str, Text] = {Activity.Stage.OPEN: _("报名中"), Activity.Stage.CLOSED: _("待抽签")}
-    return Cell(waiting[row.stage], style=WAITING) if row.stage in waiting else Cell(_("已排期"), style=DOING)
+    waiting_labels: dict[str, Text] = {Activity.Stage.OPEN: _("报名中"), Activity.Stage.CLOSED: _("待抽签")}
+    return (
+        Cell(waiting_labels[row.stage], style=WAITING)
+        if row.stage in waiting_labels
+        else Cell(_("已排期"), style=DOING)
+    )
 
 
 def list_activity_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
@@ -65,7 +69,7 @@ def list_activity_history(row: Activity, order: int | None = None) -> list[Timel
         row.thread,
         ENTRIES,
         describe=describe_entry,
-        keep=lambda line: order is None or line.payload.get("order") == order,
+        keep=lambda entry: order is None or entry.payload.get("order") == order,
     )
 
 
@@ -92,10 +96,10 @@ class ActivityDesk:
 
     def list_sign_up_check_links(self) -> list[Link]:
         """Return the link for verifying sign-ups made without a neighbour card, if any wait and the viewer may."""
-        row = self.file.row
+        activity = self.file.row
         if (
-            may_verify_sign_up_identities(self.request.viewer, row.place_path)
-            and list_unverified_sign_ups(self.file.now).filter(activity=row).exists()
+            may_verify_sign_up_identities(self.request.viewer, activity.place_path)
+            and list_unverified_sign_ups(self.file.now).filter(activity=activity).exists()
         ):
             return [Link(_("核对扫码报名"), self.build_page_url("check_sign_ups"), "shield-check")]
         return []
@@ -110,16 +114,16 @@ class ActivityDesk:
         **options: Any,
     ) -> Action:
         """Build a workbench action from a form and its function; `then` maps the result to the next URL."""
-        file = self.file
+        details = self.file
         viewer = self.request.viewer
 
         def submit_and_redirect(sent: ActivityActionForm) -> str:
             return then(
-                step(**{"number": file.row.number, "by": viewer, "now": file.now} | sent.build_action_arguments())
+                step(**{"number": details.row.number, "by": viewer, "now": details.now} | sent.build_action_arguments())
             )
 
         return Action(
-            label, submit_and_redirect, partial(form, file=file, viewer=viewer, occasion=self.occasion), **options
+            label, submit_and_redirect, partial(form, file=details, viewer=viewer, occasion=self.occasion), **options
         )
 
     @property
@@ -129,10 +133,10 @@ class ActivityDesk:
 
     def build_context(self, section: str = "") -> dict[str, Any]:
         """Return the context of the activity's templates; tabs appear only with sign-ups or shifts."""
-        row = self.file.row
+        activity = self.file.row
         labels = {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("志愿者名单")}
-        shown = {"keep": True, "sign_ups": row.traits.signs_up, "helpers": self.file.wants_helpers}
+        is_shown = {"keep": True, "sign_ups": activity.traits.signs_up, "helpers": self.file.wants_helpers}
         sections = [
-            (label, self.build_page_url(name), name == section) for name, label in labels.items() if shown[name]
+            (label, self.build_page_url(name), name == section) for name, label in labels.items() if is_shown[name]
         ]
-        return {"file": self.file, "row": row, "sections": sections if len(sections) > 1 else []}
+        return {"file": self.file, "row": activity, "sections": sections if len(sections) > 1 else []}

@@ -38,15 +38,15 @@ STATES = {
 
 def build_association_state_cell(row: Association) -> Cell:
     """Return the table cell for an association's state; an open filing request shows as awaiting review."""
-    word, style = STATES[APPLIED if row.applied_at else row.state]
-    return Cell(word, style=style)
+    label, style = STATES[APPLIED if row.applied_at else row.state]
+    return Cell(label, style=style)
 
 
 def list_filing_requirements() -> list[tuple[Text, list[associations.FilingRequirements]]]:
     """Return the requirements of each filing step, the newest local ones first and the defaults last."""
-    local = list(FilingRule.objects.order_by("-starts_on", "-pk"))
+    local_rules = list(FilingRule.objects.order_by("-starts_on", "-pk"))
     return [
-        (label, [*(one.terms for one in local if one.step == step), associations.DEFAULT_REQUIREMENTS[step]])
+        (label, [*(rule.terms for rule in local_rules if rule.step == step), associations.DEFAULT_REQUIREMENTS[step]])
         for step, label in FilingRule.Step.choices
     ]
 
@@ -58,18 +58,18 @@ def _filter_associations_by_state(rows: QuerySet[Association], ticked: list[str]
 
 def _build_list_actions(by: Viewer) -> dict[str, Action]:
     def create_association(form: association_forms.FoundAssociationForm) -> str:
-        said = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
+        arguments = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
         associations.require_resident_founders(
-            said["founders"], form.cleaned_data["name"]
+            arguments["founders"], form.cleaned_data["name"]
         )  # before she is asked who is meant
-        row = actions.found_association(
+        association = actions.found_association(
             about=form.to_association_profile(),
             leader=resolve_person_field(form, "leader", by),
             by=by,
             now=timezone.now(),
-            **said,
+            **arguments,
         )
-        return reverse("culture:association_keep", args=[row.number])
+        return reverse("culture:association_keep", args=[association.number])
 
     def save_filing_requirements(form: association_forms.FilingRequirementsForm) -> None:
         step = form.cleaned_data["step"]
@@ -78,7 +78,7 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             step=step, terms=form.to_filing_requirements(), by=by, now=timezone.now(), key=key
         )
 
-    offered = {
+    list_actions = {
         "found": Action(
             _("新建社团"),
             create_association,
@@ -87,8 +87,9 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             icon="plus",
         )
     }
+
     if by.can_somewhere(FILE):
-        offered["terms"] = Action(
+        list_actions["terms"] = Action(
             _("修改备案条件"),
             save_filing_requirements,
             association_forms.FilingRequirementsForm,
@@ -97,13 +98,14 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             icon="scale",
             edits=True,
         )
-    return offered
+
+    return list_actions
 
 
 def build_association_listing(request: Request) -> Listing:
     """Build the staff list of the associations in the places where the viewer works."""
     by = request.viewer
-    current = Q(group__memberships__ends_on=None, group__memberships__person__left_on=None)
+    is_current_member = Q(group__memberships__ends_on=None, group__memberships__person__left_on=None)
     places = list(list_permitted_places(by, RUN))
 
     def search_associations(rows: QuerySet[Association], words: str) -> QuerySet[Association]:
@@ -116,17 +118,21 @@ def build_association_listing(request: Request) -> Listing:
 
     return Listing(
         title=pgettext_lazy("menu", "社团"),
-        rows=queries.list_visible_associations(by, "desk").annotate(size=Count("group__memberships", filter=current)),
+        rows=queries.list_visible_associations(by, "desk").annotate(
+            size=Count("group__memberships", filter=is_current_member)
+        ),
         columns=[
             Column(
                 _("名称"),
-                lambda row: Cell(str(row), reverse("culture:association_keep", args=[row.number]), row.number),
+                lambda association: Cell(
+                    str(association), reverse("culture:association_keep", args=[association.number]), association.number
+                ),
                 sort="group__name",
             ),
             Column(_("编号"), "number", shown=False),
             Column(_("状态"), build_association_state_cell, sort="state"),
-            Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
-            Column(_("备案表上的领域"), lambda row: row.get_field_display(), shown=False),
+            Column(_("类别"), lambda association: association.get_kind_display(), sort="kind"),
+            Column(_("备案表上的领域"), lambda association: association.get_field_display(), shown=False),
             Column(_("社区"), "group__place__title", sort="group__place_path"),
             Column(_("成员人数"), "size", sort="size", numeric=True),
             Column(_("备案日期"), "filed_on", sort="filed_on"),
@@ -142,11 +148,11 @@ def build_association_listing(request: Request) -> Listing:
             ChoiceFilter(
                 "state",
                 _("状态"),
-                [(name, word) for name, (word, _style) in STATES.items()],
+                [(name, label) for name, (label, _style) in STATES.items()],
                 apply=_filter_associations_by_state,
             ),
             ChoiceFilter("kind", _("类别"), Association.Kind.choices),
-            ChoiceFilter("place", _("社区"), [(one.path, one.title) for one in places], apply=filter_places),
+            ChoiceFilter("place", _("社区"), [(place.path, place.title) for place in places], apply=filter_places),
         ],
         export=Export(NOBODY),
         actions=_build_list_actions(by),

@@ -65,17 +65,17 @@ def list_managed_associations(request: Request) -> HttpResponse:
     return serve_list(request, build_association_listing(request), "culture/associations_desk.html", context)
 
 
-def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRule]) -> dict[str, Action]:
-    how: dict[str, Any] = {"number": row.number, "by": by, "now": timezone.now()}
-    state = row.state
-    build = partial(Action, group=_("备案和状态"))
-    staff = by.can(RUN, row.group.place_path)
-    files = by.can(FILE, row.group.place_path)
+def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[FilingRule]) -> dict[str, Action]:
+    arguments: dict[str, Any] = {"number": association.number, "by": by, "now": timezone.now()}
+    state = association.state
+    build_action = partial(Action, group=_("备案和状态"))
+    is_staff = by.can(RUN, association.group.place_path)
+    may_file = by.can(FILE, association.group.place_path)
 
     def build_filing_action(label: Text, step: str, **options: Any) -> Action:
-        return build(
+        return build_action(
             label,
-            lambda sent: actions.record_association_filing(step=step, **sent.cleaned_data, **how),
+            lambda form: actions.record_association_filing(step=step, **form.cleaned_data, **arguments),
             partial(association_forms.FilingForm, step=step, rules=rules),
             note=_("结果和依据将公开，并通知负责人。"),
             intro="culture/filing_intro.html",
@@ -83,134 +83,148 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
             **options,
         )
 
-    found = {
-        "apply": build(
+    filing_actions = {
+        "apply": build_action(
             _("申请备案"),
-            lambda _form: actions.request_association_filing(**how),
-            offered=state == associations.IDEA and not row.applied_at,
+            lambda _form: actions.request_association_filing(**arguments),
+            offered=state == associations.IDEA and not association.applied_at,
             note=_("申请后请将材料报送街道办。"),
             intro="culture/filing_intro.html",
             icon="send",
         ),
-        "sleep": build(
+        "sleep": build_action(
             _("暂停活动"),
-            lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **how),
+            lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **arguments),
             association_forms.AssociationReasonForm,
             offered=state in associations.ACTIVE,
             note=_("须先取消未举办的场次。暂停后可以恢复。"),
             icon="pause",
         ),
-        "wake": build(
+        "wake": build_action(
             _("恢复活动"),
-            lambda _form: actions.reactivate_association(**how),
+            lambda _form: actions.reactivate_association(**arguments),
             offered=state == associations.ASLEEP,
             icon="rotate-ccw",
         ),
     }
-    if files:
-        found["file"] = build_filing_action(
+    if may_file:
+        filing_actions["file"] = build_filing_action(
             _("审核备案"), associations.FILED, offered=state == associations.IDEA, button=_("备案通过")
         )
-        found["back"] = build(
+        filing_actions["back"] = build_action(
             _("退回申请"),
-            lambda form: actions.send_back_filing_request(**form.cleaned_data, **how),
+            lambda form: actions.send_back_filing_request(**form.cleaned_data, **arguments),
             association_forms.AssociationReasonForm,
-            offered=bool(row.applied_at),
+            offered=bool(association.applied_at),
             note=_("将通知负责人，补齐材料后可重新申请。"),
             icon="undo-2",
         )
-        found["register"] = build_filing_action(
+        filing_actions["register"] = build_filing_action(
             _("录入民政登记"), associations.REGISTERED, offered=state in {associations.IDEA, associations.FILED}
         )
-    if files or staff:
-        found["close"] = build(
+    if may_file or is_staff:
+        filing_actions["close"] = build_action(
             _("解散社团"),
-            lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **how),
+            lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **arguments),
             association_forms.AssociationReasonForm,
-            offered=state != associations.CLOSED and (files or state == associations.IDEA),
+            offered=state != associations.CLOSED and (may_file or state == associations.IDEA),
             note=_("解散后不可恢复。已备案的社团将同时公示本年度账目。"),
             icon="circle-x",
         )
-    return found
+    return filing_actions
 
 
-def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
-    how: dict[str, Any] = {"number": row.number, "by": by, "now": timezone.now()}
-    alive = row.state != associations.CLOSED
-    build = partial(Action, group=_("资料和成员"))
-    told = {name: getattr(row, name) for name in PROFILE_FIELDS} | {"name": row.group.name, "phone": row.group.phone}
-    found = {
-        "describe": build(
+def _build_member_actions(association: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
+    arguments: dict[str, Any] = {"number": association.number, "by": by, "now": timezone.now()}
+    is_open = association.state != associations.CLOSED
+    build_action = partial(Action, group=_("资料和成员"))
+    profile = {name: getattr(association, name) for name in PROFILE_FIELDS} | {
+        "name": association.group.name,
+        "phone": association.group.phone,
+    }
+    member_actions = {
+        "describe": build_action(
             _("编辑资料"),
             lambda form: actions.update_association(
-                about=form.to_association_profile(), based_on=form.cleaned_data["based_on"], **how
+                about=form.to_association_profile(), based_on=form.cleaned_data["based_on"], **arguments
             ),
             partial(
                 association_forms.EditAssociationForm,
-                initial=told | {"based_on": actions.compute_association_version(row)},
+                initial=profile | {"based_on": actions.compute_association_version(association)},
             ),
-            offered=alive,
+            offered=is_open,
             note=_("以上内容将在社团页面公开。"),
             button=_("保存"),
             icon="pencil-line",
             edits=True,
         ),
-        "release": build(
+        "release": build_action(
             _("登记退出"),
-            lambda form: actions.remove_association_member(person=form.members[form.cleaned_data["member"]], **how),
+            lambda form: actions.remove_association_member(
+                person=form.members[form.cleaned_data["member"]], **arguments
+            ),
             partial(association_forms.RemoveMemberForm, members=members),
-            offered=alive and bool(members),
+            offered=is_open and bool(members),
             note=_("负责人退出前，须先变更负责人。"),
             icon="log-out",
         ),
     }
-    if by.can(RUN, row.group.place_path):
-        found["admit"] = build(
+    if by.can(RUN, association.group.place_path):
+        member_actions["admit"] = build_action(
             _("新增成员"),
             lambda form: actions.add_association_members(
-                people=association_forms.resolve_typed_people(form.cleaned_data["names"], by), **how
+                people=association_forms.resolve_typed_people(form.cleaned_data["names"], by), **arguments
             ),
             association_forms.AddMembersForm,
-            offered=alive,
+            offered=is_open,
             note=_("只公开成员人数，不公开名单。"),
             icon="plus",
         )
-        found["lead"] = build(
+        member_actions["lead"] = build_action(
             _("变更负责人"),
-            lambda form: actions.change_association_leader(leader=resolve_person_field(form, "leader", by), **how),
+            lambda form: actions.change_association_leader(
+                leader=resolve_person_field(form, "leader", by), **arguments
+            ),
             association_forms.LeaderForm,
-            offered=alive,
+            offered=is_open,
             note=_("变更后，原负责人不能再管理该社团。"),
             icon="user-round",
         )
-    return found
+
+    return member_actions
 
 
-def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year: dict[str, Any]) -> dict[str, Action]:
+def _build_money_actions(
+    association: Association, by: Viewer, lines: list[Money], year: dict[str, Any]
+) -> dict[str, Action]:
     now = timezone.now()
-    build = partial(Action, group=_("经费"))
+    build_action = partial(Action, group=_("经费"))
 
     def record_money_line(form: MoneyForm) -> None:
-        money.record_money_lines(row.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"])
+        money.record_money_lines(
+            association.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"]
+        )
 
     def reverse_line(form: MoneyReversalForm) -> None:
-        said = form.cleaned_data
-        money.reverse_money_line(row.thread, said["line"], why=said["why"], by=by, now=now, key=said["key"])
+        cleaned = form.cleaned_data
+        money.reverse_money_line(
+            association.thread, cleaned["line"], why=cleaned["why"], by=by, now=now, key=cleaned["key"]
+        )
 
     def publish_annual_account(form: association_forms.AccountYearForm) -> str:
-        actions.post_annual_account(**form.cleaned_data, number=row.number, by=by, now=now)
-        return reverse("culture:association_keep", args=[row.number], query=form.cleaned_data)
+        actions.post_annual_account(**form.cleaned_data, number=association.number, by=by, now=now)
+        return reverse("culture:association_keep", args=[association.number], query=form.cleaned_data)
 
     return {
-        "pay": build(
+        "pay": build_action(
             _("登记收支"),
             record_money_line,
             partial(MoneyForm, kinds=KINDS),
-            offered=row.state != associations.CLOSED or by.can(RUN, row.group.place_path),
+            offered=association.state != associations.CLOSED or by.can(RUN, association.group.place_path),
             note=_("已在活动中登记的收支会自动计入，请勿重复登记。"),
             icon="piggy-bank",
         ),
-        "counter": build(
+        "counter": build_action(
             _("冲销"),
             reverse_line,
             partial(MoneyReversalForm, rows=lines),
@@ -218,7 +232,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
             note=_("原记录和冲销原因均公开。"),
             icon="undo-2",
         ),
-        "post": build(
+        "post": build_action(
             _("公示年度账目"),
             publish_annual_account,
             partial(association_forms.AccountYearForm, initial={"year": year["chosen"]}),
@@ -230,15 +244,15 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
     }
 
 
-def _build_account_year_context(request: Request, row: Association) -> dict[str, Any]:
+def _build_account_year_context(request: Request, association: Association) -> dict[str, Any]:
     """Return the context for the requested year's account; by default last year if still owed, else this year."""
     today = timezone.localdate()
-    years = list(range(today.year, to_local_date(row.thread.opened_at).year - 1, -1))
-    accounts = {one.year: one for one in row.accounts.all()}
+    years = list(range(today.year, to_local_date(association.thread.opened_at).year - 1, -1))
+    accounts = {one.year: one for one in association.accounts.all()}
     last = accounts.get(today.year - 1)
-    owed = queries.owes_annual_account(row, today.year - 1) and not (last and last.whole)
+    owed = queries.owes_annual_account(association, today.year - 1) and not (last and last.whole)
     chosen = next((one for one in years if str(one) == request.GET.get("year")), today.year - owed)
-    counted = queries.compute_annual_figures(row, chosen, today)
+    counted = queries.compute_annual_figures(association, chosen, today)
     account = accounts.get(chosen)
     stands = account and queries.parse_posted_figures(account) == counted and (account.whole or chosen == today.year)
     shown = {"years": years, "chosen": chosen, "year": counted, "account": account, "stands": stands}
@@ -246,22 +260,25 @@ def _build_account_year_context(request: Request, row: Association) -> dict[str,
 
 
 def _suggest_next_association_step(
-    row: Association, *, lacking: int, owed: bool, files: bool
+    association: Association, *, lacking: int, owed: bool, files: bool
 ) -> tuple[Text, str | Link]:
-    if row.applied_at:
+    if association.applied_at:
         return (_("请核对材料，通过备案或退回申请。"), "file") if files else (_("请将材料报送街道办，等待审核。"), "")
-    if row.state == associations.IDEA:
+
+    if association.state == associations.IDEA:
         if lacking > 0:
             text = ngettext("再增加 %(n)s 名成员即可申请备案。", "再增加 %(n)s 名成员即可申请备案。", lacking)
             return text % {"n": lacking}, "admit"
         return _("成员人数已达标，可以申请备案。"), "apply"
+
     if owed:
         return _("上年度账目尚未公示。"), "post"
-    return "", _build_new_activity_link(row) if row.state in associations.ACTIVE else "wake"
+
+    return "", _build_new_activity_link(association) if association.state in associations.ACTIVE else "wake"
 
 
-def _build_new_activity_link(row: Association) -> Link:
-    href = reverse("culture:new", query={"kind": "practice", "group": row.group.uuid})
+def _build_new_activity_link(association: Association) -> Link:
+    href = reverse("culture:new", query={"kind": "practice", "group": association.group.uuid})
     return Link(_("安排社团活动"), href, "calendar-days", _("资料和成员"))
 
 
@@ -270,50 +287,60 @@ def manage_association(request: Request, number: str) -> HttpResponse:
     """Show an association's management page: filing, members, money and annual account."""
     viewer = request.viewer
     today = timezone.localdate()
-    row = gate.get_visible_or_404(queries.get_association_queryset(), viewer, KEEP, thread__number=number)
+    association = gate.get_visible_or_404(queries.get_association_queryset(), viewer, KEEP, thread__number=number)
     members = [
-        one.person for one in queries.list_current_memberships(row).select_related("person").order_by("starts_on", "pk")
+        one.person
+        for one in queries.list_current_memberships(association).select_related("person").order_by("starts_on", "pk")
     ]
     rules = FilingRule.objects.all()
-    lines = list(money.list_money_lines(row.thread))
-    year = _build_account_year_context(request, row)
-    offered = (
-        _build_member_actions(row, viewer, members)
-        | _build_money_actions(row, viewer, lines, year)
-        | _build_filing_actions(row, viewer, rules)
+    lines = list(money.list_money_lines(association.thread))
+    year_context = _build_account_year_context(request, association)
+
+    page_actions = (
+        _build_member_actions(association, viewer, members)
+        | _build_money_actions(association, viewer, lines, year_context)
+        | _build_filing_actions(association, viewer, rules)
     )
-    offered |= {
-        name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
+    page_actions |= {
+        name: add_dependency_check(request, page_actions[name], association.group)
+        for name in {"lead", "close"} & page_actions.keys()
     }
+
     terms = queries.get_filing_requirements(associations.FILED, today, rules)
-    turn, next_step = _suggest_next_association_step(
-        row, lacking=terms.members - len(members), owed=year["owed"], files="file" in offered
+    hint, next_step = _suggest_next_association_step(
+        association, lacking=terms.members - len(members), owed=year_context["owed"], files="file" in page_actions
     )
-    staff = viewer.can_somewhere(RUN)
+
+    is_staff = viewer.can_somewhere(RUN)
     context = {
-        **year,
-        "association": row,
-        "status": build_association_state_cell(row),
+        **year_context,
+        "association": association,
+        "status": build_association_state_cell(association),
         "members": members,
-        "admits": "admit" in offered,
-        "officers": list_office_holders(row.group, today).exclude(ends_on=today).select_related("person"),
+        "admits": "admit" in page_actions,
+        "officers": list_office_holders(association.group, today).exclude(ends_on=today).select_related("person"),
         "terms": terms,
-        "turn": turn,
+        "turn": hint,
         "table": money.build_money_table(lines, KINDS),
     }
+
     record = Record(
-        title=row.group.title,
+        title=association.group.title,
         number=number,
-        url=f"{request.path}?year={year['chosen']}" if "year" in request.GET else request.path,
+        url=f"{request.path}?year={year_context['chosen']}" if "year" in request.GET else request.path,
         parent=Link(
-            pgettext_lazy("menu", "社团"), reverse("culture:associations_desk" if staff else "culture:associations")
+            pgettext_lazy("menu", "社团"), reverse("culture:associations_desk" if is_staff else "culture:associations")
         ),
         template="culture/association_keep.html",
         facts="culture/association_facts.html",
-        dated=row,
-        context=lambda: context | {"history": build_register_timeline(row.thread, ENTRIES)},
-        layout="desk.html" if staff else "base.html",
+        dated=association,
+        context=lambda: context | {"history": build_register_timeline(association.thread, ENTRIES)},
+        layout="desk.html" if is_staff else "base.html",
     )
-    links = [_build_new_activity_link(row)] if row.state not in {associations.CLOSED, associations.ASLEEP} else []
+    links = (
+        [_build_new_activity_link(association)]
+        if association.state not in {associations.CLOSED, associations.ASLEEP}
+        else []
+    )
     links.append(Link(_("预览公开页面"), reverse("culture:association", args=[number]), "eye", _("资料和成员")))
-    return serve_record(request, record, offered, next_step=next_step, links=links)
+    return serve_record(request, record, page_actions, next_step=next_step, links=links)

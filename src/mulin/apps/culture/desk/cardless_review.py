@@ -29,28 +29,32 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
     """List an activity's and its shifts' unverified sign-ups, each with the residents it may match."""
     viewer = request.viewer
     now = timezone.now()
-    row = activities.get_activity_or_404(number, viewer, now, "run").row
-    if not cardless_review.may_verify_sign_up_identities(viewer, row.place_path):
+    activity = activities.get_activity_or_404(number, viewer, now, "run").row
+    if not cardless_review.may_verify_sign_up_identities(viewer, activity.place_path):
         raise Http404
-    waiting = gate.filter_visible(
-        cardless_review_queries.list_unverified_sign_ups(now).filter(activity=row), viewer, "list"
+
+    unverified_sign_ups = gate.filter_visible(
+        cardless_review_queries.list_unverified_sign_ups(now).filter(activity=activity), viewer, "list"
     )
-    rows = list(waiting.select_related("person__place", "occasion")[:MOST_ROWS])
-    proposals = cardless_review_queries.match_sign_ups_to_residents(rows, row.place_path, viewer)
+    shown_sign_ups = list(unverified_sign_ups.select_related("person__place", "occasion")[:MOST_ROWS])
+    proposals = cardless_review_queries.match_sign_ups_to_residents(shown_sign_ups, activity.place_path, viewer)
 
     def save_decisions(form: CheckSignUpsForm) -> str:
-        done = cardless_review.confirm_or_decline_unverified_sign_ups(
+        decided_count = cardless_review.confirm_or_decline_unverified_sign_ups(
             number=number, answers=form.read_answers(), by=viewer, now=now
         )
-        left = waiting.count()
-        messages.success(request, _("已核对 %(done)s 条，剩余 %(left)s 条待核对。") % {"done": done, "left": left})
-        return request.path if left else ""
+        remaining_count = unverified_sign_ups.count()
+        messages.success(
+            request,
+            _("已核对 %(done)s 条，剩余 %(left)s 条待核对。") % {"done": decided_count, "left": remaining_count},
+        )
+        return request.path if remaining_count else ""
 
     def build_context() -> dict[str, int]:
-        shown = [one.person.uuid for one in rows if one.person]
+        person_uuids = [sign_up.person.uuid for sign_up in shown_sign_ups if sign_up.person]
         # The page shows these people's contact details, so the access is logged.
-        log_person_access(shown, field="contact", purpose=gettext_noop("核对扫码报名"), viewer=viewer, now=now)
-        return {"later": waiting.count() - len(rows)}
+        log_person_access(person_uuids, field="contact", purpose=gettext_noop("核对扫码报名"), viewer=viewer, now=now)
+        return {"later": unverified_sign_ups.count() - len(shown_sign_ups)}
 
     action = Action(
         _("核对扫码报名"),
@@ -63,8 +67,10 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
         success="",
         fields="culture/check_fields.html",
     )
-    back = reverse("culture:keep", args=[number])
+    back_url = reverse("culture:keep", args=[number])
     parent = Link(_("活动课程"), reverse("culture:desk"))
     return serve_action(
-        request, ActionSubject(title=row.title, url=back, number=number, parent=parent, context=build_context), action
+        request,
+        ActionSubject(title=activity.title, url=back_url, number=number, parent=parent, context=build_context),
+        action,
     )

@@ -22,12 +22,12 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
     @cache
     def list_opted_out_people() -> set[int]:
         withdrawn = Consent.objects.filter(purpose=Purpose.CONTACT, withdrawn_at__isnull=False)
-        theirs = withdrawn.filter(person__in=activity.sign_ups.values("person")).select_related("person")
+        participants_consents = withdrawn.filter(person__in=activity.sign_ups.values("person")).select_related("person")
         return {
-            one.person_id
-            for one in theirs
-            if one.subject in ("", activity.number)
-            and has_withdrawn_consent(one.person, Purpose.CONTACT, now=now, subject=one.subject)
+            consent.person_id
+            for consent in participants_consents
+            if consent.subject in ("", activity.number)
+            and has_withdrawn_consent(consent.person, Purpose.CONTACT, now=now, subject=consent.subject)
         }
 
     def get_address(row: SignUp) -> str:

@@ -33,48 +33,59 @@ PURPOSES = {
 
 
 def _serve_pdf_with_personal_names(
-    name: str, row: Activity, kind: DocumentKind, made: Piece | Sequence[Piece], people: Iterable[Person | None]
+    name: str, activity: Activity, kind: DocumentKind, made: Piece | Sequence[Piece], people: Iterable[Person | None]
 ) -> HttpResponse:
     discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
-    return render_pdf_response(kind, made, file=name, place_path=row.place_path, discloses=discloses)
+    return render_pdf_response(kind, made, file=name, place_path=activity.place_path, discloses=discloses)
 
 
 @declare_page_access(signed_in=True)
 def download_activity_document(request: Request, number: str, name: str) -> HttpResponse:
     """Download a PDF that names people: a receipt (`code`), attendance sheet (`order`), roster or certificates."""
-    frame = build_print_context(request, number)
+    print_context = build_print_context(request, number)
     viewer = request.viewer
-    row = frame.file.row
-    runs = policies.may_run_activity(viewer, row, to_local_date(frame.file.now))
-    to_pdf = partial(_serve_pdf_with_personal_names, name, row)
+    activity = print_context.file.row
+    is_organiser = policies.may_run_activity(viewer, activity, to_local_date(print_context.file.now))
+    to_pdf = partial(_serve_pdf_with_personal_names, name, activity)
+
     if name == "slip":
         code = parse_sign_up_code(request.GET.get("code", ""))
-        for party in sign_up_lists.find_sign_up_parties_for_viewer(row, viewer, code):
-            if party.head.code == code and party.head.activity_id == row.pk and party.shown:
+        for party in sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code):
+            if party.head.code == code and party.head.activity_id == activity.pk and party.shown:
                 return to_pdf(
                     "poster",
-                    personal_documents.build_sign_up_receipt(frame, party),
+                    personal_documents.build_sign_up_receipt(print_context, party),
                     [one.person for one in party.shown],
                 )
     elif name == "certificate":
-        rows = Proof.objects.filter(thread=row.thread, person__merged_into=None).select_related("person").order_by("pk")
-        latest = {one.person_id: one for one in (rows if runs else gate.filter_visible(rows, viewer, "print"))}
-        if latest:
-            check = request.build_absolute_uri(reverse("timebank:proof"))
-            made = [personal_documents.build_course_certificate(frame, one, check) for one in latest.values()]
-            return to_pdf("record", made, [one.person for one in latest.values()])
-    elif name == "roll" and runs:
-        for slot in frame.file.slots:
-            if slot.activity == row and str(slot.row.order) == request.GET.get("order"):
+        proofs = (
+            Proof.objects.filter(thread=activity.thread, person__merged_into=None)
+            .select_related("person")
+            .order_by("pk")
+        )
+        latest_proofs = {
+            one.person_id: one for one in (proofs if is_organiser else gate.filter_visible(proofs, viewer, "print"))
+        }
+        if latest_proofs:
+            check_url = request.build_absolute_uri(reverse("timebank:proof"))
+            certificates = [
+                personal_documents.build_course_certificate(print_context, one, check_url)
+                for one in latest_proofs.values()
+            ]
+            return to_pdf("record", certificates, [one.person for one in latest_proofs.values()])
+    elif name == "roll" and is_organiser:
+        for slot in print_context.file.slots:
+            if slot.activity == activity and str(slot.row.order) == request.GET.get("order"):
                 return to_pdf(
                     "list",
-                    personal_documents.build_attendance_sheet(frame, slot.row),
-                    [one.person for one in attendance.list_attendance_rows(row, slot.row)],
+                    personal_documents.build_attendance_sheet(print_context, slot.row),
+                    [one.person for one in attendance.list_attendance_rows(activity, slot.row)],
                 )
-    elif name == "tasks" and runs:
+    elif name == "tasks" and is_organiser:
         return to_pdf(
             "list",
-            personal_documents.build_duty_roster(frame),
-            [one.person for one in personal_documents.list_rostered_helpers(frame)],
+            personal_documents.build_duty_roster(print_context),
+            [one.person for one in personal_documents.list_rostered_helpers(print_context)],
         )
+
     raise Http404

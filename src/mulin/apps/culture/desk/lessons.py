@@ -74,13 +74,15 @@ def _list_selectable_courses(viewer: Viewer, chosen: int | None = None) -> Query
     return (rows.filter(near) if viewer.build_scope_filter(WRITE) else rows).select_related("thread").order_by("-pk")
 
 
-def _build_lesson_state_cell(row: Lesson) -> Cell:
-    word, style = STATES[row.state]
-    return Cell(word, style=style, tags=((_("退回修改"), "gold"),) if row.state == State.DRAFT and row.note else ())
+def _build_lesson_state_cell(lesson: Lesson) -> Cell:
+    label, style = STATES[lesson.state]
+    return Cell(
+        label, style=style, tags=((_("退回修改"), "gold"),) if lesson.state == State.DRAFT and lesson.note else ()
+    )
 
 
-def _describe_lesson_media_type(row: Lesson) -> str:
-    return str(_("录像") if row.film else _("录音") if row.sound else _("仅讲义"))
+def _describe_lesson_media_type(lesson: Lesson) -> str:
+    return str(_("录像") if lesson.film else _("录音") if lesson.sound else _("仅讲义"))
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -90,14 +92,14 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     places = list_permitted_places(viewer, WRITE)
 
     def save_new_lesson(form: lesson_forms.NewLessonForm) -> str:
-        said = form.cleaned_data
-        row = actions.create_lesson(
-            words=form.to_lesson_content(), place=said["place"], by=viewer, now=timezone.now(), key=said["key"]
+        cleaned = form.cleaned_data
+        lesson = actions.create_lesson(
+            words=form.to_lesson_content(), place=cleaned["place"], by=viewer, now=timezone.now(), key=cleaned["key"]
         )
-        return reverse("culture:lesson_keep", args=[row.number])
+        return reverse("culture:lesson_keep", args=[lesson.number])
 
-    rows = Lesson.objects.select_related("thread", "place", "course").defer("text", "captions")
-    new = Action(
+    lessons = Lesson.objects.select_related("thread", "place", "course").defer("text", "captions")
+    new_action = Action(
         _("新建课时"),
         save_new_lesson,
         partial(lesson_forms.NewLessonForm, places=places, courses=_list_selectable_courses(viewer)),
@@ -107,11 +109,11 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=TITLE,
-        rows=gate.filter_visible(rows, viewer, "desk").order_by("-thread__changed_at", "-pk"),
+        rows=gate.filter_visible(lessons, viewer, "desk").order_by("-thread__changed_at", "-pk"),
         columns=[
             Column(
                 _("标题"),
-                lambda row: Cell(row.title, reverse("culture:lesson_keep", args=[row.number]), row.number),
+                lambda lesson: Cell(lesson.title, reverse("culture:lesson_keep", args=[lesson.number]), lesson.number),
                 sort="title",
             ),
             Column(_("状态"), _build_lesson_state_cell, sort="state"),
@@ -127,11 +129,11 @@ def list_managed_lessons(request: Request) -> HttpResponse:
         ],
         filters=[
             SearchFilter(_("标题、主讲人或编号"), ["title", "teacher", "thread__number"]),
-            ChoiceFilter("state", _("状态"), [(name, word) for name, (word, _style) in STATES.items()]),
+            ChoiceFilter("state", _("状态"), [(name, label) for name, (label, _style) in STATES.items()]),
             DateFilter(_("更新时间"), "thread__changed_at__date"),
         ],
         export=Export(NOBODY),
-        actions={"new": new},
+        actions={"new": new_action},
         primary="new",
         default_post="new",
         links=[Link(_("预览公开页面"), reverse("culture:lessons"), "eye")],
@@ -139,29 +141,31 @@ def list_managed_lessons(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]:
-    who: dict[str, Any] = {"number": row.number, "by": by}
-    how = who | {"now": timezone.now()}
-    draft = row.state == State.DRAFT
-    recorded = bool(row.film or row.sound)
-    words = {name: getattr(row, name) for name in lesson_forms.LessonContentForm.base_fields} | {
-        "based_on": actions.compute_lesson_version(row)
+def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]:
+    arguments: dict[str, Any] = {"number": lesson.number, "by": by}
+    timed_arguments = arguments | {"now": timezone.now()}
+    is_draft = lesson.state == State.DRAFT
+    has_recording = bool(lesson.film or lesson.sound)
+    initial = {name: getattr(lesson, name) for name in lesson_forms.LessonContentForm.base_fields} | {
+        "based_on": actions.compute_lesson_version(lesson)
     }
 
     def upload_whole_recording(form: forms.Form) -> None:
         file = form.cleaned_data["recording"]
         recording_uploads.receive_upload_chunk(
-            size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **how
+            size=file.size, mark=uuid.uuid4().hex, offset=0, data=file.chunks(), **timed_arguments
         )
 
-    found = {
+    lesson_actions = {
         "save": Action(
             _("编辑讲义"),
             lambda form: actions.update_lesson_draft(
-                words=form.to_lesson_content(), based_on=form.cleaned_data["based_on"], **how
+                words=form.to_lesson_content(), based_on=form.cleaned_data["based_on"], **timed_arguments
             ),
-            partial(lesson_forms.EditLessonForm, initial=words, courses=_list_selectable_courses(by, row.course_id)),
-            offered=draft,
+            partial(
+                lesson_forms.EditLessonForm, initial=initial, courses=_list_selectable_courses(by, lesson.course_id)
+            ),
+            offered=is_draft,
             note=_("草稿不公开。参与编辑的人不能审核该课时。"),
             button=_("保存"),
             icon="pencil-line",
@@ -171,7 +175,7 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
             _("上传录像或录音"),
             upload_whole_recording,
             lesson_forms.RecordingForm,
-            offered=draft,
+            offered=is_draft,
             note=_("如上传中断，重新选择同一文件即可续传。"),
             fields="culture/upload_fields.html",
             icon="upload",
@@ -179,106 +183,113 @@ def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, 
         "caption": Action(
             _("上传字幕"),
             lambda form: actions.set_lesson_captions(
-                data=form.cleaned_data["captions"].read(MAX_CAPTION_BYTES + 1), **who
+                data=form.cleaned_data["captions"].read(MAX_CAPTION_BYTES + 1), **arguments
             ),
             lesson_forms.CaptionsForm,
-            offered=draft and bool(row.film),
+            offered=is_draft and bool(lesson.film),
             icon="upload",
         ),
         "mute": Action(
             _("删除录像、录音和字幕"),
-            lambda _form: actions.remove_draft_recordings(**who),
-            offered=draft and (recorded or waits),
+            lambda _form: actions.remove_draft_recordings(**arguments),
+            offered=is_draft and (has_recording or waits),
             note=_("讲义将保留。"),
             icon="trash-2",
         ),
         "send": Action(
             _("提交审核"),
             lambda form: actions.submit_lesson_for_review(
-                shown=resolve_typed_people(form.cleaned_data.get("shown", ""), by), **how
+                shown=resolve_typed_people(form.cleaned_data.get("shown", ""), by), **timed_arguments
             ),
-            partial(lesson_forms.SubmitLessonForm, recorded=recorded),
-            offered=draft,
+            partial(lesson_forms.SubmitLessonForm, recorded=has_recording),
+            offered=is_draft,
             note=_("由书记或街道办审核。提交后如需修改，须先退回。"),
             icon="send",
         ),
         "back": Action(
             _("退回修改"),
-            lambda form: actions.return_lesson_to_draft(**form.cleaned_data, **how),
+            lambda form: actions.return_lesson_to_draft(**form.cleaned_data, **timed_arguments),
             lesson_forms.ReviewNoteForm,
-            offered=row.state in {State.REVIEW, State.PUBLISHED},
+            offered=lesson.state in {State.REVIEW, State.PUBLISHED},
             note=_("已发布的课时将先撤下，修改后须重新审核。"),
             icon="undo-2",
         ),
         "drop": Action(
             _("作废"),
-            lambda _form: actions.discard_lesson_draft(**how),
-            offered=draft,
+            lambda _form: actions.discard_lesson_draft(**timed_arguments),
+            offered=is_draft,
             note=_("作废后不能恢复。"),
             icon="circle-x",
         ),
     }
-    if by.can(PUBLISH, row.place.path):
-        found["publish"] = Action(
+    if by.can(PUBLISH, lesson.place.path):
+        lesson_actions["publish"] = Action(
             _("审核发布"),
-            lambda _form: actions.publish_lesson(**how),
-            offered=row.state == State.REVIEW and by.ref not in row.writers.split(),
+            lambda _form: actions.publish_lesson(**timed_arguments),
+            offered=lesson.state == State.REVIEW and by.ref not in lesson.writers.split(),
             note=_("发布后，讲义、录像和录音对所有人公开。"),
             button=_("发布"),
             intro="culture/publish_intro.html",
             icon="check",
         )
-    return found
+    return lesson_actions
 
 
-def _suggest_next_lesson_step(row: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
-    if row.state == State.REVIEW:
+def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
+    if lesson.state == State.REVIEW:
         return (_("请查看讲义和录像，然后发布或退回修改。"), "publish") if reviews else (_("等待他人审核。"), "")
-    if row.state != State.DRAFT:
+
+    if lesson.state != State.DRAFT:
         return "", ""
     if upload and upload.whole:
         return _("请在录像或录音处理完成后提交审核。"), ""
-    if upload or row.problem:
+    if upload or lesson.problem:
         return _("请重新上传录像或录音。"), "upload"
-    return (_("请按审核意见修改后重新提交。") if row.note else _("讲义和录像备齐后，请提交审核。")), "send"
+
+    return (_("请按审核意见修改后重新提交。") if lesson.note else _("讲义和录像备齐后，请提交审核。")), "send"
 
 
 @declare_page_access(verb=WRITE, post=True)
 def manage_lesson(request: Request, number: str) -> HttpResponse:
     """Show a lesson's management page: text, recording and review."""
-    row = get_lesson_or_404(request, number, "desk")
-    upload = Upload.objects.filter(lesson=row).first()
-    offered = _build_lesson_actions(row, request.viewer, waits=upload is not None)
-    turn, next_step = _suggest_next_lesson_step(
-        row, upload, reviews="publish" in offered and offered["publish"].offered
+    lesson = get_lesson_or_404(request, number, "desk")
+    upload = Upload.objects.filter(lesson=lesson).first()
+    lesson_actions = _build_lesson_actions(lesson, request.viewer, waits=upload is not None)
+    hint, next_step = _suggest_next_lesson_step(
+        lesson, upload, reviews="publish" in lesson_actions and lesson_actions["publish"].offered
     )
+
     context: dict[str, Any] = {
         "upload": upload,
         "converts": ffmpeg.is_ffmpeg_installed(),
         "proxy": recording_storage.get_proxy_recordings_folder(),
         "piece": recording_uploads.CHUNK_BYTES,
     }
-    context |= build_player_context(row, desk=True) | {
-        "turn": turn,
-        "status": _build_lesson_state_cell(row),
-        "media": _describe_lesson_media_type(row),
+    context |= build_player_context(lesson, desk=True) | {
+        "turn": hint,
+        "status": _build_lesson_state_cell(lesson),
+        "media": _describe_lesson_media_type(lesson),
     }
     if upload:
-        have = upload_parts.count_received_bytes(upload.uuid)
-        context["percent"] = 100 * upload.done // (upload.steps or 1) if upload.whole else 100 * have // upload.size
+        received_bytes = upload_parts.count_received_bytes(upload.uuid)
+        context["percent"] = (
+            100 * upload.done // (upload.steps or 1) if upload.whole else 100 * received_bytes // upload.size
+        )
+
     record = Record(
-        title=row.title,
+        title=lesson.title,
         number=number,
         url=request.path,
         parent=Link(TITLE, reverse("culture:lessons_desk")),
         template="culture/lesson_keep.html",
         facts="culture/lesson_facts.html",
-        context=lambda: context | {"history": build_register_timeline(row.thread, ENTRIES)},
+        context=lambda: context | {"history": build_register_timeline(lesson.thread, ENTRIES)},
     )
     links = [Link(_("打印大字讲义"), reverse("culture:lesson_file", args=[number, "print"]), "printer")]
-    if row.state == State.PUBLISHED:
+    if lesson.state == State.PUBLISHED:
         links.append(Link(_("预览公开页面"), reverse("culture:lesson", args=[number]), "eye"))
-    return serve_record(request, record, offered, next_step=next_step, links=links)
+
+    return serve_record(request, record, lesson_actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=WRITE, get=False, post=True)
@@ -288,12 +299,14 @@ def upload_recording_chunk(request: Request, number: str) -> HttpResponse:
     form = lesson_forms.UploadChunkForm(request.POST, request.FILES)
     if not form.is_valid():
         return JsonResponse({"refused": _("文件上传失败，请重新选择。")}, status=422)
-    said = form.cleaned_data
-    data = file.chunks() if (file := said.pop("piece")) else ()
+
+    cleaned = form.cleaned_data
+    data = file.chunks() if (file := cleaned.pop("piece")) else ()
     try:
-        have = recording_uploads.receive_upload_chunk(
-            number=number, data=data, by=request.viewer, now=timezone.now(), **said
+        received_bytes = recording_uploads.receive_upload_chunk(
+            number=number, data=data, by=request.viewer, now=timezone.now(), **cleaned
         )
     except Refusal as refusal:
         return JsonResponse({"refused": str(refusal)}, status=422)
-    return JsonResponse({"have": have})
+
+    return JsonResponse({"have": received_bytes})

@@ -52,8 +52,11 @@ class SignUpTarget:
 
     def list_members(self) -> list[SignUpListMember]:
         """Return every sign-up on the list, including cancelled ones."""
-        rows = self._select_sign_ups().select_related("person")
-        return [SignUpListMember(row.person, row.who, row.line_key, row.state in ACTIVE) for row in rows]
+        listed_sign_ups = self._select_sign_ups().select_related("person")
+        return [
+            SignUpListMember(sign_up.person, sign_up.who, sign_up.line_key, sign_up.state in ACTIVE)
+            for sign_up in listed_sign_ups
+        ]
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:  # noqa: ARG002
         """Sign up the people on one pasted line; the preview has already asked about people of the same name."""
@@ -65,45 +68,46 @@ class SignUpTarget:
 
     def remove_party(self, line_key: str) -> None:
         """Cancel a pasted line's sign-ups and forget the line, so that it counts as new if pasted again."""
-        rows = self._select_sign_ups().filter(line_key=line_key)
-        for code in dict.fromkeys(rows.values_list("code", flat=True)):
+        listed_sign_ups = self._select_sign_ups().filter(line_key=line_key)
+        for code in dict.fromkeys(listed_sign_ups.values_list("code", flat=True)):
             sign_ups.cancel_sign_up(code=code, **self._build_action_arguments())
-        rows.update(line_key="", line_number=None, line_name="")
+        listed_sign_ups.update(line_key="", line_number=None, line_name="")
 
     def record_lines(self, lines: Mapping[str, SignUpLine]) -> None:
         """Store the number and name of each sign-up's line, by which the group will read the draw."""
-        rows = list(self._select_sign_ups().exclude(line_key="").select_related("person"))
+        listed_sign_ups = list(self._select_sign_ups().exclude(line_key="").select_related("person"))
         numbers_in_use = {line.number for line in lines.values()}
 
-        for party in group_sign_ups_into_parties(rows):
+        for party in group_sign_ups_into_parties(listed_sign_ups):
             line = lines.get(party[0].line_key)
-            is_erased = any(row.person is None and not row.name for row in party)
-            for row in party:
+            is_erased = any(sign_up.person is None and not sign_up.name for sign_up in party)
+            for sign_up in party:
                 if line:
                     written_name = choose_written_name(line.party, [member.who for member in party])
-                    row.line_number = line.number
-                    row.line_name = "" if is_erased else written_name[:LONGEST_LINE_NAME]
-                elif row.line_number in numbers_in_use:  # her line has vanished, and another has moved up
-                    row.line_number = None
+                    sign_up.line_number = line.number
+                    sign_up.line_name = "" if is_erased else written_name[:LONGEST_LINE_NAME]
+                elif sign_up.line_number in numbers_in_use:  # its line is gone, and another line now has that number
+                    sign_up.line_number = None
 
-        SignUp.objects.bulk_update(rows, ["line_number", "line_name"], batch_size=100)
+        SignUp.objects.bulk_update(listed_sign_ups, ["line_number", "line_name"], batch_size=100)
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def paste_sign_ups(request: Request, number: str, order: int | None = None) -> HttpResponse:
     """Import attendees from a pasted group-chat list (接龙), or with `order` the helpers of that occasion."""
-    row = activities.get_activity_or_404(number, request.viewer, timezone.now(), "run").row
-    occasion = row.occasions.filter(order=order).first() if order is not None else None
+    activity = activities.get_activity_or_404(number, request.viewer, timezone.now(), "run").row
+    occasion = activity.occasions.filter(order=order).first() if order is not None else None
     if order is not None and occasion is None:
         raise Http404
+
     subject = ActionSubject(
         title=_("第 %(n)s 场") % {"n": order} if occasion else _("报名名单"),
         url=reverse("culture:occasion", args=[number, order])
         if occasion
         else reverse("culture:sign_ups", args=[number]),
         number=number,
-        parent=Link(row.title, reverse("culture:keep", args=[number])),
+        parent=Link(activity.title, reverse("culture:keep", args=[number])),
     )
     note = _("按接龙顺序报名，姓名不公开。来宾可在之后与居民档案合并。")
-    target = SignUpTarget(row, occasion, request.viewer)
+    target = SignUpTarget(activity, occasion, request.viewer)
     return serve_signup_paste_page(request, subject, target, note=note, record_lines=target.record_lines)

@@ -54,22 +54,22 @@ STATES = {
 TITLE = _("报名名单")
 
 
-def _build_sign_up_state_cell(row: SignUp) -> Cell:
-    word, style = (_("志愿者"), DONE) if row.occasion_id and row.state == "in" else STATES[row.state]
-    return Cell(word, style=style, note=_("预留名额") if row.kept else "")
+def _build_sign_up_state_cell(sign_up: SignUp) -> Cell:
+    label, style = (_("志愿者"), DONE) if sign_up.occasion_id and sign_up.state == "in" else STATES[sign_up.state]
+    return Cell(label, style=style, note=_("预留名额") if sign_up.kept else "")
 
 
 def _find_party_by_code(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
-    row = desk.file.row
+    activity = desk.file.row
     code = parse_sign_up_code(typed)
-    found = sign_up_lists.find_sign_up_parties_for_viewer(row, desk.request.viewer, code) if code else []
-    return next((one for one in found if (one.head.code, one.head.activity_id) == (code, row.pk)), None)
+    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, desk.request.viewer, code) if code else []
+    return next((party for party in parties if (party.head.code, party.head.activity_id) == (code, activity.pk)), None)
 
 
 def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
     request = desk.request
     head = party.head
-    how: dict[str, Any] = {
+    arguments: dict[str, Any] = {
         "number": desk.file.row.number,
         "code": head.code,
         "by": request.viewer,
@@ -78,7 +78,7 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
     actions = {
         "accept": Action(
             _("确认递补"),
-            lambda _form: sign_ups.accept_offered_seat(**how),
+            lambda _form: sign_ups.accept_offered_seat(**arguments),
             forms.Form,
             offered=head.state == SignUp.State.OFFERED,
             note=_("请在本人答复参加后再确认。"),
@@ -86,15 +86,15 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
         ),
         "told": Action(
             _("已通知，待答复"),
-            lambda _form: waiting_list_offers.record_seat_offer_notified(**how),
+            lambda _form: waiting_list_offers.record_seat_offer_notified(**arguments),
             offered=head.state == SignUp.State.OFFERED and head.untold,
             note=_("请告知本人在下一个工作日下班前答复，最迟不晚于活动开始。逾期名额将顺延给下一位。"),
             icon="phone",
         ),
         "give_back": Action(
             _("退出报名"),
-            lambda form: sign_ups.cancel_sign_up(only=form.cleaned_data.get("only", ""), **how),
-            lambda *sent: CancelSignUpForm(*sent, party=party.active),
+            lambda form: sign_ups.cancel_sign_up(only=form.cleaned_data.get("only", ""), **arguments),
+            lambda *args: CancelSignUpForm(*args, party=party.active),
             offered=bool(party.active) and desk.file.open,
             note=_("空出的名额将按候补顺序递补。此操作不可撤销。"),
             intro="culture/withdraw_intro.html",
@@ -104,12 +104,13 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
     parent = Link(TITLE, desk.build_page_url("sign_ups"))
     if head.occasion:
         parent = Link(desk.file.row.title, desk.build_page_url("occasion", head.occasion.order))
-    members = [(one, _build_sign_up_state_cell(one)) for one in party.shown]
+
+    members = [(sign_up, _build_sign_up_state_cell(sign_up)) for sign_up in party.shown]
     party_context = {
         "head": head,
         "status": _build_sign_up_state_cell(head),
         "members": members,
-        "active_names": [one.who for one in party.shown if one in party.active],
+        "active_names": [sign_up.who for sign_up in party.shown if sign_up in party.active],
     }
     record = Record(
         title=_("报名号 %(code)s") % {"code": head.code},
@@ -132,34 +133,40 @@ def _build_sign_up_export(viewer: Viewer) -> Export | None:
     return Export(build_export_disclosure) if viewer.grants else None
 
 
-def _build_sign_up_columns(desk: ActivityDesk, own: Column) -> list[Column]:
+def _build_sign_up_columns(desk: ActivityDesk, own_column: Column) -> list[Column]:
     """Build the columns shared by the attendee and helper lists, plus `own`: the lottery rank or the shift."""
     viewer = desk.request.viewer
     url = desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else ""
 
     def build_name_cell(one: SignUp) -> Cell:
-        guest = one.person and one.person.guest and not one.unchecked
-        marks = ((not one.first, _("同行")), (guest, pgettext_lazy("one person", "来宾")), (one.unchecked, _("未核对")))
-        return Cell(one.who, f"{url}?code={one.code}", tags=tuple((word, "") for holds, word in marks if holds))
+        is_guest = one.person and one.person.guest and not one.unchecked
+        tag_conditions = (
+            (not one.first, _("同行")),
+            (is_guest, pgettext_lazy("one person", "来宾")),
+            (one.unchecked, _("未核对")),
+        )
+        return Cell(
+            one.who, f"{url}?code={one.code}", tags=tuple((label, "") for applies, label in tag_conditions if applies)
+        )
 
     columns = [
         Column(_("姓名"), build_name_cell),
         Column(_("报名号"), "code", sort="code"),
         Column(_("状态"), _build_sign_up_state_cell, sort="state"),
-        own,
+        own_column,
         Column(_("报名时间"), "signed_at", sort="signed_at"),
     ]
     if viewer.can_somewhere("people.edit"):
-        columns.append(Column(_("电话"), lambda one: build_call_cell(one.person, viewer), exported=False))
+        columns.append(Column(_("电话"), lambda sign_up: build_call_cell(sign_up.person, viewer), exported=False))
         columns += build_contact_columns(desk.file.row, viewer, desk.file.now)
-        columns.append(Column(_("核对情况"), lambda one: _("未核对") if one.unchecked else "", shown=False))
+        columns.append(Column(_("核对情况"), lambda sign_up: _("未核对") if sign_up.unchecked else "", shown=False))
     return columns
 
 
 def _build_sign_up_filters() -> list[SearchFilter | ChoiceFilter]:
     return [
         SearchFilter(_("姓名或报名号"), ["person__name", "name", "code"]),
-        ChoiceFilter("state", _("状态"), [(name, word) for name, (word, _style) in STATES.items()]),
+        ChoiceFilter("state", _("状态"), [(name, label) for name, (label, _style) in STATES.items()]),
     ]
 
 
@@ -168,11 +175,11 @@ def list_activity_helpers(request: Request, number: str) -> HttpResponse:
     """List who took which shift of an activity, in order of time."""
     viewer = request.viewer
     desk = ActivityDesk(request, activities.get_activity_or_404(number, viewer, timezone.now(), "run"))
-    rows = gate.filter_visible(desk.file.row.sign_ups.exclude(occasion=None), viewer, "list")
+    helpers = gate.filter_visible(desk.file.row.sign_ups.exclude(occasion=None), viewer, "list")
     listing = Listing(
         title=_("志愿者名单"),
         parent=desk.parent,
-        rows=rows.select_related("person__place", "occasion").order_by("occasion__starts_at", "pk"),
+        rows=helpers.select_related("person__place", "occasion").order_by("occasion__starts_at", "pk"),
         columns=_build_sign_up_columns(desk, Column(_("场次"), "occasion__starts_at", sort="occasion__starts_at")),
         filters=_build_sign_up_filters(),
         export=_build_sign_up_export(viewer),
@@ -186,31 +193,34 @@ def list_activity_helpers(request: Request, number: str) -> HttpResponse:
 def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     """List an activity's sign-ups in lottery order; `?code=` opens the people who share one sign-up code."""
     viewer = request.viewer
-    file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
-    desk = ActivityDesk(request, file)
-    row = file.row
+    details = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
+    desk = ActivityDesk(request, details)
+    activity = details.row
     if "code" in request.GET:
         party = _find_party_by_code(desk, request.GET["code"])
         if party is None:
             raise Http404
         return _serve_party_sign_up_page(desk, party)
-    come = desk.build_action(
+
+    sign_up_action = desk.build_action(
         _("登记报名"),
         CounterSignUpForm,
         sign_ups.sign_up_party,
         then=lambda code: desk.build_page_url("sign_ups", do="come", last=code),
-        offered=row.traits.signs_up and file.open,
+        offered=activity.traits.signs_up and details.open,
         note=_("只公开报名号，不公开姓名。"),
         intro="culture/come_intro.html",
         icon="plus",
     )
-    rows = gate.filter_visible(row.sign_ups.filter(occasion=None), viewer, "list").select_related("person__place")
+    attendees = gate.filter_visible(activity.sign_ups.filter(occasion=None), viewer, "list").select_related(
+        "person__place"
+    )
     listing = Listing(
         title=TITLE,
         subtitle=_("报名 %(all)s 人，录取 %(placed)s 人，候补 %(waiting)s 人。")
-        % sign_up_lists.compute_sign_up_totals(row)._asdict(),
+        % sign_up_lists.compute_sign_up_totals(activity)._asdict(),
         parent=desk.parent,
-        rows=rows.order_by(F("rank").asc(nulls_last=True), "pk"),
+        rows=attendees.order_by(F("rank").asc(nulls_last=True), "pk"),
         columns=_build_sign_up_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),
         views=[
             ListTab(_("全部")),
@@ -218,9 +228,9 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         ],
         filters=_build_sign_up_filters(),
         export=_build_sign_up_export(viewer),
-        actions={"come": come},
+        actions={"come": sign_up_action},
         primary="come",
-        links=[*(desk.list_paste_links() if come.offered else []), *desk.list_sign_up_check_links()],
+        links=[*(desk.list_paste_links() if sign_up_action.offered else []), *desk.list_sign_up_check_links()],
         layout=choose_base_template(request.viewer),
     )
     context = desk.build_context("sign_ups") | {"last": _find_party_by_code(desk, request.GET.get("last", ""))}

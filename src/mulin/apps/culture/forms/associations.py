@@ -37,16 +37,18 @@ def split_names(typed: str) -> list[str]:
 def resolve_typed_people(typed: str, viewer: Viewer) -> list[Person]:
     """Return the residents named in typed text; one refusal lists all names that cannot be resolved."""
     names = split_names(typed)
-    found = []
-    unknown = []
+    people = []
+    problems = []
+
     require(len(names) <= MOST_NAMES, _("每次最多 %(n)s 人。") % {"n": MOST_NAMES})
     for name in names:
         try:
-            found.append(get_person_by_typed_text(name, viewer))
+            people.append(get_person_by_typed_text(name, viewer))
         except Refusal as refusal:
-            unknown.append(str(refusal))
-    require(not unknown, " ".join(unknown))
-    return found
+            problems.append(str(refusal))
+
+    require(not problems, " ".join(problems))
+    return people
 
 
 class AssociationProfileForm(forms.Form):
@@ -122,11 +124,11 @@ class RemoveMemberForm(forms.Form):
 
     def __init__(self, *args: Any, members: list[Person], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.members = {str(one.uuid): one for one in members}
-        names = Counter(one.name for one in members)
+        self.members = {str(member.uuid): member for member in members}
+        name_counts = Counter(member.name for member in members)
         choices = [
-            (key, f"{one.name} {one.birth_year or ''}" if names[one.name] > 1 else one.name)
-            for key, one in self.members.items()
+            (member_uuid, f"{member.name} {member.birth_year or ''}" if name_counts[member.name] > 1 else member.name)
+            for member_uuid, member in self.members.items()
         ]
         self.fields["member"].choices = [("", _("请选择")), *choices]  # type: ignore[attr-defined]
 
@@ -157,10 +159,13 @@ class FilingForm(forms.Form):
         self.terms = terms = queries.get_filing_requirements(
             step, day if isinstance(day, date) else timezone.localdate(), rules
         )
-        offered = queries.get_filing_requirements(step, timezone.localdate(), rules).papers if self.is_bound else ()
-        papers = dict.fromkeys([*terms.papers, *offered])
-        self.fields["papers"].choices = [(one, translate_stored_text(one)) for one in papers]  # type: ignore[attr-defined]
+        offered_papers = (
+            queries.get_filing_requirements(step, timezone.localdate(), rules).papers if self.is_bound else ()
+        )
+        papers = dict.fromkeys([*terms.papers, *offered_papers])
+        self.fields["papers"].choices = [(paper, translate_stored_text(paper)) for paper in papers]  # type: ignore[attr-defined]
         self.fields["papers"].required = bool(terms.papers)
+
         if not terms.fen:
             del self.fields["fen"]
         if step != associations.REGISTERED:
@@ -180,9 +185,9 @@ class FilingRequirementsForm(forms.Form):
 
     def to_filing_requirements(self) -> associations.FilingRequirements:
         """Return the cleaned data as filing requirements."""
-        said = self.cleaned_data
-        papers = tuple(dict.fromkeys(" ".join(line.split()) for line in said["papers"].splitlines() if line.strip()))
+        cleaned = self.cleaned_data
+        papers = tuple(dict.fromkeys(" ".join(line.split()) for line in cleaned["papers"].splitlines() if line.strip()))
         require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 项。") % {"n": MOST_PAPERS})
         return associations.FilingRequirements(
-            said["starts_on"], said["members"], said["fen"] or 0, papers, said["source"]
+            cleaned["starts_on"], cleaned["members"], cleaned["fen"] or 0, papers, cleaned["source"]
         )

@@ -42,9 +42,9 @@ class CardlessForm(ActivityActionForm):
 
     def clean_name(self) -> str:
         """Validate the name and show a refusal as an error of this field."""
-        with catch_refusal() as tried:
+        with catch_refusal() as attempt:
             return clean_place_name(self.cleaned_data["name"], LONGEST_NAME)
-        raise forms.ValidationError(tried.why)
+        raise forms.ValidationError(attempt.why)
 
 
 class CardlessHelpForm(CardlessForm, ShiftSignUpForm):
@@ -61,10 +61,10 @@ class CardlessHelpForm(CardlessForm, ShiftSignUpForm):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data with the activity number and occasion of the chosen shift."""
-        data = dict(self.cleaned_data)
-        shift = data.pop("shift")
+        arguments = dict(self.cleaned_data)
+        shift = arguments.pop("shift")
         slot = next(slot for slot in self.file.slots if str(slot.row.uuid) == shift)
-        return data | {"number": slot.activity.number, "order": slot.row.order}
+        return arguments | {"number": slot.activity.number, "order": slot.row.order}
 
 
 class ReceiptForm(forms.Form):
@@ -88,8 +88,10 @@ def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[st
             _("居民：%(who)s")
             % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
         )
+
     if not proposal.row.is_resident:
         yield "guest", _("来宾（无居民档案）")
+
     yield "decline", _("不予报名")
 
 
@@ -109,29 +111,31 @@ class CheckSignUpsForm(forms.Form):
     def __init__(self, *args: Any, proposals: Sequence[ResidentMatch], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.proposals = proposals
-        for one in proposals:
-            self.fields[f"who{one.row.code}"] = forms.ChoiceField(
+        for proposal in proposals:
+            self.fields[f"who{proposal.row.code}"] = forms.ChoiceField(
                 label=_("登记为"),
-                choices=list(_list_sign_up_identity_choices(one)),
-                initial=str(one.clear.uuid) if one.clear else "",
+                choices=list(_list_sign_up_identity_choices(proposal)),
+                initial=str(proposal.clear.uuid) if proposal.clear else "",
                 required=False,
             )
 
     def list_rows(self) -> list[tuple[ResidentMatch, forms.BoundField]]:
         """Return each sign-up with its field."""
-        return [(one, self[f"who{one.row.code}"]) for one in self.proposals]
+        return [(proposal, self[f"who{proposal.row.code}"]) for proposal in self.proposals]
 
     def count_questions(self) -> int:
         """Return how many sign-ups have no preselected answer."""
-        return sum(not one.clear for one in self.proposals)
+        return sum(not proposal.clear for proposal in self.proposals)
 
     def read_answers(self) -> dict[UUID, CheckDecision]:
         """Return the decision for each sign-up, skipping any made after the page was opened."""
         answers: dict[UUID, CheckDecision] = {}
-        rest = self.cleaned_data["rest"]
-        for one, field in self.list_rows():
-            chosen = self.cleaned_data[field.name] or ("" if rest == "guest" and one.candidates else rest)
-            if chosen and field.name in self.data:
-                people: dict[str, CheckDecision] = {str(person.uuid): person for person in one.candidates}
-                answers[one.row.uuid] = people.get(chosen) or cast("CheckDecision", chosen)
+        default_answer = self.cleaned_data["rest"]
+        for proposal, field in self.list_rows():
+            answer = self.cleaned_data[field.name] or (
+                "" if default_answer == "guest" and proposal.candidates else default_answer
+            )
+            if answer and field.name in self.data:
+                people: dict[str, CheckDecision] = {str(person.uuid): person for person in proposal.candidates}
+                answers[proposal.row.uuid] = people.get(answer) or cast("CheckDecision", answer)
         return answers

@@ -51,12 +51,12 @@ class _RoomChoiceForm(forms.Form):
     def set_room_choices(self, rooms: Sequence[Facility], home: str, nowhere: object = _("其他地点")) -> None:
         """Set the room choices, each labelled with its number of seats."""
         self.rooms = {str(room.uuid): room for room in sorted(rooms, key=lambda room: room.place_path != home)}
-        seats = _("%(room)s（%(n)s 座）")
-        named = [
-            (key, seats % {"room": room.title, "n": room.capacity} if room.capacity else room.title)
-            for key, room in self.rooms.items()
+        template = _("%(room)s（%(n)s 座）")
+        room_choices = [
+            (room_uuid, template % {"room": room.title, "n": room.capacity} if room.capacity else room.title)
+            for room_uuid, room in self.rooms.items()
         ]
-        self.fields["room"].choices = [("", nowhere), *named]  # type: ignore[attr-defined]
+        self.fields["room"].choices = [("", nowhere), *room_choices]  # type: ignore[attr-defined]
 
 
 class _ScheduleForm(_RoomChoiceForm):
@@ -73,15 +73,15 @@ class _ScheduleForm(_RoomChoiceForm):
 
     def list_planned_occasions(self) -> list[OccasionPlan]:
         """Return one planned activity date (occasion) for each week."""
-        data = self.cleaned_data
-        days = [data["day"] + timedelta(weeks=week) for week in range(data.get("weeks") or 1)]
+        cleaned = self.cleaned_data
+        days = [cleaned["day"] + timedelta(weeks=week) for week in range(cleaned.get("weeks") or 1)]
         return [
             OccasionPlan(
-                datetime.combine(day, data["starts"], ZONE),
-                datetime.combine(day, data["ends"], ZONE),
-                self.rooms.get(data["room"]),
-                data["spot"],
-                data["helpers"] or 0,
+                datetime.combine(day, cleaned["starts"], ZONE),
+                datetime.combine(day, cleaned["ends"], ZONE),
+                self.rooms.get(cleaned["room"]),
+                cleaned["spot"],
+                cleaned["helpers"] or 0,
             )
             for day in days
         ]
@@ -149,32 +149,38 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         self.viewer = viewer
         self.parent = parent
         self.works = viewer.can_somewhere(RUN_PERMISSION)
-        near = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(
+        may_organise = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(
             viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING
         )
         if parent:  # any group may have a stall
-            near |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
-        self.groups = {str(row.uuid): row for row in Group.objects.filter(near, ended_on=None).order_by("kind", "pk")}
-        homes = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
-        self.homes = {row.path: row for row in homes}
-        own = [(path, row.title) for path, row in self.homes.items() if viewer.can(RUN_PERMISSION, path)]
-        groups: list[tuple[str, Any]] = [(key, row.title) for key, row in self.groups.items()]
+            may_organise |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
+
+        self.groups = {
+            str(group.uuid): group for group in Group.objects.filter(may_organise, ended_on=None).order_by("kind", "pk")
+        }
+        places = Place.objects.filter(kind__in=(PlaceKind.STREET, *COMMUNITIES)).order_by("path")
+        self.homes = {place.path: place for place in places}
+        place_choices = [(path, place.title) for path, place in self.homes.items() if viewer.can(RUN_PERMISSION, path)]
+        group_choices: list[tuple[str, Any]] = [(group_uuid, group.title) for group_uuid, group in self.groups.items()]
+
         fields: dict[str, Any] = self.fields
         fields["kind"].choices = [
             one for one in kinds.list_activity_kind_choices() if not (parent and kinds.KINDS[one[0]].whole)
         ]
-        if own and is_community_alone():
-            own = own[-1:]  # the community comes after the top of the tree
+        if place_choices and is_community_alone():
+            place_choices = place_choices[-1:]  # the last entry is the community; the street comes first
             fields["place"].widget = forms.HiddenInput()
-            fields["place"].initial = own[0][0]
-        fields["place"].choices = own
+            fields["place"].initial = place_choices[0][0]
+
+        fields["place"].choices = place_choices
         fields["group"].required = not (self.works or parent)
-        fields["group"].choices = groups if fields["group"].required else [("", _("社区主办")), *groups]
+        fields["group"].choices = group_choices if fields["group"].required else [("", _("社区主办")), *group_choices]
         if parent:
             del fields["then_post"]
-        if parent or not own:
+        if parent or not place_choices:
             del fields["place"]
-        home = parent.place_path if parent else own[0][0] if own else ""
+
+        home = parent.place_path if parent else place_choices[0][0] if place_choices else ""
         self.set_room_choices(list(bookings.list_bookable_rooms(today)), home)
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
@@ -183,19 +189,19 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 
     def arguments(self) -> dict[str, Any]:
         """Return the keyword arguments for announcing the activity."""
-        data = self.cleaned_data
+        cleaned = self.cleaned_data
         group = self.groups.get(self.cleaned_data["group"])
-        path = self.parent.place_path if self.parent else data.get("place")
+        path = self.parent.place_path if self.parent else cleaned.get("place")
         return {
-            "kind": data["kind"],
+            "kind": cleaned["kind"],
             "words": self.to_activity_description(),
             "place": self.homes[path or get_community_path(group.place_path if group else "")],
             "when": self.list_planned_occasions(),
             "group": group,
             "leader": NameResolver(self.viewer, self.parent, runs=True).resolve_leader(self, "leader"),
             "parent": self.parent,
-            "seats": PlaceSettings(data["places"], data["kept"] or 0, data["closes_at"], data["sentence"]),
-            "key": data["key"],
+            "seats": PlaceSettings(cleaned["places"], cleaned["kept"] or 0, cleaned["closes_at"], cleaned["sentence"]),
+            "key": cleaned["key"],
         }
 
 
@@ -204,14 +210,14 @@ class EditActivityForm(ActivityActionForm, _DescriptionForm):
 
     def adapt_fields(self) -> None:
         """Prefill the activity's current description and leader."""
-        row = self.file.row
-        self.initial.update({name: getattr(row, name) for name in self.WORDS})
-        self.initial["leader"] = row.leader.name if row.leader else ""
+        activity = self.file.row
+        self.initial.update({name: getattr(activity, name) for name in self.WORDS})
+        self.initial["leader"] = activity.leader.name if activity.leader else ""
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the new description and leader; an unchanged name keeps the current leader."""
-        same = self.cleaned_data["leader"] == self.initial["leader"]
-        leader = self.file.row.leader if same else self.names.resolve_leader(self, "leader")
+        is_unchanged = self.cleaned_data["leader"] == self.initial["leader"]
+        leader = self.file.row.leader if is_unchanged else self.names.resolve_leader(self, "leader")
         return {"words": self.to_activity_description(), "leader": leader, "key": self.cleaned_data["key"]}
 
 
@@ -254,12 +260,12 @@ class MoveOccasionForm(AddOccasionsForm):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the occasion's number, its new time and place, and the reason."""
-        data = self.cleaned_data
+        cleaned = self.cleaned_data
         return {
             "order": self.occasion and self.occasion.order,
             "to": self.list_planned_occasions()[0],
-            "why": data["why"],
-            "key": data["key"],
+            "why": cleaned["why"],
+            "key": cleaned["key"],
         }
 
 
@@ -286,6 +292,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         """Offer the days that still have an occasion that can be changed."""
         self.order_fields(["day", "how", "to", "room", "why"])
         self.set_room_choices(self.file.rooms, self.file.row.place_path, _("场地不变"))
+
         days = dict.fromkeys(
             to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
         )
@@ -296,13 +303,13 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""
-        data = self.cleaned_data
+        cleaned = self.cleaned_data
         room = self.rooms.get(self.cleaned_data["room"])
-        moved = bool(data["to"] or room)
-        require(moved or data["how"] == "cancel", _("请填写新日期或选择其他场地。"))
-        require(not moved or data["how"] == "move", _("已选择取消，请勿填写新日期和场地。"))
-        day = None if data["day"] == self.ALL else date.fromisoformat(data["day"])
-        return {"day": day, "to": data["to"], "room": room, "why": data["why"], "key": data["key"]}
+        is_move = bool(cleaned["to"] or room)
+        require(is_move or cleaned["how"] == "cancel", _("请填写新日期或选择其他场地。"))
+        require(not is_move or cleaned["how"] == "move", _("已选择取消，请勿填写新日期和场地。"))
+        day = None if cleaned["day"] == self.ALL else date.fromisoformat(cleaned["day"])
+        return {"day": day, "to": cleaned["to"], "room": room, "why": cleaned["why"], "key": cleaned["key"]}
 
 
 class PlaceCountsForm(ActivityActionForm):
@@ -357,8 +364,8 @@ class ReverseMoneyForm(ActivityActionForm, money_forms.MoneyReversalForm):
     """The form for reversing one of the activity's own lines of money."""
 
     def __init__(self, *args: Any, file: ActivityDetails, **kwargs: Any) -> None:
-        own = [row for row in file.money if row.thread_id == file.row.thread_id]
-        super().__init__(*args, file=file, rows=own, **kwargs)
+        own_lines = [line for line in file.money if line.thread_id == file.row.thread_id]
+        super().__init__(*args, file=file, rows=own_lines, **kwargs)
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the line to reverse, the reason and the form token."""

@@ -59,10 +59,11 @@ class _ParticipantForm(ActivityActionForm):
     def resolve_participant(self) -> Person | GuestDetails | str:
         """Return the person who signs up: the one named, or else the viewer."""
         if self.cleaned_data.get("who"):
-            who = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
-            hers = isinstance(who, Person) and self.viewer.can(RUN_PERMISSION, who.place_path)
-            require(hers or self.runs, _("该人员不是本社区居民，请由主办社区代为报名。"))
-            return who
+            participant = self.names.resolve_field(self, "who", self.cleaned_data["phone"])
+            is_in_scope = isinstance(participant, Person) and self.viewer.can(RUN_PERMISSION, participant.place_path)
+            require(is_in_scope or self.runs, _("该人员不是本社区居民，请由主办社区代为报名。"))
+            return participant
+
         if not self.viewer.person:
             raise Http404
         return Person.objects.get(uuid=self.viewer.person)
@@ -97,10 +98,10 @@ class SignUpForm(_ParticipantForm):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the party, beginning with the person who signs up, and the chosen options."""
-        data = self.cleaned_data
-        party = [self.resolve_participant(), *self.names.resolve_names(data["others"], strangers=False)]
+        cleaned = self.cleaned_data
+        party = [self.resolve_participant(), *self.names.resolve_names(cleaned["others"], strangers=False)]
         return {"party": party} | {
-            name: data[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in data
+            name: cleaned[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in cleaned
         }
 
 
@@ -120,7 +121,7 @@ class CancelSignUpForm(forms.Form):
 
     def __init__(self, *args: Any, party: Sequence[SignUp], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        choices = [("", _("全部")), *((str(one.uuid), one.who) for one in party)]
+        choices = [("", _("全部")), *((str(sign_up.uuid), sign_up.who) for sign_up in party)]
         self.fields["only"].choices = choices  # type: ignore[attr-defined]
 
 
@@ -151,34 +152,40 @@ class ShiftSignUpForm(_ParticipantForm):
             self.fields["signed_on"].required = self.occasion.ends_at <= self.file.now
         else:
             del self.fields["signed_on"]
+
         if self.occasion:
             del self.fields["shift"]
             return
-        sent = self.data.get("shift")
-        shown = self.file.gaps[:MAX_SHIFTS_SHOWN]
-        shown += [slot for slot in self.file.slots if sent and str(slot.row.uuid) == sent and slot not in shown]
+
+        posted_shift = self.data.get("shift")
+        shown_slots = self.file.gaps[:MAX_SHIFTS_SHOWN]
+        shown_slots += [
+            slot
+            for slot in self.file.slots
+            if posted_shift and str(slot.row.uuid) == posted_shift and slot not in shown_slots
+        ]
         gap = _("还缺 %(n)s 人")
         days = [
             (
                 formatting.format_day_with_weekday(day),
                 [(str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap % {'n': slot.gap}}") for slot in some],
             )
-            for day, some in group_programme_by_day(shown)
+            for day, some in group_programme_by_day(shown_slots)
         ]
         self.set_choices("shift", days)
-        if len(shown) == 1:
-            self.initial["shift"] = str(shown[0].row.uuid)
+        if len(shown_slots) == 1:
+            self.initial["shift"] = str(shown_slots[0].row.uuid)
 
     def _format_shift_label(self, slot: ProgrammeSlot) -> str:
         return slot.row.hours if slot.activity is self.file.row else f"{slot.row.hours} {slot.activity.title}"
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the helper and the shift; a sub-activity's shift is booked under that sub-activity's number."""
-        said = {"people": [self.resolve_participant()], "key": self.cleaned_data["key"]}
+        arguments = {"people": [self.resolve_participant()], "key": self.cleaned_data["key"]}
         if self.occasion:
-            return said | {"order": self.occasion.order, "signed_on": self.cleaned_data.get("signed_on")}
+            return arguments | {"order": self.occasion.order, "signed_on": self.cleaned_data.get("signed_on")}
         slot = next(slot for slot in self.file.slots if str(slot.row.uuid) == self.cleaned_data["shift"])
-        return said | {"number": slot.activity.number, "order": slot.row.order}
+        return arguments | {"number": slot.activity.number, "order": slot.row.order}
 
 
 class AttendanceForm(ActivityActionForm):
@@ -197,21 +204,23 @@ class AttendanceForm(ActivityActionForm):
     def adapt_fields(self) -> None:
         """Prefill the recorded attendance and remove the fields that do not apply."""
         assert self.occasion is not None  # noqa: S101 - a roll is of one occasion
-        row = self.file.row
+        activity = self.file.row
         self.initial["guests"] = self.occasion.guests or None
-        # On the field, so that a roll that was refused without being merged keeps its old version.
+        # Set on the field, so that a refused form that is shown again keeps the version it was based on.
         self.fields["based_on"].initial = attendance.get_attendance_version(self.occasion)
+
         if (
-            row.leader
-            and row.traits.earns
+            activity.leader
+            and activity.traits.earns
             and self.occasion.helpers_wanted
-            and str(row.leader.uuid) != self.viewer.person
+            and str(activity.leader.uuid) != self.viewer.person
         ):
             self.fields["signed"].label = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场") % {
-                "name": row.leader.name
+                "name": activity.leader.name
             }
         else:
             del self.fields["signed"]
+
         if self.occasion.rolled_at or not self.lines:
             del self.fields["rest"]
 
@@ -240,23 +249,27 @@ class AttendanceForm(ActivityActionForm):
 
         An absence costs lottery tickets, so it is never assumed.
         """
-        data = self.cleaned_data
-        there = {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
-        marked = [(line, mark) for line, _field, mark in self.list_rows()]
-        unmarked = [line.name for line, mark in marked if line.sign_up and not mark and "" not in there]
-        require(not unmarked, _("以下人员尚未标记：%(names)s。") % {"names": _("、").join(unmarked[:10])})
-        came: list[Attendee] = [line.who for line, mark in marked if mark in there]
-        listed = {build_name_key(line.name) for line in self.lines}
-        for typed in self.names.resolve_names(data["others"], strangers=True):
+        cleaned = self.cleaned_data
+        present_marks = {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
+        marked_lines = [(line, mark) for line, _field, mark in self.list_rows()]
+        unmarked_names = [
+            line.name for line, mark in marked_lines if line.sign_up and not mark and "" not in present_marks
+        ]
+        require(not unmarked_names, _("以下人员尚未标记：%(names)s。") % {"names": _("、").join(unmarked_names[:10])})
+
+        came: list[Attendee] = [line.who for line, mark in marked_lines if mark in present_marks]
+        listed_names = {build_name_key(line.name) for line in self.lines}
+        for typed in self.names.resolve_names(cleaned["others"], strangers=True):
             who = (
                 typed.name if isinstance(typed, GuestDetails) and not typed.phone else typed
             )  # nobody to tell, so no record
-            twice = isinstance(who, str) and build_name_key(who) in listed
+            twice = isinstance(who, str) and build_name_key(who) in listed_names
             require(not twice, _("点名册中已有%(name)s。如为同名的另一人，请计入未留名的人数。") % {"name": who})
             came.append(who)
+
         return {
             "order": self.occasion.order if self.occasion else 0,
             "came": came,
-            "excused": [line.sign_up for line, mark in marked if line.sign_up and mark == attendance.EXCUSED],
-            "guests": data["guests"] or 0,
-        } | {name: data[name] for name in ("signed", "based_on", "key") if name in data}
+            "excused": [line.sign_up for line, mark in marked_lines if line.sign_up and mark == attendance.EXCUSED],
+            "guests": cleaned["guests"] or 0,
+        } | {name: cleaned[name] for name in ("signed", "based_on", "key") if name in cleaned}

@@ -31,17 +31,18 @@ BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]
 MOST_NAMES = 200
 
 
-def build_textarea_field(label: Any, most: int, rows: int = 2, **more: Any) -> forms.CharField:
+def build_textarea_field(label: Any, most: int, rows: int = 2, **options: Any) -> forms.CharField:
     """Build a multi-line text field, optional by default."""
-    more.setdefault("required", False)
-    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **more)
+    options.setdefault("required", False)
+    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
 class NameResolver:
     """A resolver of typed names to residents or guests, limited to the people the viewer may find.
 
-    A worker searches the residents of her place. With a neighbour card there is no search: whoever `runs` the activity
-    finds those on its lists and in its group, or takes a card's number; anybody else finds her own household.
+    A worker searches the residents of the worker's places. With a neighbour card there is no search: whoever `runs`
+    the activity finds those on its lists and in its group, or types a card's number; anybody else finds only their
+    own household.
     """
 
     def __init__(self, viewer: Viewer, activity: Activity | None, *, runs: bool) -> None:
@@ -52,14 +53,17 @@ class NameResolver:
 
     @cached_property
     def _people_viewer_may_find(self) -> list[Person]:
-        found = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
-        if self.runs and (row := self.activity):
-            both = [one for one in (row, row.parent) if one]
+        is_findable = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
+        if self.runs and (activity := self.activity):
+            both = [one for one in (activity, activity.parent) if one]
             members = Membership.objects.filter(group__in=[one.group_id for one in both if one.group_id], ends_on=None)
-            found |= Q(pk__in=SignUp.objects.filter(activity=row).values("person")) | Q(pk__in=members.values("person"))
-            found |= Q(pk__in=Presence.objects.filter(occasion__activity=row).values("person"))
-            found |= Q(pk__in=[one.leader_id for one in both if one.leader_id])
-        return list(people.list_current_residents().filter(found).distinct())
+            is_findable |= Q(pk__in=SignUp.objects.filter(activity=activity).values("person")) | Q(
+                pk__in=members.values("person")
+            )
+            is_findable |= Q(pk__in=Presence.objects.filter(occasion__activity=activity).values("person"))
+            is_findable |= Q(pk__in=[one.leader_id for one in both if one.leader_id])
+
+        return list(people.list_current_residents().filter(is_findable).distinct())
 
     def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
         """Resolve a typed name to a resident or guest, or keep it if unknown people (`strangers`) are allowed.
@@ -68,26 +72,31 @@ class NameResolver:
         type a name that is not found here; the action looks it up.
         """
         name, phone = guests.split_name_and_phone(typed)
-        if (stranger := parse_unregistered_name(name)) is not None:
-            return GuestDetails(stranger, phone)
+        if (guest_name := parse_unregistered_name(name)) is not None:
+            return GuestDetails(guest_name, phone)
         if self.runs and (card := person_lookup.find_scanned_or_typed_card(typed)):
             return card.person
+
         if self.searches:
-            found, sure = person_lookup.find_people_by_typed_text(typed, self.viewer)
-            if sure:
-                return found[0] if len(found) == 1 else people.get_person_by_typed_name(typed, self.viewer)
+            matches, is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
+            if is_certain:
+                return matches[0] if len(matches) == 1 else people.get_person_by_typed_name(typed, self.viewer)
+
         if name and phone:
             return GuestDetails(name, phone)
-        near = [person for person in self._people_viewer_may_find if person.name_key == build_name_key(typed)]
-        require(len(near) < 2, _("有多位居民名叫%(name)s，请改填邻里卡卡号。") % {"name": typed[:60]})
-        if near:
-            return near[0]
+
+        namesakes = [person for person in self._people_viewer_may_find if person.name_key == build_name_key(typed)]
+        require(len(namesakes) < 2, _("有多位居民名叫%(name)s，请改填邻里卡卡号。") % {"name": typed[:60]})
+        if namesakes:
+            return namesakes[0]
+
         with_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
         if (any(sign.isdigit() for sign in typed) and not with_door) or (
             self.searches and (typed.isascii() or not strangers)
         ):
-            why = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
-            raise Refusal(why % {"text": typed[:60]})
+            message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
+            raise Refusal(message % {"text": typed[:60]})
+
         return typed
 
     def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
@@ -114,19 +123,21 @@ class NameResolver:
             known = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
             if not phone and len(found := gate.filter_visible(known, self.viewer, "search")[:2]) == 1:
                 return found[0]
-        bare = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
-        require(not NAME_SEPARATORS.search(bare), _("此处只能填写一人。"))
+
+        bare_name = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
+        require(not NAME_SEPARATORS.search(bare_name), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
-            return GuestDetails(parse_unregistered_name(bare) or bare.rstrip(" （("), phone)
+            return GuestDetails(parse_unregistered_name(bare_name) or bare_name.rstrip(" （("), phone)
+
         return self.resolve_name(typed, strangers=False)
 
     def resolve_leader(self, form: forms.Form, name: str) -> Person | GuestDetails | None:
         """Resolve a field to a resident or guest, refusing an unmatched name; return None if it is empty."""
-        found = self.resolve_field(form, name) if form.cleaned_data[name] else None
-        if isinstance(found, str):
-            why = _("未找到“%(text)s”的居民档案。请填写邻里卡卡号；外聘人员请在姓名后加电话。")
-            raise Refusal(why % {"text": found[:60]})
-        return found
+        leader = self.resolve_field(form, name) if form.cleaned_data[name] else None
+        if isinstance(leader, str):
+            message = _("未找到“%(text)s”的居民档案。请填写邻里卡卡号；外聘人员请在姓名后加电话。")
+            raise Refusal(message % {"text": leader[:60]})
+        return leader
 
 
 class ActivityActionForm(forms.Form):

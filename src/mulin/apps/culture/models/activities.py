@@ -42,10 +42,10 @@ class Activity(models.Model):
     )
     leader = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     parent = models.ForeignKey("self", on_delete=models.PROTECT, null=True, blank=True, related_name="parts")
-    needs = models.CharField(max_length=200, blank=True)
+    needs = models.CharField(max_length=200, blank=True)  # supplies needed
     rain_plan = models.CharField(max_length=200, blank=True)
-    hope = models.CharField(max_length=200, blank=True)
-    hoped = models.PositiveIntegerField(null=True, blank=True)
+    hope = models.CharField(max_length=200, blank=True)  # the activity's goal
+    hoped = models.PositiveIntegerField(null=True, blank=True)  # the expected attendance
     outcome = models.TextField(blank=True)
 
     stage = models.CharField(max_length=8, choices=Stage.choices, default=Stage.FITS)
@@ -56,7 +56,7 @@ class Activity(models.Model):
     closed_on = models.DateField(null=True, blank=True)
     drawn_for = models.PositiveIntegerField(default=0)
     day_code = models.CharField(max_length=20, blank=True)
-    posted_on = models.DateField(null=True, blank=True)
+    posted_on = models.DateField(null=True, blank=True)  # when the lottery result was put on the notice board
     look_at = models.DateTimeField(null=True, blank=True, db_index=True)
 
     def __str__(self) -> str:
@@ -90,9 +90,9 @@ class Occasion(models.Model):
     spot = models.CharField(max_length=60, blank=True)
     helpers_wanted = models.PositiveSmallIntegerField(default=0)
     cancelled = models.BooleanField(default=False)
-    why = models.CharField(max_length=120, blank=True)
+    why = models.CharField(max_length=120, blank=True)  # the reason for the last move or cancellation
     changed_at = models.DateTimeField()
-    rolled_at = models.DateTimeField(null=True, blank=True)
+    rolled_at = models.DateTimeField(null=True, blank=True)  # when attendance was recorded
     recorder = models.CharField(max_length=60, blank=True)
     came = models.PositiveIntegerField(default=0)
     guests = models.PositiveIntegerField(default=0)
@@ -153,20 +153,21 @@ class SignUp(models.Model):
     code = models.CharField(max_length=8)
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     name = models.CharField(max_length=120, blank=True)
-    first = models.BooleanField(default=True)  # who speaks for the party
+    first = models.BooleanField(default=True)  # this person speaks for the party
     state = models.CharField(max_length=8, choices=State.choices)
-    kept = models.BooleanField(default=False)
+    kept = models.BooleanField(default=False)  # has a reserved place
     slips = models.PositiveSmallIntegerField(default=0)
     rank = models.PositiveIntegerField(null=True, blank=True)
     lost = models.BooleanField(default=False)
     offer_until = models.DateTimeField(null=True, blank=True)
-    untold = models.BooleanField(default=False, db_default=False)  # her time to answer has not begun
+    # Not yet told of the offer, so the time to answer has not begun.
+    untold = models.BooleanField(default=False, db_default=False)
     excused = models.TextField(blank=True)
     line_key = models.CharField(
         max_length=32, blank=True, default=""
     )  # of the line of a pasted 接龙 that she came from
-    line_number = models.PositiveSmallIntegerField(null=True, blank=True)  # of that line, at the latest paste
-    line_name = models.CharField(max_length=60, blank=True, default="", db_default="")  # as she wrote it there
+    line_number = models.PositiveSmallIntegerField(null=True, blank=True)  # that line's number at the latest paste
+    line_name = models.CharField(max_length=60, blank=True, default="", db_default="")  # the name as written there
     door = models.CharField(max_length=60, blank=True, default="", db_default="")
     secret_mac = models.CharField(max_length=64, blank=True, default="", db_default="")
     unchecked = models.BooleanField(default=False, db_default=False)

@@ -47,8 +47,8 @@ class Association(models.Model):
     field = models.CharField(max_length=8, choices=Field.choices)
     state = models.CharField(max_length=10, choices=State.choices, default=State.IDEA)
     purpose = models.CharField(max_length=300)
-    meets = models.CharField(max_length=120, blank=True)
-    open_to = models.CharField(max_length=120, blank=True)
+    meets = models.CharField(max_length=120, blank=True)  # when and where it usually meets
+    open_to = models.CharField(max_length=120, blank=True)  # who may join
     applied_at = models.DateTimeField(null=True, blank=True)
     filed_on = models.DateField(null=True, blank=True)
     registered_on = models.DateField(null=True, blank=True)
@@ -91,8 +91,8 @@ class FilingRule(models.Model):
 
     step = models.CharField(max_length=10, choices=Step.choices)
     starts_on = models.DateField()
-    members = models.PositiveIntegerField()
-    fen = models.PositiveBigIntegerField()
+    members = models.PositiveIntegerField()  # the minimum number of members
+    fen = models.PositiveBigIntegerField()  # the minimum funds
     papers = models.TextField()
     source = models.CharField(max_length=200)
     set_by = models.CharField(max_length=60)

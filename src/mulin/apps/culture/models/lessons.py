@@ -50,7 +50,7 @@ class Lesson(models.Model):
     film = models.CharField(max_length=80, blank=True)
     sound = models.CharField(max_length=80, blank=True)
     state = models.CharField(max_length=10, choices=State.choices, default=State.DRAFT)
-    note = models.CharField(max_length=200, blank=True)
+    note = models.CharField(max_length=200, blank=True)  # the reviewer's request for changes
     problem = models.CharField(max_length=8, choices=Problem.choices, blank=True)
     writers = models.TextField(blank=True)
     shown = models.ManyToManyField("people.Person", related_name="+")
@@ -67,15 +67,15 @@ class Lesson(models.Model):
     @property
     def digest(self) -> str:
         """Return the SHA-256 of the lesson's whole content, as recorded in its publication entry."""
-        said = [self.title, self.teacher, self.text, self.captions, self.film, self.sound]
-        return hashlib.sha256(canon.to_canonical_json(said).encode()).hexdigest()
+        content = [self.title, self.teacher, self.text, self.captions, self.film, self.sound]
+        return hashlib.sha256(canon.to_canonical_json(content).encode()).hexdigest()
 
     @property
     def parts(self) -> list[tuple[bool, str]]:
         """Return each line of the text with whether it is a heading (marked with # or 【小标题】)."""
         lines = [line.strip() for line in self.text.splitlines()]
-        bare = [line.lstrip("#＃").removeprefix("【小标题】").strip() for line in lines]
-        return [(words != line, words) for line, words in zip(lines, bare, strict=True) if words]
+        unmarked_lines = [line.lstrip("#＃").removeprefix("【小标题】").strip() for line in lines]
+        return [(words != line, words) for line, words in zip(lines, unmarked_lines, strict=True) if words]
 
 
 class Upload(models.Model):

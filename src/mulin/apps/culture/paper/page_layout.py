@@ -37,37 +37,50 @@ class ActivityPrintContext:
             "english": is_english_active(),
         }
 
-    def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
+    def build_poster(self, kind: object, blocks: Sequence[Block], **overrides: Any) -> Poster:
         """Build a poster for the activity, in type as large as the page allows."""
-        row = self.file.row
-        sealed = find_latest_day_with_checksum()
-        usual = {"title": row.title, "link": self.link, "day_code": sealed.code if sealed else ""}
-        signed = row.group.title if row.group else ""
-        return Poster(kind=str(kind)[:24], blocks=blocks, number=row.number, signed=signed, **self.head, **usual | more)
+        activity = self.file.row
+        sealed_day = find_latest_day_with_checksum()
+        defaults = {"title": activity.title, "link": self.link, "day_code": sealed_day.code if sealed_day else ""}
+        signature = activity.group.title if activity.group else ""
+        return Poster(
+            kind=str(kind)[:24],
+            blocks=blocks,
+            number=activity.number,
+            signed=signature,
+            **self.head,
+            **defaults | overrides,
+        )
 
 
 def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     """Build the PDF block of times and places: a few lines if all dates are alike, else a table."""
-    on = [slot.row for slot in slots if not slot.row.cancelled]
-    alike = {
-        (formatting.format_time_range(row.starts_at, row.ends_at), row.where, to_local_date(row.starts_at).weekday())
-        for row in on
+    live_occasions = [slot.row for slot in slots if not slot.row.cancelled]
+    schedules = {
+        (
+            formatting.format_time_range(occasion.starts_at, occasion.ends_at),
+            occasion.where,
+            to_local_date(occasion.starts_at).weekday(),
+        )
+        for occasion in live_occasions
     }
-    if len(on) == 1:
-        when = formatting.format_day_and_hours(on[0].starts_at, on[0].ends_at)
-        return Facts([(_("时间"), when), (_("地点"), on[0].where)], large=True)
-    if len(alike) == 1 and len(on) == len(slots):
-        days = _("、").join(format_short_date(to_local_date(row.starts_at)) for row in on[:100])
-        first = _("%(when)s 起，共 %(n)s 次") % {
-            "when": formatting.format_day_and_hours(on[0].starts_at, on[0].ends_at),
-            "n": len(on),
+    if len(live_occasions) == 1:
+        when = formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at)
+        return Facts([(_("时间"), when), (_("地点"), live_occasions[0].where)], large=True)
+
+    if len(schedules) == 1 and len(live_occasions) == len(slots):
+        days = _("、").join(format_short_date(to_local_date(occasion.starts_at)) for occasion in live_occasions[:100])
+        summary = _("%(when)s 起，共 %(n)s 次") % {
+            "when": formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at),
+            "n": len(live_occasions),
         }
-        return Facts([(_("时间"), first), (_("地点"), on[0].where), (_("日期"), days)])
+        return Facts([(_("时间"), summary), (_("地点"), live_occasions[0].where), (_("日期"), days)])
+
     rows = [
         [
-            formatting.format_day_and_hours(row.starts_at, row.ends_at),
-            f"{_('已取消')} {row.why}" if row.cancelled else row.where,
+            formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at),
+            f"{_('已取消')} {occasion.why}" if occasion.cancelled else occasion.where,
         ]
-        for row, *_rest in slots
+        for occasion, *_rest in slots
     ]
     return Table([Column(_("时间"), 3), Column(_("地点"), 2)], rows)

@@ -17,31 +17,35 @@ from mulin.core.people.models import Proof
 from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poster, Record, Signing
 
 State = SignUp.State
-ROWS_PER_PAGE = 23  # lines of a roll
+ROWS_PER_PAGE = 23  # of an attendance sheet
 
 
 def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Poster:
     """Build a party's printed receipt, with the sign-up code in the largest type and what happens next."""
-    file = frame.file
+    details = frame.file
     head = party.head
-    row = file.row
-    stands = str(head.get_state_display())
-    own = [slot for slot in file.slots if slot.activity == row and head.occasion_id in (None, slot.row.pk)]
+    activity = details.row
+    status = str(head.get_state_display())
+    own_slots = [
+        slot for slot in details.slots if slot.activity == activity and head.occasion_id in (None, slot.row.pk)
+    ]
+
     note = _("如不能参加，请致电告知社区。")
     if head.occasion_id and head.state == State.IN:
-        stands = _("已报名志愿者")
-    elif head.state == State.ENTERED and row.closes_at:
+        status = _("已报名志愿者")
+    elif head.state == State.ENTERED and activity.closes_at:
         note = _("%(until)s 截止报名。如人数超出名额将抽签，请于次日早上到公告栏查看结果，社区也会通知您。")
-        note %= {"until": formatting.format_weekday_and_time(row.closes_at)}
+        note %= {"until": formatting.format_weekday_and_time(activity.closes_at)}
     elif head.state == State.OFFERED and head.offer_until:
         note = _("请在 %(until)s 前答复。") % {"until": formatting.format_weekday_and_time(head.offer_until)}
     elif head.state == State.WAITING:
         note = _("如有名额空出，社区会通知您。")
-    who = _("、").join(one.who for one in party.shown if one in party.active or not party.active)
+
+    names = _("、").join(sign_up.who for sign_up in party.shown if sign_up in party.active or not party.active)
     blocks: list[Block] = [
-        Facts([(_("活动名称"), row.title), (_("姓名"), who)]),
-        build_dates_block([slot for slot in own if slot.open] or own),
-        Framed(stands, note, "warm"),
+        Facts([(_("活动名称"), activity.title), (_("姓名"), names)]),
+        build_dates_block([slot for slot in own_slots if slot.open] or own_slots),
+        Framed(status, note, "warm"),
     ]
     title = _("报名号 %(code)s") % {"code": head.code}
     link = f"{frame.link}?code={head.code}"
@@ -50,24 +54,24 @@ def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Po
 
 def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> ListSheet:
     """Build an occasion's attendance sheet for ticking by hand, in the same order as the entry form."""
-    row = frame.file.row
-    lines = attendance.list_attendance_rows(row, occasion)
+    activity = frame.file.row
+    lines = attendance.list_attendance_rows(activity, occasion)
     rows = [
         [line.name, (_("志愿者") if line.sign_up.occasion_id else line.sign_up.code) if line.sign_up else "", *"□□□"]
         for line in lines
     ]
-    marks = [Column(title, 2, "center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
+    mark_columns = [Column(title, 2, "center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
     when = formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)
     return ListSheet(
-        title=_("点名册：%(title)s") % {"title": row.title},
+        title=_("点名册：%(title)s") % {"title": activity.title},
         intro=[
-            f"{when} · {occasion.where} · {row.number}",
+            f"{when} · {occasion.where} · {activity.number}",
             _("请为每人勾选一项。未报名的到场人员填在末尾空行。")
             + " "
             + _("名单号 %(code)s") % {"code": attendance.compute_attendance_checksum(lines)},
             _("老师或带队人签名：________________"),
         ],
-        columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *marks],
+        columns=[Column(_("姓名"), 5), Column(_("报名号"), 3), *mark_columns],
         rows=rows,
         blank_rows=max(ROWS_PER_PAGE - len(rows), 3),
         row_mm=9,
@@ -75,22 +79,23 @@ def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> L
     )
 
 
-def _list_planned_occasions(frame: ActivityPrintContext) -> list[ProgrammeSlot]:
-    return [slot for slot in (frame.file.coming or frame.file.slots) if not slot.row.cancelled]
+def _list_planned_occasions(print_context: ActivityPrintContext) -> list[ProgrammeSlot]:
+    return [slot for slot in (print_context.file.coming or print_context.file.slots) if not slot.row.cancelled]
 
 
 def list_rostered_helpers(frame: ActivityPrintContext) -> QuerySet[SignUp]:
     """Return the helpers' sign-ups that appear on an activity's duty roster."""
-    there = SignUp.objects.filter(occasion__in=[slot.row for slot in _list_planned_occasions(frame)], state=State.IN)
-    return there.select_related("person").order_by("pk")
+    helpers = SignUp.objects.filter(occasion__in=[slot.row for slot in _list_planned_occasions(frame)], state=State.IN)
+    return helpers.select_related("person").order_by("pk")
 
 
 def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
     """Build the duty roster of an activity: each item's time, place, equipment and helpers."""
-    file = frame.file
-    helpers: dict[int | None, list[str]] = {}
-    for one in list_rostered_helpers(frame):
-        helpers.setdefault(one.occasion_id, []).append(one.who)
+    details = frame.file
+    helper_names: dict[int | None, list[str]] = {}
+    for sign_up in list_rostered_helpers(frame):
+        helper_names.setdefault(sign_up.occasion_id, []).append(sign_up.who)
+
     rows = [
         [
             f"{format_short_date(to_local_date(slot.row.starts_at))} {slot.row.hours}",
@@ -98,16 +103,16 @@ def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
             slot.row.where,
             slot.activity.needs,
             _("、").join(
-                [*helpers.get(slot.row.pk, ()), *([_("还缺 %(n)s 人") % {"n": slot.gap}] if slot.gap else ())]
+                [*helper_names.get(slot.row.pk, ()), *([_("还缺 %(n)s 人") % {"n": slot.gap}] if slot.gap else ())]
             )[:2000],
         ]
         for slot in _list_planned_occasions(frame)
     ]
-    heads = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("所需物资"), 6), (_("志愿者"), 6))
+    headings = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("所需物资"), 6), (_("志愿者"), 6))
     return ListSheet(
-        title=_("分工表：%(title)s") % {"title": file.row.title},
-        intro=[f"{_('雨天安排')} · {file.row.rain_plan}"] if file.row.rain_plan else [],
-        columns=[Column(title, share) for title, share in heads],
+        title=_("分工表：%(title)s") % {"title": details.row.title},
+        intro=[f"{_('雨天安排')} · {details.row.rain_plan}"] if details.row.rain_plan else [],
+        columns=[Column(title, share) for title, share in headings],
         rows=rows,
         blank_rows=0 if rows else 1,
         lying=True,
@@ -117,7 +122,7 @@ def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
 
 def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: str) -> Record:
     """Build a certificate of sessions attended out of sessions held, with a link to verify its number."""
-    held = sum(not slot.row.cancelled for slot in frame.file.slots)
+    session_count = sum(not slot.row.cancelled for slot in frame.file.slots)
     facts = [
         (_("姓名"), proof.person.name),
         (_("学习内容"), frame.file.row.title),
@@ -125,7 +130,7 @@ def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: s
             _("起止日期"),
             f"{formatting.format_date_with_year(proof.first_on)} — {formatting.format_date_with_year(proof.last_on)}",
         ),
-        (_("到课次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": held}),
+        (_("到课次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": session_count}),
         (_("合计"), formatting.format_duration(proof.minutes)),
         (_("编号"), proof.number),
     ]

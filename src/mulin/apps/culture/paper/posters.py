@@ -22,24 +22,27 @@ from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, P
 
 def _arrange_table_rows_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
     """Lay short table rows side by side, the given number (`times`) to a line."""
-    flat = [cell for row in cells for cell in row]
+    flat_cells = [cell for row in cells for cell in row]
     width = len(cells[0]) * times
-    return [(flat[at : at + width] + [""] * width)[:width] for at in range(0, len(flat), width)]
+    return [(flat_cells[start : start + width] + [""] * width)[:width] for start in range(0, len(flat_cells), width)]
 
 
-def _build_programme_blocks(file: ActivityDetails) -> Iterator[Block]:
-    own = [slot for slot in file.slots if slot.activity == file.row]
-    shown = [slot for slot in own if slot in file.coming] or own
-    yield build_dates_block(shown)
-    parts = [slot for slot in (file.coming or file.slots) if slot.activity != file.row]
-    ground = {slot.row.room_id for slot in shown}
-    for day, slots in group_programme_by_day(parts):
+def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
+    own_slots = [slot for slot in details.slots if slot.activity == details.row]
+    shown_slots = [slot for slot in own_slots if slot in details.coming] or own_slots
+    yield build_dates_block(shown_slots)
+
+    part_slots = [slot for slot in (details.coming or details.slots) if slot.activity != details.row]
+    festival_room_ids = {slot.row.room_id for slot in shown_slots}
+    for day, slots in group_programme_by_day(part_slots):
         yield Heading(formatting.format_day_with_weekday(day))
         rows = [
             [
                 formatting.format_time_range(slot.row.starts_at, slot.row.ends_at),
                 slot.activity.title,
-                _("已取消") if slot.row.cancelled else (slot.row.room_id in ground and slot.row.spot) or slot.row.where,
+                _("已取消")
+                if slot.row.cancelled
+                else (slot.row.room_id in festival_room_ids and slot.row.spot) or slot.row.where,
                 _("还缺 %(n)s 人") % {"n": slot.gap} if slot.gap else "",
             ]
             for slot in slots
@@ -47,124 +50,147 @@ def _build_programme_blocks(file: ActivityDetails) -> Iterator[Block]:
         yield Table([Column(_("时间"), 5), Column(_("摘要"), 8), Column(_("地点"), 5), Column(_("志愿者"), 4)], rows)
 
 
-def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
-    row = file.row
-    if row.places and row.closes_at and row.closes_at <= file.now:
-        closed = _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
-        yield Framed(_("需提前报名"), closed + _describe_ways_to_sign_up(), "warm")
-    elif row.places and row.closes_at:
-        said = {
-            "n": row.places,
-            "kept": row.kept,
-            "until": formatting.format_weekday_and_time(row.closes_at),
-            "words": row.words,
+def _build_sign_up_blocks(details: ActivityDetails) -> Iterator[Block]:
+    activity = details.row
+    if activity.places and activity.closes_at and activity.closes_at <= details.now:
+        closed_notice = _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
+        yield Framed(_("需提前报名"), closed_notice + _describe_ways_to_sign_up(), "warm")
+    elif activity.places and activity.closes_at:
+        values = {
+            "n": activity.places,
+            "kept": activity.kept,
+            "until": formatting.format_weekday_and_time(activity.closes_at),
+            "words": activity.words,
         }
         note = _describe_ways_to_sign_up() + (
-            _("其中 %(kept)s 个预留给无法自行报名的居民。") % said if row.kept else ""
+            _("其中 %(kept)s 个预留给无法自行报名的居民。") % values if activity.kept else ""
         )
-        yield Framed(_("共 %(n)s 个名额，%(until)s 截止报名") % said, note, "warm")
+        yield Framed(_("共 %(n)s 个名额，%(until)s 截止报名") % values, note, "warm")
         yield Paragraph(
             "".join(formatting.describe_lottery_rules())
-            + _("抽签依据为抽签用语“%(words)s”和截止日的当日校验码。") % said
+            + _("抽签依据为抽签用语“%(words)s”和截止日的当日校验码。") % values
         )
-    elif row.traits.signs_up:
+    elif activity.traits.signs_up:
         yield Framed(_("需提前报名"), _describe_ways_to_sign_up(), "warm")
-    elif file.parts_to_sign_up:
+    elif details.parts_to_sign_up:
         yield Framed(_("部分项目需提前报名"), _describe_ways_to_sign_up(), "warm")
-        yield from map(Paragraph, [*file.signing_notes, _("其他项目可直接参加。")])
+        yield from map(Paragraph, [*details.signing_notes, _("其他项目可直接参加。")])
     else:
         yield Framed(_("无需报名，欢迎参加"), tone="good")
 
 
 def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that says what is on, when and where, and how to take part."""
-    file = frame.file
-    row = frame.file.row
+    details = frame.file
+    activity = frame.file.row
     blocks: list[Block] = [
-        Paragraph(row.text),
-        *_build_programme_blocks(file),
-        *(_build_sign_up_blocks(file) if file.open else ()),
+        Paragraph(activity.text),
+        *_build_programme_blocks(details),
+        *(_build_sign_up_blocks(details) if details.open else ()),
     ]
-    more = [(_("雨天安排"), row.rain_plan)] if row.rain_plan else []
-    if gap := sum(slot.gap for slot in file.gaps):
-        earns = _("服务时长将计入爱心储蓄卡。") if row.traits.earns else ""
-        more.append((_("志愿者"), _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": gap} + earns))
-    scan = _("扫码报名") if gap or (file.open and row.traits.signs_up) else _("扫码查看最新安排")
-    return [frame.build_poster(row.traits.title, [*blocks, *([Facts(more)] if more else [])], scan=scan)]
+
+    extra_facts = [(_("雨天安排"), activity.rain_plan)] if activity.rain_plan else []
+    if gap := sum(slot.gap for slot in details.gaps):
+        timebank_note = _("服务时长将计入爱心储蓄卡。") if activity.traits.earns else ""
+        extra_facts.append((_("志愿者"), _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": gap} + timebank_note))
+
+    scan = _("扫码报名") if gap or (details.open and activity.traits.signs_up) else _("扫码查看最新安排")
+    return [
+        frame.build_poster(activity.traits.title, [*blocks, *([Facts(extra_facts)] if extra_facts else [])], scan=scan)
+    ]
 
 
 def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the posters of a seat lottery: the winning codes, and the data and script to recompute it."""
-    row = frame.file.row
-    sheets = []
-    tickets = sign_up_lists.list_lottery_tickets(row)
-    if row.day_code:
-        lots = sign_up_lists.compute_lottery_result(row, tickets)
-        placed = sorted(lot.ticket.code for lot in lots if lot.placed)
-        waiting = [lot.ticket.code for lot in lots if not lot.placed]
-        said = {"n": sum(one.people for one in tickets), "places": row.drawn_for}
+    activity = frame.file.row
+    posters = []
+    tickets = sign_up_lists.list_lottery_tickets(activity)
+    if activity.day_code:
+        lots = sign_up_lists.compute_lottery_result(activity, tickets)
+        placed_codes = sorted(lot.ticket.code for lot in lots if lot.placed)
+        waiting_codes = [lot.ticket.code for lot in lots if not lot.placed]
+        counts = {"n": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
         blocks: list[Block] = [
-            Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % said)
+            Paragraph(_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % counts)
         ]
-        for title, codes in ((_("中签报名号"), placed), (_("候补名单（按顺序）"), waiting)):
+        for title, codes in ((_("中签报名号"), placed_codes), (_("候补名单（按顺序）"), waiting_codes)):
             blocks.append(Heading(title))
             blocks += [
-                Framed("\u3000".join(codes[at : at + 200]), tone="good" if codes is placed else "plain")
-                for at in range(0, len(codes), 200)
+                Framed("\u3000".join(codes[start : start + 200]), tone="good" if codes is placed_codes else "plain")
+                for start in range(0, len(codes), 200)
             ]
+
         blocks.append(Paragraph(_("如有名额空出，社区将通知候补人员。未中签的居民下次报名可多得一支签。")))
-        sheets.append(frame.build_poster(_("抽签结果"), blocks))
+        posters.append(frame.build_poster(_("抽签结果"), blocks))
+
     digest = sample.list_hash(tickets)
-    unknown = _("今晚生成，明早公布")
-    seed = _("%(day)s的校验码") % {"day": format_short_date(row.closed_on) if row.closed_on else ""}
+    pending_text = _("今晚生成，明早公布")
+    day_code_label = _("%(day)s的校验码") % {"day": format_short_date(activity.closed_on) if activity.closed_on else ""}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
-    listed = [
-        Facts([(_("抽签用语"), row.words), (seed, row.day_code or unknown), (_("名额总数"), str(row.drawn_for))]),
+    list_blocks = [
+        Facts(
+            [
+                (_("抽签用语"), activity.words),
+                (day_code_label, activity.day_code or pending_text),
+                (_("名额总数"), str(activity.drawn_for)),
+            ]
+        ),
         Table(
             columns * 3,
-            _arrange_table_rows_side_by_side([[one.code, str(one.people), str(one.slips)] for one in tickets], 3),
+            _arrange_table_rows_side_by_side(
+                [[ticket.code, str(ticket.people), str(ticket.slips)] for ticket in tickets], 3
+            ),
         ),
         Paragraph(_("名单的 SHA-256 值（截止时已记入公开台账）：")),
         Code(digest),
     ]
-    sheets.append(frame.build_poster(_("抽签名单"), listed))  # type: ignore[arg-type]
+    posters.append(frame.build_poster(_("抽签名单"), list_blocks))  # type: ignore[arg-type]
     return [
-        *sheets,
+        *posters,
         frame.build_poster(_("核验抽签结果"), [Paragraph(formatting.describe_lottery_algorithm()), Code(SCRIPT)]),
     ]
 
 
 def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that compares an activity's results with its plans and lists every sum of money."""
-    file = frame.file
-    row = frame.file.row
+    details = frame.file
+    activity = frame.file.row
     outcome = frame.file.outcome
-    real = money.compute_money_totals(file.money)
-    planned = money.compute_money_totals(file.money, planned=True)
-    wanted = sum(slot.row.helpers_wanted for slot in file.slots if not slot.row.cancelled)
+    actual = money.compute_money_totals(details.money)
+    planned = money.compute_money_totals(details.money, planned=True)
+    helpers_wanted = sum(slot.row.helpers_wanted for slot in details.slots if not slot.row.cancelled)
     rows = [
-        [_("场次"), str(len(file.slots)), str(outcome.held)],
-        [_("到场人次"), str(row.hoped or "—"), str(outcome.came)],
-        [_("志愿者人次"), str(wanted), f"{outcome.shifts} · {formatting.format_duration(outcome.minutes)}"],
-        [_("收入"), amounts.format_amount(planned.came), amounts.format_amount(real.came)],
-        [_("支出"), amounts.format_amount(planned.went), amounts.format_amount(real.went)],
+        [_("场次"), str(len(details.slots)), str(outcome.held)],
+        [_("到场人次"), str(activity.hoped or "—"), str(outcome.came)],
+        [_("志愿者人次"), str(helpers_wanted), f"{outcome.shifts} · {formatting.format_duration(outcome.minutes)}"],
+        [_("收入"), amounts.format_amount(planned.came), amounts.format_amount(actual.came)],
+        [_("支出"), amounts.format_amount(planned.went), amounts.format_amount(actual.went)],
     ]
     blocks: list[Block] = [Table([Column(_("摘要"), 2), Column(_("计划"), 2), Column(_("实际"), 3)], rows)]
-    if words := [(name, text) for name, text in ((_("活动目标"), row.hope), (_("活动成效"), row.outcome)) if text]:
-        blocks.append(Facts(words))
-    sums = [
+    if goal_facts := [
+        (name, text) for name, text in ((_("活动目标"), activity.hope), (_("活动成效"), activity.outcome)) if text
+    ]:
+        blocks.append(Facts(goal_facts))
+
+    money_rows = [
         [
-            format_short_date(one.day),
-            one.what or str(MONEY_KINDS[one.kind].title),
-            ("+" if one.incoming else "−") + amounts.format_hundredths(one.fen),
-            _("有") if one.receipt else _("无"),
+            format_short_date(line.day),
+            line.what or str(MONEY_KINDS[line.kind].title),
+            ("+" if line.incoming else "−") + amounts.format_hundredths(line.fen),
+            _("有") if line.receipt else _("无"),
         ]
-        for one in money.list_unreversed_money_lines(file.money)
-        if not one.planned
+        for line in money.list_unreversed_money_lines(details.money)
+        if not line.planned
     ]
-    if sums:
-        heads = [Column(_("日期"), 3), Column(_("摘要"), 7), Column(_("金额（元）"), 3, "right"), Column(_("票据"), 2)]
-        blocks.append(Table(heads, sums))
+    if money_rows:
+        columns = [
+            Column(_("日期"), 3),
+            Column(_("摘要"), 7),
+            Column(_("金额（元）"), 3, "right"),
+            Column(_("票据"), 2),
+        ]
+        blocks.append(Table(columns, money_rows))
+
     return [frame.build_poster(_("活动账目"), blocks)]
 
 

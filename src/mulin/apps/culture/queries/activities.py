@@ -40,13 +40,13 @@ def build_count_subquery(
     rows: QuerySet[SignUp] | QuerySet[Presence] | QuerySet[Occasion], by: str = "occasion"
 ) -> Coalesce:
     """Build a subquery that counts the rows whose field `by` points to the outer row."""
-    found = rows.filter(**{by: OuterRef("pk")}).order_by().values(by).annotate(n=Count("pk")).values("n")
-    return Coalesce(Subquery(found), 0)
+    counts = rows.filter(**{by: OuterRef("pk")}).order_by().values(by).annotate(n=Count("pk")).values("n")
+    return Coalesce(Subquery(counts), 0)
 
 
 _HELPING = build_count_subquery(SignUp.objects.filter(state=State.IN))
 _HELPED = build_count_subquery(Presence.objects.filter(helped=True))
-_OF_A_PART = ("title", "kind", "needs", "thread__number", "places", "closes_at")
+_OF_A_PART = ("title", "kind", "needs", "thread__number", "places", "closes_at")  # the fields loaded for a sub-activity
 
 
 class ProgrammeSlot(NamedTuple):
@@ -54,9 +54,9 @@ class ProgrammeSlot(NamedTuple):
 
     row: Occasion
     activity: Activity
-    helping: int
-    helped: int
-    open: bool
+    helping: int  # helpers who signed up
+    helped: int  # helpers who attended
+    open: bool  # neither cancelled nor over
 
     @property
     def gap(self) -> int:
@@ -90,16 +90,23 @@ class ActivityDetails:
     @cached_property
     def slots(self) -> list[ProgrammeSlot]:
         """Return the dates (occasions) of the activity and its sub-activities, in order of time."""
-        owners = {self.row.pk: self.row}
+        activities_by_id = {self.row.pk: self.row}
         if self.row.traits.whole:
             parts = Activity.objects.filter(parent=self.row.pk).select_related("thread")
-            owners |= {part.pk: part for part in parts.only(*_OF_A_PART)}
-        rows = Occasion.objects.filter(activity__in=list(owners)).annotate(helping=_HELPING, helped=_HELPED)
+            activities_by_id |= {part.pk: part for part in parts.only(*_OF_A_PART)}
+
+        occasions = Occasion.objects.filter(activity__in=list(activities_by_id)).annotate(
+            helping=_HELPING, helped=_HELPED
+        )
         return [
             ProgrammeSlot(
-                row, owners[row.activity_id], row.helping, row.helped, not row.cancelled and row.ends_at > self.now
+                row,
+                activities_by_id[row.activity_id],
+                row.helping,
+                row.helped,
+                not row.cancelled and row.ends_at > self.now,
             )
-            for row in sorted(rows.select_related("room"), key=lambda row: (row.starts_at, row.pk))
+            for row in sorted(occasions.select_related("room"), key=lambda row: (row.starts_at, row.pk))
         ]
 
     @cached_property
@@ -171,7 +178,9 @@ class ActivityDetails:
 
 def group_programme_by_day(slots: list[ProgrammeSlot]) -> list[tuple[date, list[ProgrammeSlot]]]:
     """Group a time-ordered programme by day."""
-    return [(day, list(there)) for day, there in groupby(slots, key=lambda slot: to_local_date(slot.row.starts_at))]
+    return [
+        (day, list(day_slots)) for day, day_slots in groupby(slots, key=lambda slot: to_local_date(slot.row.starts_at))
+    ]
 
 
 def get_activity_or_404(number: str, viewer: Viewer, now: datetime, purpose: str = "read") -> ActivityDetails:
@@ -179,36 +188,39 @@ def get_activity_or_404(number: str, viewer: Viewer, now: datetime, purpose: str
 
     With the purpose `run`, only an organiser gets it. The row is annotated with the register's `head`.
     """
-    rows = Activity.objects.select_related("thread", "place", "group", "leader")
-    rows = rows.filter(thread__public=True)  # one that was recorded afterwards has its page in the work log
-    row = gate.get_visible_or_404(annotate_latest_register_hash(rows), viewer, purpose, thread__number=number)
-    if row.parent_id:  # few have one, and joining it costs every page
-        row.parent = Activity.objects.select_related("thread", "leader").get(pk=row.parent_id)
-    return ActivityDetails(row, now)
+    activities = Activity.objects.select_related("thread", "place", "group", "leader")
+    activities = activities.filter(thread__public=True)  # an activity recorded afterwards has its page in the work log
+    activity = gate.get_visible_or_404(
+        annotate_latest_register_hash(activities), viewer, purpose, thread__number=number
+    )
+    if activity.parent_id:  # few activities have a parent, and joining it would slow every page
+        activity.parent = Activity.objects.select_related("thread", "leader").get(pk=activity.parent_id)
+    return ActivityDetails(activity, now)
 
 
 def list_visible_activities(
     viewer: Viewer, now: datetime, *, purpose: str = "list", over: bool = False
 ) -> QuerySet[Activity]:
     """Return coming activities with their next date, open sign-ups first; or past ones with their last date."""
-    dates = Occasion.objects.filter(activity=OuterRef("pk"))
-    ahead = dates.filter(cancelled=False, ends_at__gt=now)
-    rows = gate.filter_visible(Activity.objects.select_related("thread", "place"), viewer, purpose)
+    occasions = Occasion.objects.filter(activity=OuterRef("pk"))
+    upcoming_occasions = occasions.filter(cancelled=False, ends_at__gt=now)
+    activities = gate.filter_visible(Activity.objects.select_related("thread", "place"), viewer, purpose)
     if over:
-        last = Subquery(dates.order_by("-starts_at").values("starts_at")[:1])
-        return rows.filter(~Exists(ahead)).annotate(at=last).order_by("-at", "-pk")
-    rows = rows.filter(Exists(ahead)).annotate(
-        at=Subquery(ahead.order_by("starts_at").values("starts_at")[:1]),
+        last_start = Subquery(occasions.order_by("-starts_at").values("starts_at")[:1])
+        return activities.filter(~Exists(upcoming_occasions)).annotate(at=last_start).order_by("-at", "-pk")
+
+    activities = activities.filter(Exists(upcoming_occasions)).annotate(
+        at=Subquery(upcoming_occasions.order_by("starts_at").values("starts_at")[:1]),
         later=~Q(stage=Activity.Stage.OPEN),
         regular=Q(kind__in=kinds.list_kinds_with_trait("regular")),
     )
-    return rows.order_by("later", "regular", "at", "pk")
+    return activities.order_by("later", "regular", "at", "pk")
 
 
 def list_understaffed_occasions(now: datetime) -> QuerySet[Occasion]:
     """Return the coming occasions that have fewer helpers than they need."""
-    rows = Occasion.objects.filter(cancelled=False, ends_at__gt=now, helpers_wanted__gt=0)
-    return rows.alias(helping=_HELPING).filter(helping__lt=F("helpers_wanted"))
+    occasions = Occasion.objects.filter(cancelled=False, ends_at__gt=now, helpers_wanted__gt=0)
+    return occasions.alias(helping=_HELPING).filter(helping__lt=F("helpers_wanted"))
 
 
 def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:
@@ -228,7 +240,9 @@ def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: d
 
 def list_helper_shift_periods(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
     """Yield the times at which these people have shifts, for `people.availability`."""
-    rows = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
-    rows = rows.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)
-    for person, starts, ends, uuid in rows.values_list("person", "occasion__starts_at", "occasion__ends_at", "uuid"):
-        yield BusyPeriod(person, starts, ends, str(uuid))
+    shifts = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
+    shifts = shifts.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)
+    for person_id, starts, ends, uuid in shifts.values_list(
+        "person", "occasion__starts_at", "occasion__ends_at", "uuid"
+    ):
+        yield BusyPeriod(person_id, starts, ends, str(uuid))

@@ -30,14 +30,14 @@ def list_visible_associations(
     viewer: Viewer, purpose: str, *, words: str = "", kind: str = "", place: str = ""
 ) -> QuerySet[Association]:
     """Return matching associations by community and kind; sub-district ones appear under every community."""
-    found = gate.filter_visible(get_association_queryset(), viewer, purpose)
+    matches = gate.filter_visible(get_association_queryset(), viewer, purpose)
     if place:
-        found = found.filter(Q(group__place_path__startswith=place) | Q(group__place__parent=None))
+        matches = matches.filter(Q(group__place_path__startswith=place) | Q(group__place__parent=None))
     if kind:
-        found = found.filter(kind=kind)
+        matches = matches.filter(kind=kind)
     if words.strip():
-        found = found.filter(build_column_search_filter(words, ["group__name_key", "purpose"]))
-    return found.order_by("group__place_path", "kind", "pk")
+        matches = matches.filter(build_column_search_filter(words, ["group__name_key", "purpose"]))
+    return matches.order_by("group__place_path", "kind", "pk")
 
 
 def get_filing_requirements(
@@ -69,10 +69,10 @@ class AnnualFigures:
     """An association's figures for one year; only occasions with recorded attendance count as held."""
 
     members: int
-    held: int
+    held: int  # occasions
     minutes: int
-    came: int
-    people: int
+    came: int  # attendances
+    people: int  # distinct attendees
     helped_minutes: int
     fen_before: int
     fen_in: int
@@ -81,7 +81,7 @@ class AnnualFigures:
     @property
     def lines(self) -> list[tuple[str, str]]:
         """Return the figures as label and text pairs for the page and the poster."""
-        left = self.fen_before + self.fen_in - self.fen_out
+        balance = self.fen_before + self.fen_in - self.fen_out
         return [
             (_("成员人数"), str(self.members)),
             (_("活动次数"), str(self.held)),
@@ -92,7 +92,7 @@ class AnnualFigures:
             (_("上年结余"), _format_signed_yuan(self.fen_before)),
             (_("收入"), _format_signed_yuan(self.fen_in)),
             (_("支出"), _format_signed_yuan(self.fen_out)),
-            (_("结余"), _format_signed_yuan(left)),
+            (_("结余"), _format_signed_yuan(balance)),
         ]
 
 
@@ -111,8 +111,8 @@ def parse_posted_figures(account: YearAccount) -> AnnualFigures:
 
 def list_association_money(association: Association) -> QuerySet[Money]:
     """Return the actual, not planned, lines of money of an association and its activities."""
-    theirs = Activity.objects.filter(group=association.group).values("thread")
-    return Money.objects.filter(Q(thread=association.thread) | Q(thread__in=theirs), planned=False)
+    activity_threads = Activity.objects.filter(group=association.group).values("thread")
+    return Money.objects.filter(Q(thread=association.thread) | Q(thread__in=activity_threads), planned=False)
 
 
 def compute_annual_figures(association: Association, year: int, today: date) -> AnnualFigures:
@@ -121,36 +121,42 @@ def compute_annual_figures(association: Association, year: int, today: date) -> 
     Members are counted on the year's last day, or today if the year is not over.
     """
     group = association.group
-    first = date(year, 1, 1)
-    after = date(year + 1, 1, 1)
-    last = min(date(year, 12, 31), today)
-    held = Occasion.objects.filter(
-        activity__group=group, starts_at__gte=start_of_day(first), starts_at__lt=start_of_day(after), cancelled=False
+    first_day = date(year, 1, 1)
+    next_year_start = date(year + 1, 1, 1)
+    last_day = min(date(year, 12, 31), today)
+
+    held_occasions = Occasion.objects.filter(
+        activity__group=group,
+        starts_at__gte=start_of_day(first_day),
+        starts_at__lt=start_of_day(next_year_start),
+        cancelled=False,
     ).exclude(rolled_at=None)
-    occasions = list(held.annotate(helped=Count("presences", filter=Q(presences__helped=True))))
-    belonged = Membership.objects.filter(group=group, starts_on__lte=last)
-    if group.ended_on and group.ended_on <= last:
-        belonged = belonged.filter(ends_on=group.ended_on)
+    occasions = list(held_occasions.annotate(helped=Count("presences", filter=Q(presences__helped=True))))
+
+    memberships = Membership.objects.filter(group=group, starts_on__lte=last_day)
+    if group.ended_on and group.ended_on <= last_day:
+        memberships = memberships.filter(ends_on=group.ended_on)
     else:
-        belonged = belonged.exclude(ends_on__lte=last).exclude(person__left_on__lte=last)
-    fen = (
+        memberships = memberships.exclude(ends_on__lte=last_day).exclude(person__left_on__lte=last_day)
+
+    sums = (
         list_association_money(association)
-        .filter(day__lt=after)
+        .filter(day__lt=next_year_start)
         .aggregate(
-            came=Sum("fen", filter=Q(incoming=True, day__gte=first), default=0),
-            went=Sum("fen", filter=Q(incoming=False, day__gte=first), default=0),
-            came_before=Sum("fen", filter=Q(incoming=True, day__lt=first), default=0),
-            went_before=Sum("fen", filter=Q(incoming=False, day__lt=first), default=0),
+            came=Sum("fen", filter=Q(incoming=True, day__gte=first_day), default=0),
+            went=Sum("fen", filter=Q(incoming=False, day__gte=first_day), default=0),
+            came_before=Sum("fen", filter=Q(incoming=True, day__lt=first_day), default=0),
+            went_before=Sum("fen", filter=Q(incoming=False, day__lt=first_day), default=0),
         )
     )
     return AnnualFigures(
-        members=belonged.aggregate(n=Count("person", distinct=True))["n"],
+        members=memberships.aggregate(n=Count("person", distinct=True))["n"],
         held=len(occasions),
-        minutes=sum(one.minutes for one in occasions),
-        came=sum(one.came for one in occasions),
-        people=Presence.objects.filter(occasion__in=held).aggregate(n=Count("person", distinct=True))["n"],
-        helped_minutes=sum(one.minutes * one.helped for one in occasions),
-        fen_before=fen["came_before"] - fen["went_before"],
-        fen_in=fen["came"],
-        fen_out=fen["went"],
+        minutes=sum(occasion.minutes for occasion in occasions),
+        came=sum(occasion.came for occasion in occasions),
+        people=Presence.objects.filter(occasion__in=held_occasions).aggregate(n=Count("person", distinct=True))["n"],
+        helped_minutes=sum(occasion.minutes * occasion.helped for occasion in occasions),
+        fen_before=sums["came_before"] - sums["went_before"],
+        fen_in=sums["came"],
+        fen_out=sums["went"],
     )

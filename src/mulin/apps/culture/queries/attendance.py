@@ -16,7 +16,7 @@ from mulin.core.groups.queries import filter_memberships_on
 from mulin.core.people.models import Person, Proof
 from mulin.core.places.normalization import build_name_key
 
-# the keys that are typed
+# The marks of an attendance list, which are also the keys that are typed for them.
 THERE = "1"
 AWAY = "0"
 EXCUSED = "2"
@@ -26,8 +26,8 @@ def get_attendee_key(row: SignUp | Presence) -> str:
     """Return a key that is the same for one person's sign-up and attendance row."""
     if row.person:
         return row.person.uuid.hex
-    listed = row if isinstance(row, SignUp) else row.sign_up
-    return listed.uuid.hex if listed else build_name_key(row.name).encode().hex()
+    sign_up = row if isinstance(row, SignUp) else row.sign_up
+    return sign_up.uuid.hex if sign_up else build_name_key(row.name).encode().hex()
 
 
 def get_attendance_version(occasion: Occasion) -> str:
@@ -75,31 +75,36 @@ class AttendanceRow:
 def _list_regular_attendees(activity: Activity, occasion: Occasion) -> QuerySet[Person]:
     """Return the people who attended earlier dates, and the members of a group that meets regularly."""
     day = to_local_date(occasion.starts_at)
-    earlier = Presence.objects.filter(occasion__activity=activity, occasion__starts_at__lt=occasion.starts_at)
-    known = Q(pk__in=earlier.filter(helped=False).values("person"))
+    earlier_presences = Presence.objects.filter(occasion__activity=activity, occasion__starts_at__lt=occasion.starts_at)
+    is_regular = Q(pk__in=earlier_presences.filter(helped=False).values("person"))
     if activity.group and activity.traits.regular and not activity.traits.earns:
-        members = filter_memberships_on(activity.group.memberships.all(), day)
-        known |= Q(pk__in=members.values("person"))
-    return Person.with_guests.filter(known, left_on=None).order_by("pk")
+        memberships = filter_memberships_on(activity.group.memberships.all(), day)
+        is_regular |= Q(pk__in=memberships.values("person"))
+    return Person.with_guests.filter(is_regular, left_on=None).order_by("pk")
 
 
 def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[AttendanceRow]:
     """Return an occasion's attendance list, in the same order for paper and screen."""
-    found: dict[str, AttendanceRow] = {}
-    unmarked = AWAY if occasion.rolled_at else ""
-    for row in list_expected_sign_ups(occasion):
-        mark = EXCUSED if str(occasion.order) in row.excused.split() else unmarked
-        found.setdefault(get_attendee_key(row), AttendanceRow(get_attendee_key(row), row.who, row, mark))
+    rows_by_key: dict[str, AttendanceRow] = {}
+    default_mark = AWAY if occasion.rolled_at else ""
+    for sign_up in list_expected_sign_ups(occasion):
+        mark = EXCUSED if str(occasion.order) in sign_up.excused.split() else default_mark
+        rows_by_key.setdefault(
+            get_attendee_key(sign_up), AttendanceRow(get_attendee_key(sign_up), sign_up.who, sign_up, mark)
+        )
+
     for person in _list_regular_attendees(activity, occasion):
-        found.setdefault(person.uuid.hex, AttendanceRow(person.uuid.hex, person.name, person, unmarked))
+        rows_by_key.setdefault(person.uuid.hex, AttendanceRow(person.uuid.hex, person.name, person, default_mark))
+
     there = occasion.presences.exclude(person=None, name="").select_related("person", "sign_up").order_by("pk")
     for one in there if occasion.rolled_at else ():
-        line = found.setdefault(
+        line = rows_by_key.setdefault(
             get_attendee_key(one), AttendanceRow(get_attendee_key(one), one.who, one.person or one.sign_up or one.name)
         )
         line.mark = THERE
         line.confirmed = bool(one.confirmer)
-    return list(found.values())
+
+    return list(rows_by_key.values())
 
 
 def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
@@ -109,8 +114,8 @@ def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
 
 def list_unconfirmed_shifts() -> QuerySet[Presence]:
     """Return the completed shifts that earn time-bank hours and still await confirmation."""
-    rows = Presence.objects.filter(helped=True, confirmer="", person__guest=False, sign_up__isnull=False)
-    return rows.filter(occasion__activity__kind__in=kinds.list_kinds_with_trait("earns"))
+    shifts = Presence.objects.filter(helped=True, confirmer="", person__guest=False, sign_up__isnull=False)
+    return shifts.filter(occasion__activity__kind__in=kinds.list_kinds_with_trait("earns"))
 
 
 def list_occasion_unconfirmed_shifts(occasion: Occasion) -> QuerySet[Presence]:
@@ -131,10 +136,11 @@ def list_attended_occasions(activity: Activity | int, person: Person | int | Non
 def recompute_certificate_minutes(proof: Proof) -> int | None:
     """Recompute a certificate's minutes from current attendance; return None if the names were erased."""
     activity = Activity.objects.get(thread=proof.thread_id)
-    if hers := list_attended_occasions(activity, proof.person_id).get(proof.person_id):
-        return sum(row.minutes for row in hers)
-    rows = Presence.objects.filter(occasion__activity=activity)
-    return None if rows.exists() and not rows.filter(person__isnull=False).exists() else 0
+    if attended_occasions := list_attended_occasions(activity, proof.person_id).get(proof.person_id):
+        return sum(occasion.minutes for occasion in attended_occasions)
+
+    presences = Presence.objects.filter(occasion__activity=activity)
+    return None if presences.exists() and not presences.filter(person__isnull=False).exists() else 0
 
 
 class AttendedActivity(NamedTuple):
@@ -147,10 +153,15 @@ class AttendedActivity(NamedTuple):
 
 def list_attended_activities(person: Person, first: datetime, last: datetime) -> list[AttendedActivity]:
     """Return the activities a person attended in a period, latest first; shifts are left to the time bank."""
-    rows = Presence.objects.filter(occasion__starts_at__gte=first, occasion__starts_at__lt=last)
-    rows = rows.filter(person=person, helped=False)
-    found: dict[int, AttendedActivity] = {}
-    for row in rows.select_related("occasion__activity__thread").order_by("-occasion__starts_at"):
-        one = found.get(row.occasion.activity_id) or AttendedActivity(row.occasion.activity, 0, 0)
-        found[one.activity.pk] = AttendedActivity(one.activity, one.times + 1, one.minutes + row.occasion.minutes)
-    return list(found.values())
+    presences = Presence.objects.filter(occasion__starts_at__gte=first, occasion__starts_at__lt=last)
+    presences = presences.filter(person=person, helped=False)
+
+    totals_by_activity: dict[int, AttendedActivity] = {}
+    for presence in presences.select_related("occasion__activity__thread").order_by("-occasion__starts_at"):
+        totals = totals_by_activity.get(presence.occasion.activity_id) or AttendedActivity(
+            presence.occasion.activity, 0, 0
+        )
+        totals_by_activity[totals.activity.pk] = AttendedActivity(
+            totals.activity, totals.times + 1, totals.minutes + presence.occasion.minutes
+        )
+    return list(totals_by_activity.values())

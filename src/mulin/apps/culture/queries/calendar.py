@@ -29,12 +29,12 @@ class CalendarOccasion(NamedTuple):
     kind: kinds.ActivityKind
     starts: datetime
     ends: datetime
-    room: tuple[str, str]
+    room: tuple[str, str]  # its Chinese and English names
     spot: str
     cancelled: bool
     room_uuid: UUID | None
-    whole: int | None
-    activity: int
+    whole: int | None  # the id of the festival that it is part of
+    activity: int  # the activity's id
     times: int = 0
 
     @property
@@ -48,15 +48,15 @@ def _build_community_filter(within: str) -> Q:
     return Q(activity__place_path__in=[within, within.partition("/")[0] + "/"]) if within else Q()
 
 
-def _load_calendar_occasions(wanted: Q, most: int | None = None) -> list[CalendarOccasion]:
-    rows = Occasion.objects.filter(wanted, activity__thread__public=True).order_by("starts_at", "pk")
+def _load_calendar_occasions(condition: Q, limit: int | None = None) -> list[CalendarOccasion]:
+    occasions = Occasion.objects.filter(condition, activity__thread__public=True).order_by("starts_at", "pk")
     columns = ("activity__thread__number", "activity__title", "activity__kind", "starts_at", "ends_at")
     more = ("room__name", "room__name_en", "spot", "cancelled", "room__uuid", "activity__parent", "activity")
     return [
         CalendarOccasion(str(uuid), number, name, kinds.KINDS[kind], starts, ends, (room or "", english or ""), *rest)
-        for uuid, number, name, kind, starts, ends, room, english, *rest in rows.values_list("uuid", *columns, *more)[
-            :most
-        ]
+        for uuid, number, name, kind, starts, ends, room, english, *rest in occasions.values_list(
+            "uuid", *columns, *more
+        )[:limit]
     ]
 
 
@@ -64,61 +64,69 @@ def list_occasions_between(
     first: datetime, last: datetime, *, now: datetime, within: str = ""
 ) -> list[CalendarOccasion]:
     """Return the occasions in a period; a regular activity appears once a month, on its next or last date."""
-    found = []
-    months = dict[str, list[CalendarOccasion]]()
-    for one in _load_calendar_occasions(
+    occasions = []
+    regular_by_month = dict[str, list[CalendarOccasion]]()
+    for occasion in _load_calendar_occasions(
         _build_community_filter(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)
     ):
-        if one.kind.regular:
-            day = to_local_date(one.starts)
-            months.setdefault(f"{one.number}-{day.year}-{day.month}", []).append(one)
+        if occasion.kind.regular:
+            day = to_local_date(occasion.starts)
+            regular_by_month.setdefault(f"{occasion.number}-{day.year}-{day.month}", []).append(occasion)
         else:
-            found.append(one)
-    for some in months.values():
-        on = [one for one in some if not one.cancelled]
-        shown = next((one for one in on if one.ends > now), (on or some)[-1])
-        found.append(shown._replace(times=len(on)))
-    return found
+            occasions.append(occasion)
+
+    for month_occasions in regular_by_month.values():
+        live_occasions = [occasion for occasion in month_occasions if not occasion.cancelled]
+        shown_occasion = next(
+            (occasion for occasion in live_occasions if occasion.ends > now), (live_occasions or month_occasions)[-1]
+        )
+        occasions.append(shown_occasion._replace(times=len(live_occasions)))
+
+    return occasions
 
 
 def list_next_occasions(now: datetime, until: datetime, *, within: str, most: int) -> list[CalendarOccasion]:
     """Return the next date of each of the next few activities, leaving out regular ones."""
-    wanted = _build_community_filter(within) & Q(
+    condition = _build_community_filter(within) & Q(
         activity__parent=None, cancelled=False, ends_at__gt=now, starts_at__lt=until
     )
-    first: dict[str, CalendarOccasion] = {}
-    for one in _load_calendar_occasions(
-        wanted & ~Q(activity__kind__in=kinds.list_kinds_with_trait("regular")), most * 10
+    next_by_number: dict[str, CalendarOccasion] = {}
+    for occasion in _load_calendar_occasions(
+        condition & ~Q(activity__kind__in=kinds.list_kinds_with_trait("regular")), most * 10
     ):
-        first.setdefault(one.number, one)
-    return list(first.values())[:most]
+        next_by_number.setdefault(occasion.number, occasion)
+
+    return list(next_by_number.values())[:most]
 
 
-def _is_covered_by_festival_event(part: CalendarOccasion, wholes: list[CalendarOccasion]) -> bool:
+def _is_covered_by_festival_event(part: CalendarOccasion, festival_occasions: list[CalendarOccasion]) -> bool:
     """Return whether a sub-activity needs no calendar event: it has no sign-up and is in its festival's hours."""
-    around = (one for one in wholes if part.cancelled or not one.cancelled)
-    return not part.kind.signs_up and any(one.starts <= part.starts and part.ends <= one.ends for one in around)
+    candidates = (occasion for occasion in festival_occasions if part.cancelled or not occasion.cancelled)
+    return not part.kind.signs_up and any(
+        occasion.starts <= part.starts and part.ends <= occasion.ends for occasion in candidates
+    )
 
 
 def list_calendar_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for each activity date from `since` on, except those a festival's event covers."""
-    found = _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since))
-    dates = defaultdict[int | None, list[CalendarOccasion]](list)
-    for one in found:
-        dates[one.activity].append(one)
+    occasions = _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since))
+    occasions_by_activity = defaultdict[int | None, list[CalendarOccasion]](list)
+    for occasion in occasions:
+        occasions_by_activity[occasion.activity].append(occasion)
+
     return [
         FeedEvent(
-            number=one.number,
-            uid=one.uid,
-            starts=one.starts,
-            ends=one.ends,
-            summary=one.title,
-            description=str(one.kind.title),
-            location=one.where,
-            room=str(one.room_uuid or ""),
-            path=reverse("culture:activity", args=[one.number]),
-            cancelled=one.cancelled,
+            number=occasion.number,
+            uid=occasion.uid,
+            starts=occasion.starts,
+            ends=occasion.ends,
+            summary=occasion.title,
+            description=str(occasion.kind.title),
+            location=occasion.where,
+            room=str(occasion.room_uuid or ""),
+            path=reverse("culture:activity", args=[occasion.number]),
+            cancelled=occasion.cancelled,
         )
-        for one in found
-        if not _is_covered_by_festival_event(one, dates[one.whole])
+        for occasion in occasions
+        if not _is_covered_by_festival_event(occasion, occasions_by_activity[occasion.whole])
     ]

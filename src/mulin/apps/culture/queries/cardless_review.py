@@ -28,8 +28,8 @@ def count_public_seats(activity: Activity, shift: Occasion | None, now: datetime
         return shift.helpers_wanted
     if activity.places is not None:
         return activity.places - activity.kept
-    ahead = activity.occasions.filter(cancelled=False, ends_at__gt=now)
-    return ahead.aggregate(seats=Min("room__capacity"))["seats"] or None
+    upcoming_occasions = activity.occasions.filter(cancelled=False, ends_at__gt=now)
+    return upcoming_occasions.aggregate(seats=Min("room__capacity"))["seats"] or None
 
 
 def find_unverified_sign_up_limit(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
@@ -58,12 +58,12 @@ def list_unverified_sign_ups(now: datetime) -> QuerySet[SignUp]:
 
 def list_sign_ups_needing_verification(now: datetime) -> QuerySet[SignUp]:
     """Return the unverified sign-ups on which admission, a seat, a shift or time-bank hours depend."""
-    scarce = Q(activity__places__isnull=False) | Q(occasion__isnull=False) | Q(state=State.PENDING)
-    scarce |= Q(Exists(_build_upcoming_dates_subquery(now).filter(room__capacity__gt=0)))
-    helped = Exists(Presence.objects.filter(sign_up=OuterRef("pk"), helped=True))
+    is_scarce = Q(activity__places__isnull=False) | Q(occasion__isnull=False) | Q(state=State.PENDING)
+    is_scarce |= Q(Exists(_build_upcoming_dates_subquery(now).filter(room__capacity__gt=0)))
+    has_helped = Exists(Presence.objects.filter(sign_up=OuterRef("pk"), helped=True))
     return list_unverified_sign_ups(now).filter(
-        (_build_upcoming_sign_ups_filter(now) & scarce)
-        | Q(helped, activity__kind__in=kinds.list_kinds_with_trait("earns"))
+        (_build_upcoming_sign_ups_filter(now) & is_scarce)
+        | Q(has_helped, activity__kind__in=kinds.list_kinds_with_trait("earns"))
     )
 
 
@@ -86,28 +86,37 @@ def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Vie
 
     Name and address alone are not a clear match, because any neighbour knows both.
     """
-    typed = [
-        SignUpParty((row.who,), row.door, phone.extract_phone_digits(row.person.phone if row.person else ""))
-        for row in rows
+    typed_parties = [
+        SignUpParty(
+            (sign_up.who,), sign_up.door, phone.extract_phone_digits(sign_up.person.phone if sign_up.person else "")
+        )
+        for sign_up in rows
     ]
+
     proposals = []
-    seen = set()
-    for row, party, match in zip(rows, typed, match_signups_to_residents(typed, within, viewer), strict=True):
-        clear = match.resident
+    seen_phones = set()
+    for sign_up, party, match in zip(
+        rows, typed_parties, match_signups_to_residents(typed_parties, within, viewer), strict=True
+    ):
+        clear_match = match.resident
         remark = match.question
-        if row.person and row.is_resident:  # merged on her record meanwhile
-            proposals.append(ResidentMatch(row, row.person, (row.person,), ""))
+        if sign_up.person and sign_up.is_resident:  # merged into a resident's record meanwhile
+            proposals.append(ResidentMatch(sign_up, sign_up.person, (sign_up.person,), ""))
             continue
-        if clear and not clear.phone:
-            clear = None
+
+        if clear_match and not clear_match.phone:
+            clear_match = None
             remark = _("姓名和门牌一致，档案中无电话。")
-        elif clear and phone.extract_phone_digits(clear.phone) != party.phone:
-            clear = None
+        elif clear_match and phone.extract_phone_digits(clear_match.phone) != party.phone:
+            clear_match = None
             remark = _("电话与档案不一致。")
         elif not match.candidates:
             remark = match.question or _("未找到对应的居民档案。")
-        if not clear and (row.occasion_id, party.phone) in seen:
+
+        if not clear_match and (sign_up.occasion_id, party.phone) in seen_phones:
             remark += _("电话与上方一条报名相同。")
-        seen.add((row.occasion_id, party.phone))
-        proposals.append(ResidentMatch(row, clear, match.candidates, remark))
+
+        seen_phones.add((sign_up.occasion_id, party.phone))
+        proposals.append(ResidentMatch(sign_up, clear_match, match.candidates, remark))
+
     return proposals

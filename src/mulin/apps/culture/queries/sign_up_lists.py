@@ -22,10 +22,10 @@ State = SignUp.State
 
 def group_sign_ups_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
     """Group sign-ups by activity and code, keeping their order."""
-    found: dict[tuple[int, str], list[SignUp]] = {}
-    for row in rows:
-        found.setdefault((row.activity_id, row.code), []).append(row)
-    return list(found.values())
+    parties: dict[tuple[int, str], list[SignUp]] = {}
+    for sign_up in rows:
+        parties.setdefault((sign_up.activity_id, sign_up.code), []).append(sign_up)
+    return list(parties.values())
 
 
 def count_lost_seat_lotteries(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
@@ -41,6 +41,7 @@ def count_lost_seat_lotteries(people: Iterable[int] | QuerySet[Any, Any]) -> dic
     found = Counter[int]()
     for person, day, times in days:
         found[person] += times if person not in since or day > since[person] else 0
+
     return found
 
 
@@ -62,8 +63,8 @@ def compute_lottery_result(activity: Activity, listed: Iterable[sample.Ticket]) 
 
 def count_free_seats(activity: Activity) -> int:
     """Count an activity's unreserved seats that are neither taken nor on offer."""
-    taken = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED)).count()
-    return (activity.places or 0) - activity.kept - taken
+    taken_count = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED)).count()
+    return (activity.places or 0) - activity.kept - taken_count
 
 
 class SignUpTotals(NamedTuple):
@@ -77,13 +78,13 @@ class SignUpTotals(NamedTuple):
 
 def compute_sign_up_totals(activity: Activity) -> SignUpTotals:
     """Count the people on an activity's list by state, without reading any name."""
-    found = activity.sign_ups.filter(occasion=None, state__in=ACTIVE).aggregate(
+    counts = activity.sign_ups.filter(occasion=None, state__in=ACTIVE).aggregate(
         listed=Count("pk"),
         placed=Count("pk", filter=Q(state__in=(State.IN, State.OFFERED))),
         waiting=Count("pk", filter=Q(state=State.WAITING)),
         given=Count("pk", filter=Q(kept=True)),
     )
-    return SignUpTotals(found["listed"], found["placed"], found["waiting"], found["given"])
+    return SignUpTotals(counts["listed"], counts["placed"], counts["waiting"], counts["given"])
 
 
 class SignUpParty(NamedTuple):
@@ -95,42 +96,49 @@ class SignUpParty(NamedTuple):
     @property
     def active(self) -> list[SignUp]:
         """Return the still active sign-ups of these people who signed up together."""
-        return [row for row in self.rows if row.state in ACTIVE]
+        return [sign_up for sign_up in self.rows if sign_up.state in ACTIVE]
 
     @property
     def head(self) -> SignUp:
         """Return the sign-up whose state stands for all the people who signed up together."""
-        return ([row for row in self.rows if row.state == State.OFFERED] or self.active or self.rows)[0]
+        return ([sign_up for sign_up in self.rows if sign_up.state == State.OFFERED] or self.active or self.rows)[0]
 
 
-def _group_sign_ups_for_viewer(rows: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
+def _group_sign_ups_for_viewer(sign_ups: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
     """Group sign-ups into parties and mark the names that the viewer may read.
 
     Whoever may read a party's first person may also read its typed names, having written or been told them.
     """
-    seen = gate.filter_visible(SignUp.objects.filter(pk=OuterRef("pk")), viewer, "read")
-    found = rows.select_related("person", "occasion", "activity__thread").annotate(seen=Exists(seen)).order_by("pk")
+    readable = gate.filter_visible(SignUp.objects.filter(pk=OuterRef("pk")), viewer, "read")
+    annotated_sign_ups = (
+        sign_ups.select_related("person", "occasion", "activity__thread").annotate(seen=Exists(readable)).order_by("pk")
+    )
     return [
         SignUpParty(
-            some, [row for row in some if vars(row)["seen"] or (vars(some[0])["seen"] and (row.name or not row.person))]
+            some,
+            [
+                sign_up
+                for sign_up in some
+                if vars(sign_up)["seen"] or (vars(some[0])["seen"] and (sign_up.name or not sign_up.person))
+            ],
         )
-        for some in group_sign_ups_into_parties(found)
+        for some in group_sign_ups_into_parties(annotated_sign_ups)
     ]
 
 
 def find_sign_up_parties_for_viewer(activity: Activity, viewer: Viewer, code: str) -> list[SignUpParty]:
     """Return the sign-up group with this public code, and the viewer's own in the activity and sub-activities."""
-    wanted = Q(activity=activity, code=code) if code else Q()
+    condition = Q(activity=activity, code=code) if code else Q()
     if viewer.person:
-        own = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)
-        for key, parent, hers in own.values_list("activity", "activity__parent", "code"):
-            wanted |= Q(activity=key, code=hers) if activity.pk in (key, parent) else Q()
-    return _group_sign_ups_for_viewer(SignUp.objects.filter(wanted), viewer) if wanted else []
+        own_sign_ups = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)
+        for activity_id, parent_id, own_code in own_sign_ups.values_list("activity", "activity__parent", "code"):
+            condition |= Q(activity=activity_id, code=own_code) if activity.pk in (activity_id, parent_id) else Q()
+    return _group_sign_ups_for_viewer(SignUp.objects.filter(condition), viewer) if condition else []
 
 
 def list_own_upcoming_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[SignUp]:
     """Return the viewer's own sign-ups for activities and shifts that are still to come."""
-    ahead = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
-    coming = Q(occasion__ends_at__gt=now) | Q(Exists(ahead), occasion=None)
-    rows = SignUp.objects.filter(coming, person__uuid=viewer.person, state__in=ACTIVE)
-    return rows.select_related("activity__thread", "occasion").order_by("pk")
+    upcoming_occasions = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
+    is_upcoming = Q(occasion__ends_at__gt=now) | Q(Exists(upcoming_occasions), occasion=None)
+    sign_ups = SignUp.objects.filter(is_upcoming, person__uuid=viewer.person, state__in=ACTIVE)
+    return sign_ups.select_related("activity__thread", "occasion").order_by("pk")

@@ -64,7 +64,7 @@ class FilingRequirements:
         return [translate_stored_text(paper) for paper in self.papers]
 
 
-# Until a sub-district enters its own. Their words stand in the register, so they are Chinese.
+# In force until a sub-district enters its own. The texts are stored in the register, so they are in Chinese.
 DEFAULT_REQUIREMENTS = {
     FILED: FilingRequirements(
         date(1998, 10, 25),
@@ -100,15 +100,16 @@ def require_filing_requirements_met(
     terms: FilingRequirements, *, members: int, fen: int, papers: Collection[str]
 ) -> None:
     """Refuse unless the filing requirements are met, naming everything that is missing."""
-    lacks = []
+    problems = []
     if members < terms.members:
-        lacks.append(_("成员须达到 %(least)s 人，现有 %(n)s 人。") % {"least": terms.members, "n": members})
+        problems.append(_("成员须达到 %(least)s 人，现有 %(n)s 人。") % {"least": terms.members, "n": members})
     if fen < terms.fen:
-        lacks.append(_("活动资金须达到 %(least)s。") % {"least": amounts.format_amount(terms.fen)})
+        problems.append(_("活动资金须达到 %(least)s。") % {"least": amounts.format_amount(terms.fen)})
     if missing := [paper for paper in terms.papers if paper not in papers]:
-        lacks.append(_("缺少材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
-    if lacks:
-        raise Refusal(" ".join([*lacks, _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}]))
+        problems.append(_("缺少材料：%(papers)s。") % {"papers": _("、").join(map(translate_stored_text, missing))})
+
+    if problems:
+        raise Refusal(" ".join([*problems, _("依据：%(source)s。") % {"source": translate_stored_text(terms.source)}]))
 
 
 NEIGHBOURS = "neighbours"

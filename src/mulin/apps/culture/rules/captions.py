@@ -17,8 +17,8 @@ _MARKUP = re.compile(r"</?(?:[biuvc]|font)\b[^>]*>|\{\\[^}]*\}")
 
 
 def _decode_caption_file(data: bytes) -> str:
-    wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    for encoding in ("utf-16",) if wide else ("utf-8-sig", "gb18030"):
+    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    for encoding in ("utf-16",) if is_utf16 else ("utf-8-sig", "gb18030"):
         try:
             return data.decode(encoding).replace("\x00", "")
         except UnicodeError:
@@ -38,8 +38,9 @@ def convert_to_webvtt(data: bytes) -> str:
     """  # noqa: D301 - the doctest writes line ends
     require(len(data) <= MAX_CAPTION_BYTES, _("字幕文件不能超过 1 MB。"))
     lines = [line.strip() for line in _decode_caption_file(data).splitlines()]
+
     cues: list[list[str]] = []
-    inside = False
+    inside_cue = False
     for number, line in enumerate(lines, 1):
         if "-->" in line:
             found = _TIMES.fullmatch(line)
@@ -50,13 +51,15 @@ def convert_to_webvtt(data: bytes) -> str:
             # too.
             if times[0] >= times[1]:
                 raise Refusal(_("字幕第 %(n)s 行的时间有误：%(line)s") % {"n": number, "line": line[:60]})
-            if inside and cues[-1][-1].isdecimal():  # the number of this cue, with no empty line before it
+            if inside_cue and cues[-1][-1].isdecimal():  # the number of this cue, with no empty line before it
                 cues[-1].pop()
+
             cues.append([" --> ".join(times)])
-            inside = True
+            inside_cue = True
         elif not line:
-            inside = False
-        elif inside and (words := html.unescape(_MARKUP.sub("", line)).strip()):
+            inside_cue = False
+        elif inside_cue and (words := html.unescape(_MARKUP.sub("", line)).strip()):
             cues[-1].append(html.escape(words, quote=False))
+
     require(cues, _("文件中没有字幕，请选择 SRT 或 VTT 文件。"))
     return "\n\n".join(["WEBVTT", *("\n".join(cue) for cue in cues)]) + "\n"

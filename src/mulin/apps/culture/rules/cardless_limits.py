@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-MOST_UNCHECKED = 300  # on one list, whether they count or not
+MOST_UNCHECKED = 300  # on one list, active or pending
 
 
 def compute_unverified_sign_up_limit(places: int) -> int:

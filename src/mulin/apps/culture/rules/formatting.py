@@ -30,10 +30,10 @@ def describe_sub_activity_sign_up(title: str, places: int | None, closes_at: dat
     """Return the sentence saying that a part of a festival requires sign-up, and until when."""
     if not (places and closes_at):
         return _("“%(title)s”需提前报名。") % {"title": title}
-    said = {"title": title, "n": places, "until": format_weekday_and_time(closes_at)}
+    values = {"title": title, "n": places, "until": format_weekday_and_time(closes_at)}
     if closes_at <= now:
-        return _("“%(title)s”仅限已报名者参加。报名已截止，如有空位仍可补报。") % said
-    return _("“%(title)s”需提前报名：共 %(n)s 个名额，%(until)s 截止，人数超出则抽签。") % said
+        return _("“%(title)s”仅限已报名者参加。报名已截止，如有空位仍可补报。") % values
+    return _("“%(title)s”需提前报名：共 %(n)s 个名额，%(until)s 截止，人数超出则抽签。") % values
 
 
 def format_day_and_hours(starts: datetime, ends: datetime) -> str:

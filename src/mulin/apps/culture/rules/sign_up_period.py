@@ -17,8 +17,8 @@ LARGEST_PARTY = 8
 
 def compute_default_sign_up_deadline(first: datetime, now: datetime) -> datetime | None:
     """Return the earliest 17:00, three to one days before the first date, that is still six hours off, or None."""
-    ends = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
-    return next((end for end in ends if end >= now + timedelta(hours=6)), None)
+    candidates = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
+    return next((deadline for deadline in candidates if deadline >= now + timedelta(hours=6)), None)
 
 
 def normalize_lottery_seed_phrase(typed: str) -> str:
@@ -27,10 +27,10 @@ def normalize_lottery_seed_phrase(typed: str) -> str:
     >>> normalize_lottery_seed_phrase("活到老， 学到老！２０２６"), normalize_lottery_seed_phrase("")
     ('活到老学到老2026', '远亲不如近邻')
     """
-    kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed) if sign.isalnum())
-    require(kept or not typed.strip(), _("抽签用语须包含文字或数字。"))
+    phrase = "".join(character for character in unicodedata.normalize("NFKC", typed) if character.isalnum())
+    require(phrase or not typed.strip(), _("抽签用语须包含文字或数字。"))
     require(
-        len(kept) <= MAX_PHRASE_LENGTH,
-        _("最多 %(most)s 字，当前 %(now)s 字。") % {"most": MAX_PHRASE_LENGTH, "now": len(kept)},
+        len(phrase) <= MAX_PHRASE_LENGTH,
+        _("最多 %(most)s 字，当前 %(now)s 字。") % {"most": MAX_PHRASE_LENGTH, "now": len(phrase)},
     )
-    return kept or DEFAULT_DRAW_PHRASE
+    return phrase or DEFAULT_DRAW_PHRASE

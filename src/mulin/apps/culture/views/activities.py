@@ -57,16 +57,22 @@ SIGN_UP_FORMS: dict[str, FormSpec] = {
 
 def _build_list_context(request: Request) -> dict[str, Any]:
     """Return the context for one page of activities, with its filters."""
-    asked = request.GET
+    query = request.GET
     places = list(list_communities())
-    rows = activities.list_visible_activities(request.viewer, timezone.now(), over=bool(asked.get("over")))
-    place = next((one for one in places if one.path == asked.get("place")), None)
-    kind = asked.get("kind", "") if asked.get("kind") in kinds.KINDS else ""
+    visible_activities = activities.list_visible_activities(
+        request.viewer, timezone.now(), over=bool(query.get("over"))
+    )
+
+    place = next((community for community in places if community.path == query.get("place")), None)
+    kind = query.get("kind", "") if query.get("kind") in kinds.KINDS else ""
     if place:
-        rows = rows.filter(place_path__in=[place.path, place.path.partition("/")[0] + "/"])
-    rows = rows.filter(kind=kind) if kind else rows.filter(parent=None)  # a stall is found under its festival
-    shown = Paginator(rows, ROWS).get_page(asked.get("page"))
-    return {"page": shown, "places": places, "place": place, "kinds": kinds.list_activity_kind_choices(), "kind": kind}
+        visible_activities = visible_activities.filter(place_path__in=[place.path, place.path.partition("/")[0] + "/"])
+
+    visible_activities = (
+        visible_activities.filter(kind=kind) if kind else visible_activities.filter(parent=None)
+    )  # a stall is found under its festival
+    page = Paginator(visible_activities, ROWS).get_page(query.get("page"))
+    return {"page": page, "places": places, "place": place, "kinds": kinds.list_activity_kind_choices(), "kind": kind}
 
 
 @declare_page_access(everybody=True)
@@ -77,69 +83,79 @@ def list_activities(request: Request) -> HttpResponse:
     context = _build_list_context(request)
     if viewer.person:
         context["hers"] = sign_up_lists.list_own_upcoming_sign_ups(viewer, now)[:ROWS]
+
     if (viewer.person or viewer.groups) and not viewer.grants:
         context["runs"] = (
             list_groups_managed_by(viewer, to_local_date(now)).exists()
             or policies.list_activities_run_by(viewer, to_local_date(now)).exists()
         )
+
     return render(request, "culture/activities.html", context)
 
 
-def _handle_activity_page_button(request: Request, file: ActivityDetails) -> HttpResponse:
+def _handle_activity_page_button(request: Request, details: ActivityDetails) -> HttpResponse:
     """Handle a button that accepts an offered seat, cancels a sign-up or requests a certificate."""
     viewer = request.viewer
-    do = request.POST["do"]
+    button = request.POST["do"]
     code = parse_sign_up_code(request.POST.get("code", ""))
-    how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
+    arguments: dict[str, Any] = {"number": details.row.number, "by": viewer, "now": details.now}
     with refusal_as_message(request):
-        if do == "accept":
-            sign_ups.accept_offered_seat(code=code, **how)
+        if button == "accept":
+            sign_ups.accept_offered_seat(code=code, **arguments)
             messages.success(request, _("名额已确认。"))
-        elif do == "give_back":
-            sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **how)
+        elif button == "give_back":
+            sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **arguments)
             messages.success(request, _("报名已取消，感谢您的告知。"))
         elif viewer.person:
-            attendance.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **how)
-            return redirect("culture:paper", file.row.number, "certificate")
+            attendance.issue_course_certificates(person=Person.objects.get(uuid=viewer.person), **arguments)
+            return redirect("culture:paper", details.row.number, "certificate")
         else:
             raise Http404
+
     return redirect(f"{request.path}?code={code}" if code else request.path)
 
 
-def _build_lottery_context(row: Activity) -> dict[str, Any]:
+def _build_lottery_context(activity: Activity) -> dict[str, Any]:
     """Return the closed sign-up list's hash and size, with the recomputed result of the seat lottery."""
-    if row.stage not in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
+    if activity.stage not in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
         return {}
-    tickets = sign_up_lists.list_lottery_tickets(row)
-    lots = sign_up_lists.compute_lottery_result(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
+
+    tickets = sign_up_lists.list_lottery_tickets(activity)
+    lots = (
+        sign_up_lists.compute_lottery_result(activity, tickets)
+        if activity.day_code and len(tickets) <= MOST_CODES
+        else []
+    )
     return {
         "hash": sample.list_hash(tickets),
-        "people": sum(one.people for one in tickets),
+        "people": sum(ticket.people for ticket in tickets),
         "placed": sorted(lot.ticket.code for lot in lots if lot.placed),
         "waiting": [lot.ticket.code for lot in lots if not lot.placed],
     }
 
 
 def _render_activity_sidebar(file: ActivityDetails) -> SafeString:
-    row = file.row
+    activity = file.row
     # Filtered as for an anonymous visitor, because this HTML is cached and shown to everybody.
-    lessons = gate.filter_visible(row.lessons.select_related("thread").defer("text", "captions"), ANONYMOUS, "list")
+    lessons = gate.filter_visible(
+        activity.lessons.select_related("thread").defer("text", "captions"), ANONYMOUS, "list"
+    )
     context = {
         "file": file,
-        "row": row,
+        "row": activity,
         "days": group_programme_by_day(file.coming[:MOST_DATES]),
         "past": group_programme_by_day(file.past[-MOST_DATES:]),
-        "lessons": lessons.order_by("published_at") if row.traits.learning else [],
+        "lessons": lessons.order_by("published_at") if activity.traits.learning else [],
         "real": money.build_money_table(file.money, MONEY_KINDS),
         "planned": money.build_money_table(file.money, MONEY_KINDS, planned=True),
     }
     return render_to_string("culture/activity_beside.html", context)
 
 
-def _can_request_certificate(file: ActivityDetails, viewer: Viewer) -> bool:
-    if not (viewer.person and file.row.traits.learning and not file.open):
+def _can_request_certificate(details: ActivityDetails, viewer: Viewer) -> bool:
+    if not (viewer.person and details.row.traits.learning and not details.open):
         return False
-    return Presence.objects.filter(occasion__activity=file.row, person__uuid=viewer.person, helped=False).exists()
+    return Presence.objects.filter(occasion__activity=details.row, person__uuid=viewer.person, helped=False).exists()
 
 
 @declare_page_access(everybody=True, post=True)
@@ -147,74 +163,84 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome."""
     viewer = request.viewer
     now = timezone.now()
-    file = activities.get_activity_or_404(number, viewer, now)
+    details = activities.get_activity_or_404(number, viewer, now)
     if request.POST.get("do") in ("accept", "give_back", "certify"):
-        return _handle_activity_page_button(request, file)
-    row = file.row
-    runs = policies.may_run_activity(viewer, file.row, to_local_date(now))
-    steps = ActivityPageForms(request, file, SIGN_UP_FORMS, runs=runs)
-    writes = runs or viewer.can_somewhere(policies.RUN_PERMISSION)
-    if request.method == "POST" and not (writes or viewer.person):
+        return _handle_activity_page_button(request, details)
+
+    activity = details.row
+    is_organiser = policies.may_run_activity(viewer, details.row, to_local_date(now))
+    page_forms = ActivityPageForms(request, details, SIGN_UP_FORMS, runs=is_organiser)
+    may_sign_up_others = is_organiser or viewer.can_somewhere(policies.RUN_PERMISSION)
+    if request.method == "POST" and not (may_sign_up_others or viewer.person):
         raise Http404
-    if steps.handle_submission() and steps.bound:
+
+    if page_forms.handle_submission() and page_forms.bound:
         messages.success(request, _("报名成功。"))
-        if steps.bound.do == "come":
-            return redirect(f"{request.path}?code={steps.result}")
-        shift = steps.bound.form.cleaned_data["shift"]
-        there = next(slot.activity.number for slot in file.slots if str(slot.row.uuid) == shift)
-        return redirect(f"{reverse('culture:activity', args=[there])}?code={steps.result[0]}")
-    signs = writes or viewer.person
-    asked = "" if steps.bound else request.GET.get("code", "").strip()  # not the last one's slip above this refusal
-    parties = sign_up_lists.find_sign_up_parties_for_viewer(row, viewer, code := parse_sign_up_code(asked))
-    listed = any(
-        one.occasion is None and one.person and str(one.person.uuid) == viewer.person
+        if page_forms.bound.do == "come":
+            return redirect(f"{request.path}?code={page_forms.result}")
+        shift = page_forms.bound.form.cleaned_data["shift"]
+        shift_activity_number = next(slot.activity.number for slot in details.slots if str(slot.row.uuid) == shift)
+        return redirect(f"{reverse('culture:activity', args=[shift_activity_number])}?code={page_forms.result[0]}")
+
+    may_sign_up = may_sign_up_others or viewer.person
+    typed_code = (
+        "" if page_forms.bound else request.GET.get("code", "").strip()
+    )  # not the last one's slip above this refusal
+    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code := parse_sign_up_code(typed_code))
+    is_signed_up = any(
+        sign_up.occasion is None and sign_up.person and str(sign_up.person.uuid) == viewer.person
         for party in parties
-        for one in party.active
+        for sign_up in party.active
     )
-    with pin_latest_register_hash(vars(row)["head"]):
-        beside = get_cached_fragment(
-            f"activity.{number}.{to_local_date(now)}.{file.open}.{file.next is None}",
-            partial(_render_activity_sidebar, file),
+
+    with pin_latest_register_hash(vars(activity)["head"]):
+        sidebar_html = get_cached_fragment(
+            f"activity.{number}.{to_local_date(now)}.{details.open}.{details.next is None}",
+            partial(_render_activity_sidebar, details),
         )
+
     context = {
-        "file": file,
-        "row": row,
-        "runs": runs,
-        "writes": writes,
-        "ring": choose_duty_phone(row.place) if row.place.phone else "",
-        "beside": beside,
-        "room_closed": has_closed_room(file),
+        "file": details,
+        "row": activity,
+        "runs": is_organiser,
+        "writes": may_sign_up_others,
+        "ring": choose_duty_phone(activity.place) if activity.place.phone else "",
+        "beside": sidebar_html,
+        "room_closed": has_closed_room(details),
         "parties": parties,
-        "asked": asked[:40],
-        "unknown": asked and not any(party.head.code == code for party in parties),
-        "steps": steps.build_displayed_forms(
-            come=signs and row.traits.signs_up and file.open and (writes or not listed), help=signs and file.gaps
+        "asked": typed_code[:40],
+        "unknown": typed_code and not any(party.head.code == code for party in parties),
+        "steps": page_forms.build_displayed_forms(
+            come=may_sign_up and activity.traits.signs_up and details.open and (may_sign_up_others or not is_signed_up),
+            help=may_sign_up and details.gaps,
         ),
-        "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up and file.open else None,
-        "draw": _build_lottery_context(row),
+        "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up and details.open else None,
+        "draw": _build_lottery_context(activity),
         "rule": formatting.describe_lottery_rules(),
         "method": formatting.describe_lottery_algorithm(),
-        "learnt": _can_request_certificate(file, viewer),
+        "learnt": _can_request_certificate(details, viewer),
     }
     context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
-    if not signs:
-        context["takes_names"] = file.open and (row.traits.signs_up or file.wants_helpers)
-        context["join"] = context["sums"] and cardless.build_cardless_form_context(request, file, helping=False)
-        context["join_shift"] = file.gaps and cardless.build_cardless_form_context(request, file, helping=True)
+    if not may_sign_up:
+        context["takes_names"] = details.open and (activity.traits.signs_up or details.wants_helpers)
+        context["join"] = context["sums"] and cardless.build_cardless_form_context(request, details, helping=False)
+        context["join_shift"] = details.gaps and cardless.build_cardless_form_context(request, details, helping=True)
+
     return render(request, "culture/activity.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True)
 def download_lottery_data_or_script(request: Request, number: str, what: str) -> HttpResponse:
     """Download the data of an activity's seat lottery, or the script that recomputes the result from it."""
-    row = activities.get_activity_or_404(number, request.viewer, timezone.now()).row
-    if row.stage != Activity.Stage.DRAWN or what not in ("txt", "py"):
+    activity = activities.get_activity_or_404(number, request.viewer, timezone.now()).row
+    if activity.stage != Activity.Stage.DRAWN or what not in ("txt", "py"):
         raise Http404
+
     text = (
         SCRIPT
         if what == "py"
-        else f"{row.words}\n{row.day_code}\n{row.drawn_for}\n"
-        f"{sample.list_text(sign_up_lists.list_lottery_tickets(row))}\n"
+        else f"{activity.words}\n{activity.day_code}\n{activity.drawn_for}\n"
+        f"{sample.list_text(sign_up_lists.list_lottery_tickets(activity))}\n"
     )
     return mark_as_download(
         HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY

@@ -26,7 +26,7 @@ from mulin.engines.typeset import Facts, Paragraph, Poster
 
 ROWS = 20
 UPCOMING_SHOWN = 5
-LINES = 20
+LINES = 20  # money lines on a page
 
 
 def parse_association_filters(request: Request) -> dict[str, str]:
@@ -42,39 +42,41 @@ def parse_association_filters(request: Request) -> dict[str, str]:
 @declare_page_access(everybody=True)
 def list_associations(request: Request) -> HttpResponse:
     """List the associations that residents can join."""
-    asked = parse_association_filters(request)
-    shown = Paginator(queries.list_visible_associations(request.viewer, "list", **asked), ROWS).get_page(
+    filters = parse_association_filters(request)
+    page = Paginator(queries.list_visible_associations(request.viewer, "list", **filters), ROWS).get_page(
         request.GET.get("page")
     )
-    context = {**asked, "page": shown, "kinds": Association.Kind.choices, "communities": list_communities()}
+    context = {**filters, "page": page, "kinds": Association.Kind.choices, "communities": list_communities()}
     return render(request, "culture/associations.html", context)
 
 
-def _get_contact_phone(row: Association) -> str:
-    place = row.group.place
-    return row.group.phone or place.phone or choose_duty_phone(find_subdistrict())
+def _get_contact_phone(association: Association) -> str:
+    place = association.group.place
+    return association.group.phone or place.phone or choose_duty_phone(find_subdistrict())
 
 
 @declare_page_access(everybody=True)
 def show_association(request: Request, number: str) -> HttpResponse:
     """Show an association's public page: contact, meeting times, who may join and posted accounts."""
-    row = gate.get_visible_or_404(queries.get_association_queryset(), request.viewer, "read", thread__number=number)
+    association = gate.get_visible_or_404(
+        queries.get_association_queryset(), request.viewer, "read", thread__number=number
+    )
     now = timezone.now()
-    accounts = list(row.accounts.order_by("-year"))
+    accounts = list(association.accounts.order_by("-year"))
     account = next((one for one in accounts if str(one.year) == request.GET.get("year")), next(iter(accounts), None))
-    ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False)
-    sums = queries.list_association_money(row).select_related("receipt").order_by("-day", "-pk")
+    upcoming_occasions = Occasion.objects.filter(activity__group=association.group, ends_at__gt=now, cancelled=False)
+    money_lines = queries.list_association_money(association).select_related("receipt").order_by("-day", "-pk")
     context: dict[str, Any] = {
-        "association": row,
-        "phone": _get_contact_phone(row),
-        "officers": list_office_holders(row.group, timezone.localdate()).exclude(ends_on=timezone.localdate()),
-        "members": queries.list_current_memberships(row).count(),
-        "ahead": ahead.select_related("activity__thread", "room").order_by("starts_at")[:UPCOMING_SHOWN],
+        "association": association,
+        "phone": _get_contact_phone(association),
+        "officers": list_office_holders(association.group, timezone.localdate()).exclude(ends_on=timezone.localdate()),
+        "members": queries.list_current_memberships(association).count(),
+        "ahead": upcoming_occasions.select_related("activity__thread", "room").order_by("starts_at")[:UPCOMING_SHOWN],
         "accounts": accounts,
         "account": account,
         "year": account and queries.parse_posted_figures(account),
-        "page": Paginator(sums, LINES).get_page(request.GET.get("page")),
-        "keeps": gate.has_permission(request.viewer, KEEP, row),
+        "page": Paginator(money_lines, LINES).get_page(request.GET.get("page")),
+        "keeps": gate.has_permission(request.viewer, KEEP, association),
     }
     return render(request, "culture/association.html", context)
 
@@ -82,27 +84,30 @@ def show_association(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_annual_account(request: Request, number: str, year: int) -> HttpResponse:
     """Download an association's posted annual account as a poster."""
-    row = gate.get_visible_or_404(queries.get_association_queryset(), request.viewer, "read", thread__number=number)
-    account = YearAccount.objects.filter(association=row, year=year).first() if year <= 9999 else None
+    association = gate.get_visible_or_404(
+        queries.get_association_queryset(), request.viewer, "read", thread__number=number
+    )
+    account = YearAccount.objects.filter(association=association, year=year).first() if year <= 9999 else None
     if account is None:
         raise Http404
-    place = row.group.place
-    sealed = find_latest_day_with_checksum()
-    part = _("该年度尚未结束，数据截至公示当日。") if not account.whole else ""
+
+    place = association.group.place
+    sealed_day = find_latest_day_with_checksum()
+    partial_year_note = _("该年度尚未结束，数据截至公示当日。") if not account.whole else ""
     poster = Poster(
         community=place.title,
         kind=_("社团年报"),
-        title=f"{row}\n" + _("%(year)s 年度账目") % {"year": year},
+        title=f"{association}\n" + _("%(year)s 年度账目") % {"year": year},
         blocks=[
             Facts(queries.parse_posted_figures(account).lines),
-            Paragraph(f"{_('数据根据签到表和收支记录统计。')}{' ' if is_english_active() else ''}{part}"),
+            Paragraph(f"{_('数据根据签到表和收支记录统计。')}{' ' if is_english_active() else ''}{partial_year_note}"),
         ],
-        signed=str(row),
+        signed=str(association),
         day=account.posted_on,
         phone=choose_duty_phone(place, find_subdistrict()),
         link=request.build_absolute_uri(f"{reverse('culture:association', args=[number])}?year={year}"),
         scan=_("扫码查看收支明细和票据"),
-        day_code=sealed.code if sealed else "",
+        day_code=sealed_day.code if sealed_day else "",
         number=number,
         english=is_english_active(),
     )

@@ -39,28 +39,30 @@ TRIES_PER_ADDRESS = 100  # wrong secrets in an hour, from one address
 
 def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
     """Return the sign-up receipts that this browser keeps for an activity, the latest first."""
-    kept = request.get_signed_cookie(f"{COOKIE}_{number}", default="") or ""
-    return [SignUpReceipt(*one.split(".")) for one in kept.split("_") if one]
+    cookie = request.get_signed_cookie(f"{COOKIE}_{number}", default="") or ""
+    return [SignUpReceipt(*serialized.split(".")) for serialized in cookie.split("_") if serialized]
 
 
 def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
     response = redirect("culture:receipt", number)
     name = f"{COOKIE}_{number}"
-    path = reverse("culture:activities")  # the shift of a part is taken on the page of its festival
+    # Covers all activities, because a part's shift is taken on its festival's page.
+    path = reverse("culture:activities")
     if value := "_".join(".".join(one) for one in list(dict.fromkeys(receipts))[:MAX_RECEIPTS]):
         flags: dict[str, Any] = {"httponly": True, "samesite": "Lax", "secure": request.is_secure()}
         response.set_signed_cookie(name, value, max_age=COOKIE_LIFETIME, path=path, **flags)
     else:
         response.delete_cookie(name, path=path)
+
     return response
 
 
 def build_cardless_form_context(request: Request, file: ActivityDetails, *data: Any, helping: bool) -> dict[str, Any]:
     """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
-    form, do = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
+    form_class, prefix = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
     limit = None if helping else cardless_review.find_unverified_sign_up_limit(file.row, None, file.now)
     return {
-        "form": form(*data, auto_id=f"{do}-%s", file=file, viewer=request.viewer, runs=False),
+        "form": form_class(*data, auto_id=f"{prefix}-%s", file=file, viewer=request.viewer, runs=False),
         "url": reverse("culture:join_shift" if helping else "culture:join", args=[file.row.number]),
         "label": _("志愿者报名") if helping else _("报名参加"),
         "limit": formatting.describe_unverified_helper_limit()
@@ -71,23 +73,28 @@ def build_cardless_form_context(request: Request, file: ActivityDetails, *data: 
 
 
 def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
-    file = activities.get_activity_or_404(number, request.viewer, timezone.now())
-    sent = request.method == "POST"
-    if not sent and not (file.gaps if helping else file.row.traits.signs_up and file.open):
+    details = activities.get_activity_or_404(number, request.viewer, timezone.now())
+    is_posted = request.method == "POST"
+    if not is_posted and not (details.gaps if helping else details.row.traits.signs_up and details.open):
         return redirect("culture:activity", number)
-    offer = build_cardless_form_context(request, file, *([request.POST] if sent else []), helping=helping)
+
+    offer = build_cardless_form_context(request, details, *([request.POST] if is_posted else []), helping=helping)
     if (form := offer["form"]).is_valid():
         with refusal_as_form_error(form):
             allowed = rate_limits.consume_rate_limit_attempt(
-                f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
+                f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=details.now
             )
             require(allowed, _("当前网络报名次数过多，请一小时后再试，或致电社区。"))
-            said = {"number": number} | form.build_action_arguments()
-            receipt = cardless.sign_up_without_card(by=request.viewer, now=file.now, **said)
+
+            arguments = {"number": number} | form.build_action_arguments()
+            receipt = cardless.sign_up_without_card(by=request.viewer, now=details.now, **arguments)
             return _redirect_setting_receipt_cookie(
-                request, said["number"], [receipt, *read_receipt_cookie(request, said["number"])]
+                request, arguments["number"], [receipt, *read_receipt_cookie(request, arguments["number"])]
             )
-    return render(request, "culture/join.html", {"row": file.row, "offer": offer}, status=get_form_status_code(request))
+
+    return render(
+        request, "culture/join.html", {"row": details.row, "offer": offer}, status=get_form_status_code(request)
+    )
 
 
 @declare_page_access(everybody=True, post=True)
@@ -102,19 +109,21 @@ def submit_cardless_shift(request: Request, number: str) -> HttpResponse:
     return _serve_cardless_form(request, number, helping=True)
 
 
-def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[str, str]) -> SignUpReceipt:
+def _authenticate_receipt(request: Request, details: ActivityDetails, typed: dict[str, str]) -> SignUpReceipt:
     """Check a typed code and secret under a rate limit, and return the receipt.
 
     Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
     """
-    number = file.row.number
+    number = details.row.number
     address = rate_limits.get_client_ip(request)
     secret = canon.normalize_typed_code(typed["secret"])
     receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
+
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in buckets.items():
-        allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=file.now)
+        allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=details.now)
         require(allowed, _("尝试次数过多，请一小时后再试，或致电社区。"))
+
     require(
         cardless.find_sign_up_by_receipt(number, receipt),
         _("报名号或查询码不正确。请对照回执重新输入，或致电社区。"),
@@ -122,46 +131,63 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
     for bucket in buckets:
         # Only wrong attempts count towards the limit.
         rate_limits.refund_rate_limit_attempt(bucket)
+
     return receipt
 
 
-def _handle_receipt_button(request: Request, file: ActivityDetails, kept: list[SignUpReceipt]) -> HttpResponse:
-    do = request.POST["do"]
-    number = file.row.number
-    if do == "forget":
+def _handle_receipt_button(
+    request: Request, details: ActivityDetails, kept_receipts: list[SignUpReceipt]
+) -> HttpResponse:
+    button = request.POST["do"]
+    number = details.row.number
+    if button == "forget":
         return _redirect_setting_receipt_cookie(request, number, [])
-    chosen = next((one for one in kept if one.code == request.POST.get("code")), None)
-    if chosen is None or do not in ("accept", "give_back"):
+
+    chosen_receipt = next((receipt for receipt in kept_receipts if receipt.code == request.POST.get("code")), None)
+    if chosen_receipt is None or button not in ("accept", "give_back"):
         raise Http404
+
     with refusal_as_message(request):
-        action = cardless.accept_offer_by_receipt if do == "accept" else cardless.cancel_sign_up_by_receipt
-        action(number=number, receipt=chosen, by=request.viewer, now=file.now)
-        messages.success(request, _("名额已确认。") if do == "accept" else _("报名已取消，感谢您的告知。"))
+        action = cardless.accept_offer_by_receipt if button == "accept" else cardless.cancel_sign_up_by_receipt
+        action(number=number, receipt=chosen_receipt, by=request.viewer, now=details.now)
+        messages.success(request, _("名额已确认。") if button == "accept" else _("报名已取消，感谢您的告知。"))
+
     return redirect("culture:receipt", number)
 
 
 @declare_page_access(everybody=True, post=True)
 def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     """Show the receipts that this browser keeps, and open another by its code and secret."""
-    file = activities.get_activity_or_404(number, request.viewer, timezone.now())
-    kept = read_receipt_cookie(request, number)
+    details = activities.get_activity_or_404(number, request.viewer, timezone.now())
+    kept_receipts = read_receipt_cookie(request, number)
     if request.POST.get("do"):
-        return _handle_receipt_button(request, file, kept)
+        return _handle_receipt_button(request, details, kept_receipts)
+
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form):
             return _redirect_setting_receipt_cookie(
-                request, number, [_authenticate_receipt(request, file, form.cleaned_data), *kept]
+                request, number, [_authenticate_receipt(request, details, form.cleaned_data), *kept_receipts]
             )
+
     receipts = []
-    for one in kept:
-        if row := cardless.find_sign_up_by_receipt(number, one):
-            date = row.occasion or file.next
-            coming = date is not None and not date.cancelled and date.ends_at > file.now
-            running = coming and not row.has_ended
-            receipts.append({"row": row, "secret": one.secret, "date": date, "coming": coming, "running": running})
-    ring = choose_duty_phone(file.row.place) if file.row.place.phone else ""
-    context = {"file": file, "row": file.row, "receipts": receipts, "form": form, "ring": ring}
+    for kept_receipt in kept_receipts:
+        if sign_up := cardless.find_sign_up_by_receipt(number, kept_receipt):
+            occasion = sign_up.occasion or details.next
+            is_upcoming = occasion is not None and not occasion.cancelled and occasion.ends_at > details.now
+            is_active = is_upcoming and not sign_up.has_ended
+            receipts.append(
+                {
+                    "row": sign_up,
+                    "secret": kept_receipt.secret,
+                    "date": occasion,
+                    "coming": is_upcoming,
+                    "running": is_active,
+                }
+            )
+
+    duty_phone = choose_duty_phone(details.row.place) if details.row.place.phone else ""
+    context = {"file": details, "row": details.row, "receipts": receipts, "form": form, "ring": duty_phone}
     response = render(request, "culture/receipt.html", context, status=get_form_status_code(request))
     # The page shows the receipts' secrets.
     add_never_cache_headers(response)

@@ -36,22 +36,24 @@ _downloads = threading.BoundedSemaphore(1)  # whole files under way in this proc
 
 def get_lesson_or_404(request: Request, number: str, purpose: str = "read") -> Lesson:
     """Return the lesson with this number, or raise 404 if the viewer may not see it."""
-    rows = Lesson.objects.select_related("thread", "place", "course__thread")
-    return gate.get_visible_or_404(rows, request.viewer, purpose, thread__number=number)
+    lessons = Lesson.objects.select_related("thread", "place", "course__thread")
+    return gate.get_visible_or_404(lessons, request.viewer, purpose, thread__number=number)
 
 
 @declare_page_access(everybody=True)
 def list_lessons(request: Request) -> HttpResponse:
     """List the published lessons, newest first, or those of one course in their order."""
-    rows = gate.filter_visible(
+    lessons = gate.filter_visible(
         Lesson.objects.select_related("thread", "course").defer("captions"), request.viewer, "list"
     )
-    course = request.GET.get("course", "").replace("\x00", "")[:24]
-    rows = (
-        rows.filter(course__thread__number=course).order_by("pk") if course else rows.order_by("-published_at", "-pk")
+    course_number = request.GET.get("course", "").replace("\x00", "")[:24]
+    lessons = (
+        lessons.filter(course__thread__number=course_number).order_by("pk")
+        if course_number
+        else lessons.order_by("-published_at", "-pk")
     )
     context = {
-        "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),
+        "page": Paginator(lessons, ROWS).get_page(request.GET.get("page")),
         "proxy": recording_storage.get_proxy_recordings_folder(),
     }
     return render(request, "culture/lessons.html", context)
@@ -61,8 +63,8 @@ def build_player_context(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
     """Return the URLs of a lesson's video and audio; without a proxy only staff get the video, for review."""
 
     def get_direct_file_url(name: str) -> str:
-        there = recording_storage.get_recording_size(getattr(row, name))
-        return reverse("culture:lesson_file", args=[row.number, name]) if there else ""
+        size = recording_storage.get_recording_size(getattr(row, name))
+        return reverse("culture:lesson_file", args=[row.number, name]) if size else ""
 
     return {
         "lesson": row,
@@ -93,60 +95,69 @@ def _close_stream_and_release_semaphore(stream: IO[bytes]) -> None:
     _downloads.release()
 
 
-def _serve_recording(request: Request, recording: str, kind: str) -> HttpResponse:
+def _serve_recording(request: Request, recording: str, content_type: str) -> HttpResponse:
     size = recording_storage.get_recording_size(recording)
     name = recording_storage.get_recording_storage_name(recording)
     if not size:
         raise Http404
-    asked = parse_range_header(size, request.headers.get("Range", ""))
-    if asked is None:
+
+    byte_range = parse_range_header(size, request.headers.get("Range", ""))
+    if byte_range is None:
         # A whole file occupies a thread until it is sent, so each process sends only one at a time.
         if not _downloads.acquire(blocking=False):
-            busy = _("当前下载人数较多，请几分钟后再试。")
-            return HttpResponse(busy, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
+            busy_message = _("当前下载人数较多，请几分钟后再试。")
+            return HttpResponse(busy_message, "text/plain; charset=utf-8", status=503, headers={"Retry-After": "120"})
+
         try:
             file = _LimitedDownload(storage.get_storage_backend().open_stream(name))
         except (OSError, storage.StorageUnavailable):
             _downloads.release()
             raise
+
         headers = {"Accept-Ranges": "bytes", "Content-Length": str(size)}
-        return cast("HttpResponse", FileResponse(file, content_type=kind, headers=headers))
-    if not asked:
+        return cast("HttpResponse", FileResponse(file, content_type=content_type, headers=headers))
+
+    if not byte_range:
         return HttpResponse(status=416, headers={"Content-Range": f"bytes */{size}"})
-    asked = asked[:RANGE_BYTES]
-    data = storage.read_file(name, asked)
+
+    byte_range = byte_range[:RANGE_BYTES]
+    data = storage.read_file(name, byte_range)
     if data is None:
         raise Http404
-    said = {
-        "Content-Range": f"bytes {asked.start}-{asked[-1]}/{size}",
+
+    range_headers = {
+        "Content-Range": f"bytes {byte_range.start}-{byte_range[-1]}/{size}",
         "Accept-Ranges": "bytes",
         "ETag": f'"{Path(recording).stem}"',
     }
-    return HttpResponse(data, kind, status=206, headers=said)
+    return HttpResponse(data, content_type, status=206, headers=range_headers)
 
 
 @declare_page_access(everybody=True)
 def download_lesson_file(request: Request, number: str, name: str) -> HttpResponse:
     """Serve a lesson's large-print PDF, captions or audio, and its video only to writers at its place."""
-    row = get_lesson_or_404(request, number)
+    lesson = get_lesson_or_404(request, number)
     if name == "print":
-        blocks = [Heading(words[:120]) if heading else Paragraph(words) for heading, words in row.parts]
+        blocks = [Heading(words[:120]) if is_heading else Paragraph(words) for is_heading, words in lesson.parts]
         sheet = LargePrint(
-            title=row.title,
-            blocks=[*([Paragraph(f"主讲：{row.teacher}")] if row.teacher else []), *blocks],
-            community=row.place.title,
-            phone=choose_duty_phone(row.place, find_subdistrict()),
+            title=lesson.title,
+            blocks=[*([Paragraph(f"主讲：{lesson.teacher}")] if lesson.teacher else []), *blocks],
+            community=lesson.place.title,
+            phone=choose_duty_phone(lesson.place, find_subdistrict()),
             printed=timezone.localdate(),
             number=number,
             link=request.build_absolute_uri(reverse("culture:lesson", args=[number])),
         )
-        return render_pdf_response("large_print", sheet, file=number, place_path=row.place.path, discloses=NOBODY)
-    if name == "captions" and row.captions:
-        return HttpResponse(row.captions, "text/vtt; charset=utf-8")
+        return render_pdf_response("large_print", sheet, file=number, place_path=lesson.place.path, discloses=NOBODY)
+
+    if name == "captions" and lesson.captions:
+        return HttpResponse(lesson.captions, "text/vtt; charset=utf-8")
+
     if (
         name not in TYPES
-        or not getattr(row, name)
-        or (name == "film" and not gate.has_permission(request.viewer, WRITE, row))
+        or not getattr(lesson, name)
+        or (name == "film" and not gate.has_permission(request.viewer, WRITE, lesson))
     ):
         raise Http404
-    return _serve_recording(request, getattr(row, name), TYPES[name])
+
+    return _serve_recording(request, getattr(lesson, name), TYPES[name])

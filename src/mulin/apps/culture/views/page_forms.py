@@ -39,9 +39,9 @@ class ActivityPageForms:
     result: Any = None
 
     def _build_form(self, do: str, *data: Any) -> DisplayedForm:
-        label, form, _action = self.offers[do]
-        about = {"file": self.file, "viewer": self.request.viewer, "runs": self.runs}
-        return DisplayedForm(do, label, form(*data, auto_id=f"{do}-%s", **about))  # type: ignore[arg-type]
+        label, form_class, _action = self.offers[do]
+        form_arguments = {"file": self.file, "viewer": self.request.viewer, "runs": self.runs}
+        return DisplayedForm(do, label, form_class(*data, auto_id=f"{do}-%s", **form_arguments))  # type: ignore[arg-type]
 
     def handle_submission(self) -> bool:
         """Run the action of the posted form, if any, and return whether it succeeded."""
@@ -51,16 +51,22 @@ class ActivityPageForms:
             return False
         if do not in self.offers:
             raise Http404
+
         self.bound = self._build_form(do, request.POST, request.FILES)
         form = self.bound.form
         if form.is_valid():
             with refusal_as_form_error(form):
-                how = {"number": self.file.row.number, "by": request.viewer, "now": self.file.now}
-                self.result = self.offers[do][2](**how | form.build_action_arguments())
+                arguments = {"number": self.file.row.number, "by": request.viewer, "now": self.file.now}
+                self.result = self.offers[do][2](**arguments | form.build_action_arguments())
                 return True
+
         return False
 
-    def build_displayed_forms(self, **wanted: object) -> dict[str, DisplayedForm]:
+    def build_displayed_forms(self, **conditions: object) -> dict[str, DisplayedForm]:
         """Return the forms whose condition holds, and a refused form even if its condition no longer does."""
         bound = {self.bound.do: self.bound} if self.bound else {}
-        return {do: bound.get(do) or self._build_form(do) for do, holds in wanted.items() if holds or do in bound}
+        return {
+            do: bound.get(do) or self._build_form(do)
+            for do, condition in conditions.items()
+            if condition or do in bound
+        }

@@ -16,21 +16,22 @@ from mulin.core.web.pages import Request, declare_page_access
 
 
 def build_print_context(request: Request, number: str) -> ActivityPrintContext:
-    file = activities.get_activity_or_404(number, request.viewer, timezone.now())
-    return ActivityPrintContext(file, request.build_absolute_uri(reverse("culture:activity", args=[number])))
+    details = activities.get_activity_or_404(number, request.viewer, timezone.now())
+    return ActivityPrintContext(details, request.build_absolute_uri(reverse("culture:activity", args=[number])))
 
 
 @declare_page_access(everybody=True)
 def download_activity_poster(request: Request, number: str, name: str) -> HttpResponse:
     """Download an activity's public poster: the notice, the sign-up list with its lottery, or the final report."""
-    frame = build_print_context(request, number)
-    row = frame.file.row
-    closed = row.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)
+    print_context = build_print_context(request, number)
+    activity = print_context.file.row
+    closed = activity.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)
     sheets = {"notice": posters.build_activity_notice_posters, "account": posters.build_activity_report_posters} | (
         {"list": posters.build_lottery_result_posters} if closed else {}
     )
     if name not in sheets:
         raise Http404
+
     return render_pdf_response(
-        "poster", sheets[name](frame), file=f"{name}-{number}", place_path=row.place_path, discloses=NOBODY
+        "poster", sheets[name](print_context), file=f"{name}-{number}", place_path=activity.place_path, discloses=NOBODY
     )

@@ -21,16 +21,19 @@ from mulin.core.refusals import Refusal
 
 def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> None:
     """Refuse a duty's appraisal if appraiser or recorder belongs to the responsible unit or reported it done."""
-    lines = load_thread_entries(duty.resolution.thread)
-    owner = str(duty.owner.uuid)
-    writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
-    if owner in by.groups or by.ref in writers:
+    entries = load_thread_entries(duty.resolution.thread)
+    owner_uuid = str(duty.owner.uuid)
+    reporters = {
+        entry.actor for entry in entries if entry.verb == "duty_done" and entry.payload["duty"] == str(duty.uuid)
+    }
+    if owner_uuid in by.groups or by.ref in reporters:
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
-    since = to_local_date(duty.resolution.passed_at)
+
+    passed_on = to_local_date(duty.resolution.passed_at)
     people = [seat.person] if seat.person else []
-    comes_for = seat.office.group if seat.office else seat.unit
-    of_unit = comes_for == duty.owner or owner in list_employing_units(people, since=since)
-    if of_unit or writers & (list_login_actor_references(people) | list_logins_named_like_attendee(seat)):
+    represented_unit = seat.office.group if seat.office else seat.unit
+    belongs_to_owner = represented_unit == duty.owner or owner_uuid in list_employing_units(people, since=passed_on)
+    if belongs_to_owner or reporters & (list_login_actor_references(people) | list_logins_named_like_attendee(seat)):
         raise Refusal(_("此人在承办单位工作，或曾代该单位登记答复，不能参加评议。"))
 
 
@@ -51,37 +54,39 @@ def record_duty_appraisal(
     """Record an attendee's rating of a resolution's duty; from one who raised the matter, it rates that too."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            owed = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
-            if owed is None:
+            appraised_duty = Duty.objects.select_related("resolution__thread", "owner").filter(uuid=duty).first()
+            if appraised_duty is None:
                 raise Refusal(_("该项承诺不存在。"))
+
             room.apply_entry(
                 "appraised",
                 {
                     "item": item,
                     "seat": str(seat),
                     "duty": str(duty),
-                    "number": owed.number,
+                    "number": appraised_duty.number,
                     "heard": heard,
                     "solved": solved,
                     "satisfied": satisfied,
                 },
             )
-            judge = room.get_row(Appraisal, room.act).seat
+            appraiser_seat = room.get_row(Appraisal, room.act).seat
             # The seat is read from the row just written; a refusal here rolls the entry back.
-            _require_impartial_appraisal(owed, judge, by)
-            if owed.number:
+            _require_impartial_appraisal(appraised_duty, appraiser_seat, by)
+            if appraised_duty.number:
                 publish_event(
                     CommitmentAppraised(
                         meeting=number,
-                        number=owed.number,
-                        person=str(judge.person.uuid) if judge.person else "",
+                        number=appraised_duty.number,
+                        person=str(appraiser_seat.person.uuid) if appraiser_seat.person else "",
                         heard=heard,
                         solved=solved,
                         satisfied=satisfied,
                         by=by.ref,
                         groups=tuple(sorted(by.groups)),
                         at=now,
-                        logins=tuple(sorted(list_logins_named_like_attendee(judge))),
+                        logins=tuple(sorted(list_logins_named_like_attendee(appraiser_seat))),
                     )
                 )
+
         return room.get_row(Appraisal, room.act)

@@ -29,25 +29,27 @@ from mulin.core.refusals import Refusal
 _ACTIVE_STATES = ("in_force", "delivered", "evaluated")
 
 
-def _record_matter_event_on_resolutions(number: str, verb: str, at: datetime, **more: bool) -> None:
+def _record_matter_event_on_resolutions(number: str, verb: str, at: datetime, **facts: bool) -> None:
     """Record a matter's event on every active resolution that covers the matter."""
-    rows = ResolvedMatter.objects.filter(number=number, resolution__state__in=_ACTIVE_STATES).order_by("resolution")
-    for told in rows.values_list("resolution__thread__number", flat=True):
-        with resolution_transaction(told, by=SYSTEM, now=at, check_permission=False) as held:
-            held.apply_entry(verb, {"number": number, **more})
-            if more.get("explained"):
-                notifying.notify_duties_unfeasible(held, number)
+    resolved_matters = ResolvedMatter.objects.filter(number=number, resolution__state__in=_ACTIVE_STATES).order_by(
+        "resolution"
+    )
+    for resolution_number in resolved_matters.values_list("resolution__thread__number", flat=True):
+        with resolution_transaction(resolution_number, by=SYSTEM, now=at, check_permission=False) as locked:
+            locked.apply_entry(verb, {"number": number, **facts})
+            if facts.get("explained"):
+                notifying.notify_duties_unfeasible(locked, number)
 
 
 def on_commitment_delivered(event: CommitmentDelivered) -> None:
     """Mark a resolution's duty as done when the commitment made from it is delivered."""
-    row = Duty.objects.filter(uuid=event.commitment, done_at=None, resolution__state__in=_ACTIVE_STATES).first()
-    if row is not None:
+    duty = Duty.objects.filter(uuid=event.commitment, done_at=None, resolution__state__in=_ACTIVE_STATES).first()
+    if duty is not None:
         with resolution_transaction(
-            row.resolution.thread.number, by=SYSTEM, now=event.at, check_permission=False
-        ) as held:
-            held.apply_entry("duty_kept", {"duty": event.commitment})
-            notifying.notify_duty_done(held, event.commitment)
+            duty.resolution.thread.number, by=SYSTEM, now=event.at, check_permission=False
+        ) as locked:
+            locked.apply_entry("duty_kept", {"duty": event.commitment})
+            notifying.notify_duty_done(locked, event.commitment)
 
 
 def on_matter_delivered(event: MatterDelivered) -> None:
@@ -57,17 +59,22 @@ def on_matter_delivered(event: MatterDelivered) -> None:
 
 def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
     """Reopen the duties that a mistaken delivery had ended, and correct the news that they were done."""
-    rows = ResolvedMatter.objects.filter(number=event.number, resolution__state__in=_ACTIVE_STATES)
-    for number in rows.order_by("resolution").values_list("resolution__thread__number", flat=True):
-        with resolution_transaction(number, by=SYSTEM, now=event.at, check_permission=False) as held:
-            done = Duty.objects.filter(resolution=held.row, uuid__in=event.commitments, done_at__isnull=False)
-            done_at = {str(duty): at for duty, at in done.order_by("pk").values_list("uuid", "done_at")}
-            entries = held.writer.list_thread_entries(held.row.thread)
+    resolved_matters = ResolvedMatter.objects.filter(number=event.number, resolution__state__in=_ACTIVE_STATES)
+    for number in resolved_matters.order_by("resolution").values_list("resolution__thread__number", flat=True):
+        with resolution_transaction(number, by=SYSTEM, now=event.at, check_permission=False) as locked:
+            done_duties = Duty.objects.filter(resolution=locked.row, uuid__in=event.commitments, done_at__isnull=False)
+            done_at = {
+                str(duty_uuid): at for duty_uuid, at in done_duties.order_by("pk").values_list("uuid", "done_at")
+            }
+            entries = locked.writer.list_thread_entries(locked.row.thread)
             was_reopened = any(
                 entry.verb == "matter_reopened" and entry.payload["number"] == event.number for entry in entries
             )
-            stands = "reopened" if was_reopened else ""
-            held.apply_entry("delivery_taken_back", {"number": event.number, "duties": [*done_at], "stands": stands})
+
+            matter_state = "reopened" if was_reopened else ""
+            locked.apply_entry(
+                "delivery_taken_back", {"number": event.number, "duties": [*done_at], "stands": matter_state}
+            )
             retracting.retract_notifications(
                 Notification.objects.filter(about=number, at__in=done_at.values()),
                 text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。",
@@ -92,8 +99,9 @@ def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
     _record_matter_event_on_resolutions(
         event.number, "matter_verdict_undone", event.at, closed=event.closed, unfeasible=event.explained
     )
-    covering = ResolvedMatter.objects.filter(number=event.number)
-    for number in covering.values_list("resolution__thread__number", flat=True):
+
+    resolved_matters = ResolvedMatter.objects.filter(number=event.number)
+    for number in resolved_matters.values_list("resolution__thread__number", flat=True):
         announcements = retracting.list_notifications_created_at(number, event.decided_at)
         retracting.retract_notifications(
             announcements, text=f"决议 {number} 的上一条通知有误（反映人误操作），请忽略。", now=event.at
@@ -102,8 +110,8 @@ def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
 
 def on_meeting_closing(event: MeetingClosing) -> None:
     """Refuse to close a meeting while a motion is neither voted on nor withdrawn."""
-    undecided = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
-    for text in undecided.values_list("text", flat=True)[:1]:
+    open_motions = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
+    for text in open_motions.values_list("text", flat=True)[:1]:
         raise Refusal(_("以下动议尚未表决或撤回：%(text)s") % {"text": text[:60]})
 
 

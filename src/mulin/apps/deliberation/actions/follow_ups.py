@@ -18,7 +18,7 @@ from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
 
-# By who is entitled under the procedure. The law, not the last meeting, says who belongs to any other.
+# Keyed by who is eligible under the procedure. For any other kind, the law decides who takes part.
 INHERITED_CAPACITIES = {"party": Capacity.PARTY, "members": Capacity.MEMBER, "affected": Capacity.AFFECTED}
 NOT_INHERITED = (Capacity.UNIT, Capacity.OFFICE, Capacity.WORKER, Capacity.GUEST)
 
@@ -35,7 +35,7 @@ class FollowUpPlan:
     posted_on: date | None = None
 
 
-def _inherit_people(earlier: Meeting, meeting: Meeting, by: Viewer, now: datetime) -> None:
+def _inherit_people(earlier_meeting: Meeting, meeting: Meeting, by: Viewer, now: datetime) -> None:
     """Give a meeting its branch's members or, without those, the people who came to the earlier one."""
     number = meeting.thread.number
     procedure = get_procedure_in_force(meeting.procedure.partition("@")[0], to_local_date(now))
@@ -43,7 +43,7 @@ def _inherit_people(earlier: Meeting, meeting: Meeting, by: Viewer, now: datetim
     if capacity is None or enlist_branch_members(number=number, by=by, now=now):
         return
 
-    seats = earlier.attendance.exclude(capacity__in=NOT_INHERITED).exclude(name=ERASED_NAME)
+    seats = earlier_meeting.attendance.exclude(capacity__in=NOT_INHERITED).exclude(name=ERASED_NAME)
     seats = seats.filter(person__left_on=None).select_related("person").order_by("pk")
     people = dict.fromkeys((seat.person, seat.name) for seat in seats)
     if people:

@@ -118,6 +118,7 @@ def record_vote_count(
             motion_state = room.state.motions.get(str(motion))
             if motion_state is None:
                 raise Refusal(_("该动议不存在。"))
+
             require_impartial_vote_counter(room, motion_state)
             require_votable_agenda_item(room.meeting_transaction.state, motion_state.item, room.at)
             # The entry stores the verdict with its figures; `apply_vote_counted` recomputes and compares them.
@@ -128,4 +129,5 @@ def record_vote_count(
             room.apply_entry(
                 "counted", {"motion": str(motion), "counts": count_dicts, **vote_counts.serialize_vote_figures(vote)}
             )
+
         return Motion.objects.get(uuid=motion)

@@ -38,7 +38,7 @@ from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.publications.news import format_chinese_date
 
 APP = "deliberation"
-# kinds of message that later steps overtake
+# Kinds of message that a later step makes obsolete.
 POSTED = "resolution.posted"
 DUE = "resolution.due"
 MAX_TITLE_LENGTH = 20  # characters of a resolution that name it in a provider's template
@@ -60,11 +60,14 @@ def format_objection_number(row: ResolutionObjection) -> str:
     return f"{row.resolution.thread.number}.{row.order}"
 
 
-def _build_objector_recipient(row: ResolutionObjection) -> Recipient:
-    if row.person:
-        return Recipient(direct_recipients.build_person_addressee(row.person))
+def _build_objector_recipient(objection: ResolutionObjection) -> Recipient:
+    if objection.person:
+        return Recipient(direct_recipients.build_person_addressee(objection.person))
     return Recipient(
-        Addressee(format_objection_number(row), None, row.resolution.place_path, phone=bool(row.phone)), APP
+        Addressee(
+            format_objection_number(objection), None, objection.resolution.place_path, phone=bool(objection.phone)
+        ),
+        APP,
     )
 
 
@@ -72,8 +75,8 @@ def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return each objector's name and phone number, keyed by objection number."""
     rows = ResolutionObjection.objects.filter(resolution__thread__number__in={one.partition(".")[0] for one in numbers})
     return {
-        format_objection_number(row): Contact(row.name or _("匿名"), "", row.phone, row.uuid)
-        for row in rows.select_related("resolution__thread")
+        format_objection_number(objection): Contact(objection.name or _("匿名"), "", objection.phone, objection.uuid)
+        for objection in rows.select_related("resolution__thread")
     }
 
 
@@ -81,21 +84,23 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
     items = _list_attended_agenda_items(topics)
     motions = _list_agenda_item_column_values(items, Motion, "pk", "mover", "seconder")
-    took_part = {seat for _pk, *seats in motions for seat in seats}
-    took_part.update(
+    seat_ids = {seat for _pk, *seats in motions for seat in seats}
+    seat_ids.update(
         seat for model in (Speech, Opinion, Remark) for (seat,) in _list_agenda_item_column_values(items, model, "seat")
     )
-    if took_part:
-        for seat in Attendance.objects.filter(pk__in=took_part - {None}).select_related("person").order_by("pk"):
+    if seat_ids:
+        for seat in Attendance.objects.filter(pk__in=seat_ids - {None}).select_related("person").order_by("pk"):
             yield from _list_recipients_for_attendee(seat, topics.place_path)
-    resolved = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
+
+    is_on_motions = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
     if motions or topics.numbers:
         for duty in (
-            Duty.objects.filter(resolved | Q(number__in=topics.numbers)).prefetch_related("owner").order_by("pk")
+            Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers)).prefetch_related("owner").order_by("pk")
         ):
             yield Recipient(direct_recipients.build_unit_addressee(duty.owner, topics.place_path))
+
     if motions:
-        objections = ResolutionObjection.objects.filter(resolved).select_related("person", "resolution__thread")
+        objections = ResolutionObjection.objects.filter(is_on_motions).select_related("person", "resolution__thread")
         yield from map(_build_objector_recipient, objections.order_by("pk"))
 
 
@@ -118,7 +123,7 @@ def _list_agenda_item_column_values(
 
 
 def _notify_resolution_audience(
-    held: ResolutionTransaction,
+    locked: ResolutionTransaction,
     news: str,
     short: ShortMessage,
     *,
@@ -130,39 +135,51 @@ def _notify_resolution_audience(
     `on_matters` are matters on which the same news was just written: their speakers already hear of it
     there and are skipped.
     """
-    row = held.row
-    state = rules.replay_meeting_entries(held.writer.list_thread_entries(row.meeting.thread))
+    resolution = locked.row
+    state = rules.replay_meeting_entries(locked.writer.list_thread_entries(resolution.meeting.thread))
     assert state is not None  # noqa: S101  the row exists only behind its first entry
+
     numbers = [number for number in on_matters if number]
-    told = (
-        {one.key for one in audience.list_meeting_recipients(row.meeting, state, (), numbers) if one.follows_matter}
+    already_told = (
+        {
+            recipient.key
+            for recipient in audience.list_meeting_recipients(resolution.meeting, state, (), numbers)
+            if recipient.follows_matter
+        }
         if numbers
         else set()
     )
-    everybody = audience.list_meeting_recipients(row.meeting, state, [row.motion.order], held.state.matters)
-    text = f"决议“{shorten_title(row.text, 40)}”{news}"
-    details = replace(details, short=replace(short, title=short.title or shorten_title(row.text, MAX_TITLE_LENGTH)))
-    others = [one for one in everybody if one.key not in told]
-    audience.notify_recipients(others, about=row.thread.number, text=text, now=held.writer.now, details=details)
 
-
-def _describe_duties_with_deadlines(rows: Iterable[Duty]) -> str:
-    return "；".join(
-        f"{one.owner.name}{format_chinese_date(one.due_on)}前{format_for_quoting(one.what)}" for one in rows
+    everybody = audience.list_meeting_recipients(
+        resolution.meeting, state, [resolution.motion.order], locked.state.matters
+    )
+    text = f"决议“{shorten_title(resolution.text, 40)}”{news}"
+    details = replace(
+        details, short=replace(short, title=short.title or shorten_title(resolution.text, MAX_TITLE_LENGTH))
+    )
+    recipients = [recipient for recipient in everybody if recipient.key not in already_told]
+    audience.notify_recipients(
+        recipients, about=resolution.thread.number, text=text, now=locked.writer.now, details=details
     )
 
 
-def _cancel_pending_resolution_notices(held: ResolutionTransaction, *kinds: str) -> None:
+def _describe_duties_with_deadlines(duties: Iterable[Duty]) -> str:
+    return "；".join(
+        f"{duty.owner.name}{format_chinese_date(duty.due_on)}前{format_for_quoting(duty.what)}" for duty in duties
+    )
+
+
+def _cancel_pending_resolution_notices(locked: ResolutionTransaction, *kinds: str) -> None:
     for kind in kinds:
-        private_notices.cancel_pending_private_notices([held.row.thread.number], now=held.writer.now, kind=kind)
+        private_notices.cancel_pending_private_notices([locked.row.thread.number], now=locked.writer.now, kind=kind)
 
 
 def notify_corrected_objection_period(held: ResolutionTransaction, last: date) -> None:
     """Tell the people concerned the last day for objections after the day of posting was corrected."""
     _cancel_pending_resolution_notices(held, POSTED)
     where = format_for_quoting(held.state.posted_where)
-    ends = end_of_day(last)
-    if ends <= held.writer.now:
+    ends_at = end_of_day(last)
+    if ends_at <= held.writer.now:
         news = f"公示已于{format_chinese_date(last)}结束。"
         short = ShortMessage(f"决议公示已于{format_chinese_date(last)}结束")
     else:
@@ -174,7 +191,8 @@ def notify_corrected_objection_period(held: ResolutionTransaction, last: date) -
             when=last,
             place=where,
         )
-    details = MessageDetails(kind=POSTED, until=ends if ends > held.writer.now else None)
+
+    details = MessageDetails(kind=POSTED, until=ends_at if ends_at > held.writer.now else None)
     _notify_resolution_audience(held, f"的张贴日期已更正：{news}", short, details=details)
 
 
@@ -190,9 +208,11 @@ def notify_resolution_posted(held: ResolutionTransaction) -> None:
         when=state.posted_until,
         place=format_for_quoting(state.posted_where),
     )
-    where = f"已张贴在{format_for_quoting(state.posted_where)}，公示至{format_chinese_date(state.posted_until)}。"
+    posting_text = (
+        f"已张贴在{format_for_quoting(state.posted_where)}，公示至{format_chinese_date(state.posted_until)}。"
+    )
     details = MessageDetails(kind=POSTED, until=end_of_day(state.posted_until))
-    _notify_resolution_audience(held, f"{where}如有异议，您可到服务窗口或在网上提出。", short, details=details)
+    _notify_resolution_audience(held, f"{posting_text}如有异议，您可到服务窗口或在网上提出。", short, details=details)
 
 
 def notify_resolution_in_force(held: ResolutionTransaction) -> None:
@@ -212,8 +232,9 @@ def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> N
     """Notify the people concerned that a duty of a resolution is done."""
     duty = held.state.duties[name]
     today = to_local_date(held.writer.now)
-    if not any(one.due <= today for one in held.state.left):
+    if not any(open_duty.due <= today for open_duty in held.state.left):
         _cancel_pending_resolution_notices(held, DUE)
+
     short = ShortMessage(
         "决议中的这一项已办结", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(how)
     )
@@ -224,14 +245,16 @@ def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> N
 
 def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
     """Notify that a matter's open duties end undone: the responsible unit explained why, and nobody objected."""
-    left = "；".join(
-        shorten_title(one.what, 30) for one in held.state.duties.values() if one.number == number and not one.done
+    undone_duties = "；".join(
+        shorten_title(duty.what, 30) for duty in held.state.duties.values() if duty.number == number and not duty.done
     )
-    if left:
+    if undone_duties:
         short = ShortMessage(
-            "决议中的这一项无法办理", title=shorten_title(left, MAX_TITLE_LENGTH), note=f"原因见{number}"
+            "决议中的这一项无法办理", title=shorten_title(undone_duties, MAX_TITLE_LENGTH), note=f"原因见{number}"
         )
-        _notify_resolution_audience(held, f"中的“{left}”无法办理，原因详见 {number}。", short, on_matters=[number])
+        _notify_resolution_audience(
+            held, f"中的“{undone_duties}”无法办理，原因详见 {number}。", short, on_matters=[number]
+        )
 
 
 def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
@@ -247,18 +270,21 @@ def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[
 
 def send_due_duty_reminders(*, now: datetime) -> None:
     """Send one reminder for each duty that has reached its deadline and is not done."""
-    ended = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"), state=EXPLAINED)
-    due = Duty.objects.filter(
+    explained_matters = ResolvedMatter.objects.filter(
+        resolution=OuterRef("resolution"), number=OuterRef("number"), state=EXPLAINED
+    )
+    due_duties = Duty.objects.filter(
         resolution__state=Resolution.State.IN_FORCE, done_at=None, reminded_at=None, due_on__lte=to_local_date(now)
-    ).exclude(Exists(ended))
-    for number in sorted(set(due.values_list("resolution__thread__number", flat=True))):
-        with resolution_transaction(number, by=SYSTEM, now=now) as held:
-            rows = due.filter(resolution=held.row)
-            if duties := _describe_duties_with_deadlines(rows.select_related("owner").order_by("pk")):
-                rows.update(reminded_at=now)
-                short = ShortMessage("决议已到办理时限，尚未办结", note=duties)
+    ).exclude(Exists(explained_matters))
+
+    for number in sorted(set(due_duties.values_list("resolution__thread__number", flat=True))):
+        with resolution_transaction(number, by=SYSTEM, now=now) as locked:
+            resolution_duties = due_duties.filter(resolution=locked.row)
+            if duties_text := _describe_duties_with_deadlines(resolution_duties.select_related("owner").order_by("pk")):
+                resolution_duties.update(reminded_at=now)
+                short = ShortMessage("决议已到办理时限，尚未办结", note=duties_text)
                 _notify_resolution_audience(
-                    held, f"已到办理时限，尚未办结：{duties}。", short, details=MessageDetails(kind=DUE)
+                    locked, f"已到办理时限，尚未办结：{duties_text}。", short, details=MessageDetails(kind=DUE)
                 )
 
 
@@ -268,6 +294,7 @@ def notify_opinion_answered(row: Opinion, now: datetime) -> None:
         title = shorten_title(row.meeting.title)
         reason = format_for_quoting(row.reason)
         text = f"您在“{title}”上提出的意见已答复，{row.get_answer_display()}：{reason}。"
+
     audience.notify_recipients(
         _list_recipients_for_attendee(row.seat, row.meeting.place_path),
         about=row.meeting.thread.number,

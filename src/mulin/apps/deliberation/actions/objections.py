@@ -44,63 +44,75 @@ def object_to_resolution(
     key: str = "",
 ) -> ResolutionObjection:
     """Record an objection to a posted resolution, sent by anybody online or taken down by a worker."""
-    said = clean_long_text(text, LONGEST_TEXT)
-    if not said or channel not in Channel.values:
+    clean_text = clean_long_text(text, LONGEST_TEXT)
+    if not clean_text or channel not in Channel.values:
         raise Refusal(_("请填写异议内容和理由。"))
-    with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
+
+    with resolution_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         if channel == Channel.WEB:
             person = Person.objects.filter(uuid=by.person).first() if by.person else None
-        elif not gate.has_permission(by, "keep", held.row):
-            require_permission_at(by, "voice.record", held.row.place_path)
-        if held.earlier_result is not None:
-            return _get_already_submitted_objection(held.row, held.earlier_result)
-        words, sealed = store_sealed_text(said)
-        order = len(held.state.objections) + 1
-        due = load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS)
-        held.apply_entry(
-            "objection_raised", {"order": order, "text": sealed, "channel": channel, "due": due.isoformat()}
+        elif not gate.has_permission(by, "keep", locked.row):
+            require_permission_at(by, "voice.record", locked.row.place_path)
+
+        if locked.earlier_result is not None:
+            return _get_already_submitted_objection(locked.row, locked.earlier_result)
+
+        stored_text, text_reference = store_sealed_text(clean_text)
+        order = len(locked.state.objections) + 1
+        due_on = load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS)
+        locked.apply_entry(
+            "objection_raised", {"order": order, "text": text_reference, "channel": channel, "due": due_on.isoformat()}
         )
-        held.store_result(str(order))
-        who = {} if person else {"name": clean_long_text(name, 120), "phone": clean_phone_number(phone)}
-        return held.row.objections.create(
-            order=order, text=words, channel=channel, at=now, due_on=due, person=person, **who
+        locked.store_result(str(order))
+
+        contact_fields = {} if person else {"name": clean_long_text(name, 120), "phone": clean_phone_number(phone)}
+        return locked.row.objections.create(
+            order=order, text=stored_text, channel=channel, at=now, due_on=due_on, person=person, **contact_fields
         )
 
 
 def _get_already_submitted_objection(resolution: Resolution, order: str) -> ResolutionObjection:
     """Return the objection that an already used form token created, or raise 404."""
-    row = resolution.objections.filter(order=int(order)).first() if order.isdecimal() else None
-    if row is None:
+    objection = resolution.objections.filter(order=int(order)).first() if order.isdecimal() else None
+    if objection is None:
         raise Http404
-    return row
+    return objection
 
 
 def answer_objections(
     *, number: str, orders: Sequence[int], upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Answer objections publicly; upholding one revokes the resolution and sends its item back to a meeting."""
-    said = clean_long_text(reason, LONGEST_REASON)
-    row = gate.get_visible_or_404(
+    clean_reason = clean_long_text(reason, LONGEST_REASON)
+    resolution = gate.get_visible_or_404(
         Resolution.objects.select_related("meeting__thread", "motion"), by, "read", thread__number=number
     )
     if not orders:
         raise Refusal(_("请选择要答复的异议。"))
+
     with meeting_transaction(
-        row.meeting.thread.number, by=by, now=now, key=key
-    ) as meeting:  # always locked before its resolution
-        if meeting.is_replay:
+        resolution.meeting.thread.number, by=by, now=now, key=key
+    ) as locked_meeting:  # always locked before its resolution
+        if locked_meeting.is_replay:
             return
-        chosen = row.objections.filter(order__in=orders)
-        with resolution_transaction(number, by=by, now=now) as held:
+
+        objections = resolution.objections.filter(order__in=orders)
+        with resolution_transaction(number, by=by, now=now) as locked:
             # A web objection need not name a person, so the entries' actor is compared as well.
-            raised = [one.payload for one in held.writer.list_thread_entries(held.row.thread) if one.actor == by.ref]
-            hers = any(fact.get("channel") == Channel.WEB and fact["order"] in orders for fact in raised)
-            if hers or (by.person and chosen.filter(person__uuid=by.person).exists()):
+            own_payloads = [
+                entry.payload for entry in locked.writer.list_thread_entries(locked.row.thread) if entry.actor == by.ref
+            ]
+            is_own_objection = any(
+                payload.get("channel") == Channel.WEB and payload["order"] in orders for payload in own_payloads
+            )
+            if is_own_objection or (by.person and objections.filter(person__uuid=by.person).exists()):
                 raise Refusal(_("不能答复本人提出的异议，请由其他工作人员答复。"))
             for order in sorted(set(orders)):
-                held.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": said})
-        for one in chosen:
-            notifying.notify_objection_answered(one, now)
+                locked.apply_entry("objection_answered", {"order": order, "upheld": upheld, "reason": clean_reason})
+
+        for objection in objections:
+            notifying.notify_objection_answered(objection, now)
+
         if upheld:
-            revoke_resolution(number=number, reason=f"异议成立，将重新开会审议。{said}", by=by, now=now)
-            carry_agenda_items_to_new_meeting(meeting, [row.motion.order])
+            revoke_resolution(number=number, reason=f"异议成立，将重新开会审议。{clean_reason}", by=by, now=now)
+            carry_agenda_items_to_new_meeting(locked_meeting, [resolution.motion.order])

@@ -28,13 +28,15 @@ def record_opinion(
     at: datetime | None = None,
 ) -> Opinion:
     """Record an attendee's opinion on an agenda item; the text is stored erasably, outside the register."""
-    said = clean_long_text(text, LONGEST_GIST)
-    if not said:
+    clean_text = clean_long_text(text, LONGEST_GIST)
+    if not clean_text:
         raise Refusal(_("请填写意见内容。"))
+
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             room.apply_entry(
-                "opinion_given", {"item": item, "seat": str(seat), "side": side, "text": room.store_erasable_text(said)}
+                "opinion_given",
+                {"item": item, "seat": str(seat), "side": side, "text": room.store_erasable_text(clean_text)},
             )
         return Opinion.objects.get(uuid=room.act)
 
@@ -54,9 +56,9 @@ def answer_opinion(
 
     Every opinion must be answered before the resolution is posted.
     """
-    said = clean_long_text(reason, LONGEST_GIST)
+    clean_reason = clean_long_text(reason, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": said})
+            room.apply_entry("opinion_answered", {"opinion": str(opinion), "answer": answer, "reason": clean_reason})
             notifying.notify_opinion_answered(Opinion.objects.get(uuid=opinion), now)
         return Opinion.objects.get(uuid=opinion)

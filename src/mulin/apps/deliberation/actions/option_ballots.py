@@ -39,20 +39,20 @@ def set_spending_options(
 
 
 def _apply_ballot_event(
-    held: AbstractContextManager[RoomTransaction],
+    transaction: AbstractContextManager[RoomTransaction],
     item: int,
     verb: str,
-    facts: Callable[[RoomTransaction], Mapping[str, Any]],
+    build_facts: Callable[[RoomTransaction], Mapping[str, Any]],
 ) -> OptionPoll:
     """Record one ballot unless already submitted; refuse if the recorder is recused from the agenda item."""
-    with held as room:
+    with transaction as room:
         if not room.is_replay:
             aside = {name for name, seat in room.meeting_transaction.state.seats.items() if item in seat.conflicts}
             hers = aside and aside & list_meeting_sign_ins_of_logins(
                 room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]
             )
             require(not hers, _("您须回避该议题，请由其他工作人员登录后登记。"))
-            room.apply_entry(verb, {"item": item, **facts(room)})
+            room.apply_entry(verb, {"item": item, **build_facts(room)})
         return option_ballots.get_spending_option_poll(room.state, item)
 
 
@@ -67,10 +67,13 @@ def record_option_ballots(
     *, number: str, item: int, text: str, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> OptionPoll:
     """Record ballots on spending options, one per line, all or none."""
-    held = room_transaction(number, by=by, now=now, act=act, at=at)
+    transaction = room_transaction(number, by=by, now=now, act=act, at=at)
     lines = filter(str.strip, text.splitlines())
     return _apply_ballot_event(
-        held, item, "slips_typed", lambda room: {"slips": [_parse_ballot_line(room, item, line) for line in lines]}
+        transaction,
+        item,
+        "slips_typed",
+        lambda room: {"slips": [_parse_ballot_line(room, item, line) for line in lines]},
     )
 
 
@@ -86,7 +89,7 @@ def correct_option_ballot(
     at: datetime | None = None,
 ) -> OptionPoll:
     """Correct one ballot on spending options; the ticks first entered stay in the register."""
-    held = room_transaction(number, by=by, now=now, act=act, at=at)
+    transaction = room_transaction(number, by=by, now=now, act=act, at=at)
     return _apply_ballot_event(
-        held, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _parse_ballot_line(room, item, text)}
+        transaction, item, "slip_corrected", lambda room: {"slip": slip, "ticks": _parse_ballot_line(room, item, text)}
     )

@@ -20,7 +20,7 @@ from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
-DUTY_DAYS = timedelta(days=15)  # at least, after the posting
+DUTY_DAYS = timedelta(days=15)  # a duty is due at least this long after the posting period
 
 
 @dataclass(frozen=True)
@@ -35,39 +35,41 @@ class PaperVote:
     mover: UUID
     seconder: UUID
     count: rules.ChannelCount
-    aside: UUID | None = None
+    aside: UUID | None = None  # a person who is recused
     owner: Group | None = None  # who carries it out
     text: str = ""  # the motion and its deadline, for an item without a draft
     due: date | None = None
 
 
-def _read_meeting_state(how: dict[str, Any]) -> rules.MeetingState:
-    with meetings.batch_meeting_actions(**how) as held:
-        return held.state
+def _read_meeting_state(arguments: dict[str, Any]) -> rules.MeetingState:
+    with meetings.batch_meeting_actions(**arguments) as locked:
+        return locked.state
 
 
-def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
+def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, arguments: dict[str, Any]) -> Motion:
     """Sign the attendees in, then propose, second and count the motion as the paper records report it."""
-    comers = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
-    for seat in meetings.record_sign_in_sheet(lines=comers, **how):
+    sign_in_lines = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
+    for seat in meetings.record_sign_in_sheet(lines=sign_in_lines, **arguments):
         if isinstance(seat, Refusal):
             raise seat
-    state = _read_meeting_state(how)
+
+    state = _read_meeting_state(arguments)
     seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
     require(
         {vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避人员均须到会。")
     )
     if state.phase is not rules.MeetingPhase.OPEN:
-        meetings.open_meeting_sitting(at=at, **how)
+        meetings.open_meeting_sitting(at=at, **arguments)
     if vote.aside:
-        meetings.record_attendee_recusal(seat=seats[vote.aside], order=vote.item, at=at, **how)
-    motion = motions.propose_motion(item=vote.item, text=text, mover=seats[vote.mover], at=at, **how).uuid
-    motions.second_motion(motion=motion, seat=seats[vote.seconder], at=at, **how)
-    motions.close_debate(motion=motion, at=at, **how)
-    row = motions.record_vote_count(motion=motion, counts=[vote.count], at=at, **how)
-    said = _("到会有表决权的 %(present)s 人，票数合计 %(votes)s 票，请核对。到会未表决的计为弃权。")
-    require(row.counted == vote.count.returned, said % {"present": row.counted, "votes": vote.count.returned})
-    return row
+        meetings.record_attendee_recusal(seat=seats[vote.aside], order=vote.item, at=at, **arguments)
+
+    motion_uuid = motions.propose_motion(item=vote.item, text=text, mover=seats[vote.mover], at=at, **arguments).uuid
+    motions.second_motion(motion=motion_uuid, seat=seats[vote.seconder], at=at, **arguments)
+    motions.close_debate(motion=motion_uuid, at=at, **arguments)
+    motion = motions.record_vote_count(motion=motion_uuid, counts=[vote.count], at=at, **arguments)
+    message = _("到会有表决权的 %(present)s 人，票数合计 %(votes)s 票，请核对。到会未表决的计为弃权。")
+    require(motion.counted == vote.count.returned, message % {"present": motion.counted, "votes": vote.count.returned})
+    return motion
 
 
 def _describe_duty(vote: PaperVote, draft: Any, about: str, posting_end: date) -> dict[str, Any]:
@@ -84,30 +86,37 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
 
     The meeting ends with its last item.
     """
-    how: dict[str, Any] = {"number": number, "by": by, "now": now}
-    with meetings.batch_meeting_actions(**how) as held:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Resolution.objects.filter(thread__number=earlier).first()
-        state = held.state
-        item = held.state.items.get(vote.item)
+    arguments: dict[str, Any] = {"number": number, "by": by, "now": now}
+    with meetings.batch_meeting_actions(**arguments) as locked:
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return Resolution.objects.filter(thread__number=earlier_number).first()
+
+        state = locked.state
+        item = locked.state.items.get(vote.item)
         draft = drafts.find_undecided_draft(state.kind, item.about) if item else None
         if item is None or state.procedure is None or not (draft or vote.text):
             raise Refusal(_("该议题没有待表决的草案，请填写表决内容。"))
+
         text = draft.motion if draft else vote.text
         require(state.starts_at and state.starts_at <= now, _("会议尚未开始。"))
         at = state.latest_known_time or now
-        made = None
-        motion = _enter_paper_vote_steps(vote, text, at, how)
+
+        resolution = None
+        motion = _enter_paper_vote_steps(vote, text, at, arguments)
         passed = motion.state == Motion.State.PASSED
         meetings.record_agenda_item_result(
-            order=vote.item, text=f"{'通过' if passed else '未通过'}：{text}", at=at, **how
+            order=vote.item, text=f"{'通过' if passed else '未通过'}：{text}", at=at, **arguments
         )
         if passed:
-            made = resolutions.create_resolution(motion=motion.uuid, **how)
-        if made and vote.owner:
+            resolution = resolutions.create_resolution(motion=motion.uuid, **arguments)
+        if resolution and vote.owner:
             duty = _describe_duty(vote, draft, item.about, compute_resolution_posting_end(state.procedure, now))
-            resolutions.add_resolution_duty(**how | {"number": made.thread.number}, owner=vote.owner, **duty)
-        if not _read_meeting_state(how).unsettled:
-            meetings.close_meeting(at=at, **how)
-        idempotency.store_form_token_result(key, made.thread.number if made else "")
-    return made
+            resolutions.add_resolution_duty(
+                **arguments | {"number": resolution.thread.number}, owner=vote.owner, **duty
+            )
+        if not _read_meeting_state(arguments).unsettled:
+            meetings.close_meeting(at=at, **arguments)
+
+        idempotency.store_form_token_result(key, resolution.thread.number if resolution else "")
+
+    return resolution

@@ -20,23 +20,25 @@ _heard: ContextVar[dict[str, RemarkHeard] | None] = ContextVar("mulin_remarks_he
 
 def on_remark_registered_as_voice(event: RemarkHeard) -> None:
     """Pass the number of the resident's report (voice) made from a meeting remark to the waiting request."""
-    waiting = _heard.get()
-    if waiting is not None:
-        waiting[event.act] = event
+    replies = _heard.get()
+    if replies is not None:
+        replies[event.act] = event
 
 
 def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
     """Have a meeting remark registered as a resident's report (voice) by event; refuse if no app replies."""
-    told: dict[str, RemarkHeard] = {}
+    replies: dict[str, RemarkHeard] = {}
     # Apps do not import each other: the voice app answers with an event while `publish_event` is still running.
-    token = _heard.set(told)
+    token = _heard.set(replies)
     try:
         publish_event(event)
     finally:
         _heard.reset(token)
-    if event.act not in told:
+
+    if event.act not in replies:
         raise Refusal(_("未开通诉求登记功能，无法保存。"))
-    return told[event.act]
+
+    return replies[event.act]
 
 
 def record_meeting_remark(
@@ -55,24 +57,27 @@ def record_meeting_remark(
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if room.is_replay:
             return Remark.objects.get(uuid=room.act)
+
         meeting = room.meeting_transaction.meeting
-        row = Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first() if seat else None
+        attendee = (
+            Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first() if seat else None
+        )
         about = room.meeting_transaction.state.items[item].about if item in room.meeting_transaction.state.items else ""
-        noted = RemarkNoted(
+        event = RemarkNoted(
             meeting=number,
             act=room.act,
             words=words,
             kind=kind,
             place_path=meeting.place_path,
-            person=str(row.person.uuid) if row and row.person else "",
-            name=row.name if row else "",
+            person=str(attendee.person.uuid) if attendee and attendee.person else "",
+            name=attendee.name if attendee else "",
             about=about,
             heard_at=room.at,
             by=by.ref,
             at=now,
         )
-        heard = _create_voice_for_remark(noted)
+        reply = _create_voice_for_remark(event)
         room.apply_entry(
-            "remark_noted", {"item": item, "seat": str(seat) if seat else "", "voice": heard.number, "text": heard.text}
+            "remark_noted", {"item": item, "seat": str(seat) if seat else "", "voice": reply.number, "text": reply.text}
         )
         return Remark.objects.get(uuid=room.act)

@@ -45,19 +45,19 @@ def resolution_transaction(
     """
 
     def lock_resolution(writer: RegisterWriter) -> ResolutionTransaction:
-        row = lock_row_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
-        state = rules.compute_resolution_state(writer.list_thread_entries(row.thread))
+        resolution = lock_row_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
+        state = rules.compute_resolution_state(writer.list_thread_entries(resolution.thread))
         assert state is not None  # noqa: S101  the row exists only behind its first entry
-        return ResolutionTransaction(writer, state, row)
+        return ResolutionTransaction(writer, state, resolution)
 
     def require_resolution_permission(held: ResolutionTransaction) -> None:
         require_permission_at(by, "meeting.call", held.row.place_path)
 
     check = require_resolution_permission if check_permission else None
-    with action_transaction(lock_resolution, check, by=by, now=now, key=key, default_result=number) as held:
-        yield held
-        if not held.is_replay:
-            save_resolution_rows(held)
+    with action_transaction(lock_resolution, check, by=by, now=now, key=key, default_result=number) as locked:
+        yield locked
+        if not locked.is_replay:
+            save_resolution_rows(locked)
 
 
 COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_force_at")
@@ -65,26 +65,29 @@ COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_for
 
 def save_resolution_rows(held: ResolutionTransaction) -> None:
     """Write a resolution's state to its rows and to the summary columns of its thread."""
-    row = held.row
+    resolution = held.row
     state = held.state
     writer = held.writer
-    for name in COLUMNS:
-        setattr(row, name, getattr(state, name))
-    row.revoked_why = state.why
-    row.save(update_fields=[*COLUMNS, "revoked_why"])
-    for number, where in state.matters.items():
-        ResolvedMatter.objects.update_or_create(resolution=row, number=number, defaults={"state": where})
+    for duty_uuid in COLUMNS:
+        setattr(resolution, duty_uuid, getattr(state, duty_uuid))
+
+    resolution.revoked_why = state.why
+    resolution.save(update_fields=[*COLUMNS, "revoked_why"])
+    for number, matter_state in state.matters.items():
+        ResolvedMatter.objects.update_or_create(resolution=resolution, number=number, defaults={"state": matter_state})
+
     owners = {
         str(group.uuid): group for group in Group.objects.filter(uuid__in={d.owner for d in state.duties.values()})
     }
     # Duties can be struck only until the resolution is posted.
     if state.state == Resolution.State.PASSED:
-        row.duties.exclude(uuid__in=state.duties).delete()
-    for name, duty in state.duties.items():
-        found, _new = Duty.objects.update_or_create(
-            uuid=name,
+        resolution.duties.exclude(uuid__in=state.duties).delete()
+
+    for duty_uuid, duty in state.duties.items():
+        stored_duty, _new = Duty.objects.update_or_create(
+            uuid=duty_uuid,
             defaults={
-                "resolution": row,
+                "resolution": resolution,
                 "owner": owners[duty.owner],
                 "number": duty.number,
                 "what": duty.what,
@@ -92,44 +95,59 @@ def save_resolution_rows(held: ResolutionTransaction) -> None:
                 "budget": duty.budget,
             },
         )
-        if (found.done_at is not None) != duty.done:
-            found.done_at = writer.now if duty.done else None
-            found.save(update_fields=["done_at"])
-    for order in row.objections.filter(answer="").exclude(order__in=state.unanswered).values_list("order", flat=True):
-        one = state.objections[order]
-        row.objections.filter(order=order).update(answer=one.answer, reason=one.reason, answered_at=one.answered_at)
-    left = sorted(state.left, key=lambda duty: duty.due)
-    first = owners[left[0].owner] if left else None
+        if (stored_duty.done_at is not None) != duty.done:
+            stored_duty.done_at = writer.now if duty.done else None
+            stored_duty.save(update_fields=["done_at"])
+
+    for order in (
+        resolution.objections.filter(answer="").exclude(order__in=state.unanswered).values_list("order", flat=True)
+    ):
+        objection = state.objections[order]
+        resolution.objections.filter(order=order).update(
+            answer=objection.answer, reason=objection.reason, answered_at=objection.answered_at
+        )
+
+    open_duties = sorted(state.left, key=lambda duty: duty.due)
+    next_owner = owners[open_duties[0].owner] if open_duties else None
     writer.update_thread(
-        row.thread,
+        resolution.thread,
         state=state.state,
-        holder=first.name if first else "",
-        holder_ref=str(first.uuid) if first else "",
-        due=end_of_day(left[0].due) if left and state.state == "in_force" else None,
+        holder=next_owner.name if next_owner else "",
+        holder_ref=str(next_owner.uuid) if next_owner else "",
+        due=end_of_day(open_duties[0].due) if open_duties and state.state == "in_force" else None,
     )
 
 
 def list_resolution_mismatches(row: Resolution, state: rules.Resolution) -> Iterator[str]:
     """Yield the Chinese name of each part of a resolution whose rows differ from its entries."""
-    words = dict(zip(COLUMNS, ("状态", "原文", "张贴时间", "张贴地点", "公示期", "生效时间"), strict=True))
-    for name in COLUMNS:
-        if getattr(row, name) != getattr(state, name):
-            yield words[name]
-    if {one.number: one.state for one in row.matters.all()} != dict(state.matters):
+    labels = dict(zip(COLUMNS, ("状态", "原文", "张贴时间", "张贴地点", "公示期", "生效时间"), strict=True))
+    for column in COLUMNS:
+        if getattr(row, column) != getattr(state, column):
+            yield labels[column]
+
+    if {matter.number: matter.state for matter in row.matters.all()} != dict(state.matters):
         yield "决议的事项"
+
     duties = {
-        str(one.uuid): rules.Duty(
-            str(one.owner.uuid), one.number, one.what, one.due_on, one.budget, one.done_at is not None
+        str(duty.uuid): rules.Duty(
+            str(duty.owner.uuid), duty.number, duty.what, duty.due_on, duty.budget, duty.done_at is not None
         )
-        for one in row.duties.all()
+        for duty in row.duties.all()
     }
     if duties != dict(state.duties):
         yield "决议的责任"
+
     objections = {
-        one.order: rules.Objection(
-            str(one.text.uuid), one.channel, one.at, one.due_on, one.answer, one.reason, one.answered_at
+        objection.order: rules.Objection(
+            str(objection.text.uuid),
+            objection.channel,
+            objection.at,
+            objection.due_on,
+            objection.answer,
+            objection.reason,
+            objection.answered_at,
         )
-        for one in row.objections.all()
+        for objection in row.objections.all()
     }
     if objections != dict(state.objections):
         yield "对决议的异议"

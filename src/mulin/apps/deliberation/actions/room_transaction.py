@@ -46,8 +46,8 @@ class RoomTransaction(FoldedTransaction[Room]):
 
     def apply_entry(self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> Room:
         """Apply a register entry, adding the uuid and time of the submitted action to its payload."""
-        stamped = {"act": self.act, "at": self.at.isoformat(), **payload}
-        return super().apply_entry(event_type, stamped, on_behalf_of=on_behalf_of)
+        stamped_payload = {"act": self.act, "at": self.at.isoformat(), **payload}
+        return super().apply_entry(event_type, stamped_payload, on_behalf_of=on_behalf_of)
 
     def check_entry(self, entry: EntryData) -> Room:
         """Validate a register entry against the meeting room's rules and return the new state."""

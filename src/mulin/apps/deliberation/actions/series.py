@@ -19,23 +19,28 @@ from mulin.core.worklog.queries import list_report_numbers
 
 def list_meeting_matters(meeting: Meeting) -> dict[str, str]:
     """Return the titles, by number, of the matters in a meeting's agenda, remarks and resolutions."""
-    about = [number for number in meeting.agenda.order_by("order").values_list("about", flat=True) if number]
-    remarks = Remark.objects.filter(meeting=meeting).order_by("at", "pk").values_list("number", flat=True)
-    report_numbers = [*remarks, *list_report_numbers([meeting.thread_id])]
-    resolved = (
+    agenda_numbers = [number for number in meeting.agenda.order_by("order").values_list("about", flat=True) if number]
+    remark_numbers = Remark.objects.filter(meeting=meeting).order_by("at", "pk").values_list("number", flat=True)
+    report_numbers = [*remark_numbers, *list_report_numbers([meeting.thread_id])]
+    resolved_numbers = (
         ResolvedMatter.objects.filter(resolution__meeting=meeting).order_by("pk").values_list("number", flat=True)
     )
-    threads = {row.number: row for row in Thread.objects.filter(number__in={*about, *report_numbers, *resolved})}
-    found = dict.fromkeys(about)
+    threads = {
+        thread.number: thread
+        for thread in Thread.objects.filter(number__in={*agenda_numbers, *report_numbers, *resolved_numbers})
+    }
+
+    matter_numbers = dict.fromkeys(agenda_numbers)
     for number in report_numbers:
         thread = threads[number]
         if thread.kind == "matter":
-            found.setdefault(number)
+            matter_numbers.setdefault(number)
         elif thread.continues_in:
-            found.setdefault(thread.continues_in)
-    found.update({number: None for number in resolved if number not in found})
-    titles = dict(Thread.objects.filter(number__in=found).values_list("number", "title"))
-    return {number: titles.get(number, "") or number for number in found}
+            matter_numbers.setdefault(thread.continues_in)
+
+    matter_numbers.update({number: None for number in resolved_numbers if number not in matter_numbers})
+    titles = dict(Thread.objects.filter(number__in=matter_numbers).values_list("number", "title"))
+    return {number: titles.get(number, "") or number for number in matter_numbers}
 
 
 def add_meeting_to_series(*, number: str, series: Series, by: Viewer, now: datetime) -> SeriesStep:
@@ -55,34 +60,42 @@ def create_follow_up_meeting(
     A matter that already waits for a meeting is left to it.
     """
     with write_to_register(by=by, now=now):
-        before = Meeting.objects.select_related("place", "convenor").filter(thread__number=number).first()
-        if before is None:
+        earlier_meeting = Meeting.objects.select_related("place", "convenor").filter(thread__number=number).first()
+        if earlier_meeting is None:
             raise Refusal(_("该会议不存在。"))
-        following = create_meeting(
+
+        follow_up = create_meeting(
             kind=kind,
             procedure=procedure,
             title=title,
-            place=before.place,
-            convenor=before.convenor,
+            place=earlier_meeting.place,
+            convenor=earlier_meeting.convenor,
             by=by,
             now=now,
             key=key,
         )
         # A repeated key returns the meeting created before, which has its agenda already.
-        if following.agenda.exists():
-            return following
-        step = SeriesStep.objects.filter(meeting=before).select_related("series").first()
+        if follow_up.agenda.exists():
+            return follow_up
+
+        step = SeriesStep.objects.filter(meeting=earlier_meeting).select_related("series").first()
         if step is None:
             series = Series.objects.create(
-                title=before.title if before.thread.public else title, place_path=before.place_path, begun_at=now
+                title=earlier_meeting.title if earlier_meeting.thread.public else title,
+                place_path=earlier_meeting.place_path,
+                begun_at=now,
             )
             step = add_meeting_to_series(number=number, series=series, by=by, now=now)
-        add_meeting_to_series(number=following.thread.number, series=step.series, by=by, now=now)
-        taken = 0
-        for about, name in list_meeting_matters(before).items():
-            if find_pending_meeting(about, besides=before) is None:
-                add_agenda_item(number=following.thread.number, title=name[:120], about=about, by=by, now=now)
-                taken += 1
-        if not taken:
+
+        add_meeting_to_series(number=follow_up.thread.number, series=step.series, by=by, now=now)
+
+        added_count = 0
+        for about, matter_title in list_meeting_matters(earlier_meeting).items():
+            if find_pending_meeting(about, besides=earlier_meeting) is None:
+                add_agenda_item(number=follow_up.thread.number, title=matter_title[:120], about=about, by=by, now=now)
+                added_count += 1
+
+        if not added_count:
             raise Refusal(_("没有需要继续审议的事项，相关事项均已列入其他会议。"))
-    return following
+
+    return follow_up

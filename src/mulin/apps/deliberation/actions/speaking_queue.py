@@ -48,13 +48,14 @@ def record_speech(
     at: datetime | None = None,
 ) -> Speech:
     """Record a speech with its length and gist; `speech` is the speaker's request in the queue, if any."""
-    said = clean_long_text(gist, LONGEST_GIST)
+    clean_gist = clean_long_text(gist, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             require_agenda_item(room.meeting_transaction.state, item)
-            fact = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
+            payload = {"item": item, "seat": str(seat), "side": side, "seconds": seconds}
             room.apply_entry(
-                "spoken", {**fact, "speech": str(speech) if speech else "", "gist": room.store_erasable_text(said)}
+                "spoken",
+                {**payload, "speech": str(speech) if speech else "", "gist": room.store_erasable_text(clean_gist)},
             )
         return room.get_row(Speech, speech or room.act)
 

@@ -36,6 +36,7 @@ def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) 
         *recused_seats,
     }:
         raise Refusal(_("您是动议人或须回避，请由其他工作人员登录后登记票数。"))
+
     subject = f"{room.meeting_transaction.state.items[motion.item].title} {motion.text}"
     if any(word in subject for word in ELECTION_KEYWORDS) and any(
         name in subject for name in list_viewer_names(room.meeting_transaction.writer.by)
@@ -72,6 +73,7 @@ def correct_vote_count(
                 raise Refusal(_("该动议尚未登记票数。"))
             if based_on not in {None, len(motion_state.earlier)}:
                 raise Changed(_("票数已被他人修改，请对照上方最新票数后重新保存。"))
+
             require_impartial_vote_counter(room, motion_state)
             # The corrected figures are judged against the attendance at the time of the original vote.
             vote = vote_counts.compute_motion_vote_result(
@@ -87,6 +89,7 @@ def correct_vote_count(
                     **vote_counts.serialize_vote_figures(vote),
                 },
             )
+
             if vote.passed != motion_state.vote.passed and not motion_state.amends:
                 if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
                     raise Refusal(_("按更正后的票数，动议未通过。该动议已形成决议，请先撤销决议再更正。"))
@@ -94,6 +97,7 @@ def correct_vote_count(
                 correct_agenda_item_result(
                     room.meeting_transaction, motion_state.item, f"票数更正后，动议{verdict}：{motion_state.text}"
                 )
+
         return Motion.objects.get(uuid=motion)
 
 
@@ -108,6 +112,7 @@ def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: 
                 correct_agenda_item_result(
                     room.meeting_transaction, motion_state.item, VOID_VOTE_REASON, postponed=True
                 )
+
         return Motion.objects.get(uuid=motion)
 
 
@@ -116,6 +121,7 @@ def on_meeting_sitting_changed(event: SittingChanged) -> None:
     with room_transaction(event.meeting, by=SYSTEM, now=event.at) as room:
         if speaking_queue.list_stale_floor_requests(room.state, room.meeting_transaction.state):
             room.apply_entry("queue_cleared", {})
+
     for motion_id, motion_state in room.state.motions.items():
         if motion_state.state == "closed" or vote_counts.find_reason_vote_is_invalid(
             room.meeting_transaction.state, motion_state

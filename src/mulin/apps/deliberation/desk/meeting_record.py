@@ -54,27 +54,27 @@ HEADINGS: dict[str, Heading] = {
 }
 
 
-def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
-    number = held.meeting.thread.number
-    version = held.minutes.version if held.minutes else 0
+def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
+    number = follow_up.meeting.thread.number
+    version = follow_up.minutes.version if follow_up.minutes else 0
     group = _("会议纪要")
-    unconfirmed = held.minutes is not None and not held.confirmed
+    is_unconfirmed = follow_up.minutes is not None and not follow_up.confirmed
 
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
-        return MinutesForm(data, files, initial={"text": held.text() if data is None else "", "based_on": version})
+        return MinutesForm(data, files, initial={"text": follow_up.text() if data is None else "", "based_on": version})
 
     def save_confirmation(form: ConfirmMinutesForm) -> None:
         data = form.cleaned_data
-        data |= {name: [UUID(one) for one in data[name]] for name in ("signed", "refused")}
-        meetings.confirm_minutes(number=number, by=by, now=held.now, **data)
+        data |= {name: [UUID(seat_uuid) for seat_uuid in data[name]] for name in ("signed", "refused")}
+        meetings.confirm_minutes(number=number, by=by, now=follow_up.now, **data)
 
     def record_objection(form: MinutesObjectionForm) -> None:
         data = form.cleaned_data | {"seat": UUID(form.cleaned_data["seat"])}
-        meetings.object_to_minutes(number=number, by=by, now=held.now, **data)
+        meetings.object_to_minutes(number=number, by=by, now=follow_up.now, **data)
 
-    post = partial(
+    build_post_action = partial(
         Action,
-        run=lambda form: meetings.post_minutes(number=number, by=by, now=held.now, **form.cleaned_data),
+        run=lambda form: meetings.post_minutes(number=number, by=by, now=follow_up.now, **form.cleaned_data),
         form=build_form,
         success=_("纪要已公布。"),
         group=group,
@@ -83,9 +83,9 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
         edits=True,
     )
     return {
-        "minutes": post(
+        "minutes": build_post_action(
             _("公布纪要"),
-            offered=held.minutes is None,
+            offered=follow_up.minutes is None,
             note=_("纪要会公开。到会人员签字确认以前，仍可修改。"),
             paper=_("签到表"),
             icon="file-text",
@@ -93,21 +93,21 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
         "confirm": Action(
             _("确认纪要"),
             save_confirmation,
-            lambda *sent: ConfirmMinutesForm(
-                *sent,
-                seats=[seat for seat in held.seats if str(seat.uuid) in held.state.attendees],
+            lambda *form_args: ConfirmMinutesForm(
+                *form_args,
+                seats=[seat for seat in follow_up.seats if str(seat.uuid) in follow_up.state.attendees],
                 initial={"version": version},
             ),
-            offered=unconfirmed,
+            offered=is_unconfirmed,
             note=_("请先打印纪要，由到会人员签字。确认后不能再修改，只能补充说明。"),
             paper=_("表决票、评议票和对纪要的异议"),
             success=_("纪要已确认。"),
             icon="shield-check",
             group=group,
         ),
-        "correct": post(
+        "correct": build_post_action(
             _("修改纪要"),
-            offered=unconfirmed,
+            offered=is_unconfirmed,
             note=_("新稿会立即公开，此前各稿保留在公开台账中。"),
             button=_("公布纪要"),
             icon="pencil-line",
@@ -115,17 +115,17 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
         "objection": Action(
             _("登记纪要异议"),
             record_objection,
-            lambda *sent: MinutesObjectionForm(*sent, seats=held.seats),
-            offered=unconfirmed,
+            lambda *form_args: MinutesObjectionForm(*form_args, seats=follow_up.seats),
+            offered=is_unconfirmed,
             note=_("异议内容随纪要公开，不显示提出人。"),
             icon="triangle-alert",
             group=group,
         ),
         "annotate": Action(
             _("补充说明"),
-            lambda form: meetings.annotate_minutes(number=number, by=by, now=held.now, **form.cleaned_data),
+            lambda form: meetings.annotate_minutes(number=number, by=by, now=follow_up.now, **form.cleaned_data),
             AnnotateMinutesForm,
-            offered=held.confirmed,
+            offered=follow_up.confirmed,
             note=_("说明附在纪要后面公开，不能撤回。"),
             icon="pencil-line",
             group=group,
@@ -143,27 +143,30 @@ def _propose_follow_up(meeting: Meeting) -> dict[str, str]:
     return {"procedure": f"party_{procedure}" if is_party_work else procedure, "title": title, "room": meeting.room}
 
 
-def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
-    meeting = held.meeting
-    number = held.meeting.thread.number
+def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
+    meeting = follow_up.meeting
+    number = follow_up.meeting.thread.number
 
     def create_resolution_from_form(form: CreateResolutionForm) -> str:
         data = form.cleaned_data | {"motion": UUID(form.cleaned_data["motion"])}
-        made = actions.create_resolution(number=number, by=by, now=held.now, **data)
-        return reverse("deliberation:resolution_desk", args=[made.thread.number])
+        resolution = actions.create_resolution(number=number, by=by, now=follow_up.now, **data)
+        return reverse("deliberation:resolution_desk", args=[resolution.thread.number])
 
     def create_follow_up_from_form(form: FollowUpMeetingForm) -> str:
-        follow_up = arrange_follow_up_meeting(
-            number=number, plan=form.build_plan(), by=by, now=held.now, key=form.cleaned_data["key"]
+        next_meeting = arrange_follow_up_meeting(
+            number=number, plan=form.build_plan(), by=by, now=follow_up.now, key=form.cleaned_data["key"]
         )
-        return reverse("meetings:keep", args=[follow_up.thread.number])
+        return reverse("meetings:keep", args=[next_meeting.thread.number])
 
-    return _build_minutes_actions(held, by) | {
+    return _build_minutes_actions(follow_up, by) | {
         "resolve": Action(
             _("形成决议"),
             create_resolution_from_form,
-            partial(CreateResolutionForm, motions=[(str(row.uuid), row.text[:120]) for row in held.open_motions]),
-            offered=bool(held.open_motions),
+            partial(
+                CreateResolutionForm,
+                motions=[(str(motion.uuid), motion.text[:120]) for motion in follow_up.open_motions],
+            ),
+            offered=bool(follow_up.open_motions),
             note=_("决议有自己的编号和公开页面。下一步明确承办单位和办理时限。"),
             success=_("已形成决议。"),
             icon="scale",
@@ -172,9 +175,9 @@ def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, 
         "carry": Action(
             _("召开后续会议"),
             create_follow_up_from_form,
-            lambda *sent: FollowUpMeetingForm(
-                *sent,
-                procedures=group_procedure_choices(list_procedures_in_force(held.today)),
+            lambda *form_args: FollowUpMeetingForm(
+                *form_args,
+                procedures=group_procedure_choices(list_procedures_in_force(follow_up.today)),
                 initial=_propose_follow_up(meeting),
             ),
             note=_("本次会议涉及的事项会列入新会议的议程。会议名称、时间和地点会公开。"),
@@ -186,23 +189,23 @@ def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, 
     }
 
 
-def _list_printout_links(held: MeetingFollowUp) -> list[Link]:
-    state = held.state
-    before = not held.over and held.meeting.state != Meeting.State.CANCELLED and state.items
-    votes = before and state.procedure and state.procedure.majority
+def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
+    state = follow_up.state
+    is_upcoming = not follow_up.over and follow_up.meeting.state != Meeting.State.CANCELLED and state.items
+    will_vote = is_upcoming and state.procedure and state.procedure.majority
     papers = (
-        (before and state.starts_at, _("通知"), "notice", ""),
-        (before and state.starts_at, _("大幅通知（A3）"), "notice", "?paper=A3"),
-        (before, _("议程和材料"), "agenda", ""),
-        (before, _("签到表"), "sign-in", ""),
-        (before, _("发言条"), "slips", ""),
-        (votes, _("表决票"), "ballots", ""),
-        (votes, _("计票单"), "tally", ""),
-        (held.minutes, _("会议纪要"), "minutes", ""),
-        (held.over, _("会议结果"), "result", ""),
-        (held.over, _("承诺落实情况"), "promises", ""),
+        (is_upcoming and state.starts_at, _("通知"), "notice", ""),
+        (is_upcoming and state.starts_at, _("大幅通知（A3）"), "notice", "?paper=A3"),
+        (is_upcoming, _("议程和材料"), "agenda", ""),
+        (is_upcoming, _("签到表"), "sign-in", ""),
+        (is_upcoming, _("发言条"), "slips", ""),
+        (will_vote, _("表决票"), "ballots", ""),
+        (will_vote, _("计票单"), "tally", ""),
+        (follow_up.minutes, _("会议纪要"), "minutes", ""),
+        (follow_up.over, _("会议结果"), "result", ""),
+        (follow_up.over, _("承诺落实情况"), "promises", ""),
     )
-    number = held.meeting.thread.number
+    number = follow_up.meeting.thread.number
     return [
         Link(
             label,
@@ -211,55 +214,62 @@ def _list_printout_links(held: MeetingFollowUp) -> list[Link]:
             _("打印"),
             frequent=name in {"sign-in", "minutes"},
         )
-        for ready, label, name, query in papers
-        if ready
+        for is_ready, label, name, query in papers
+        if is_ready
     ]
 
 
-def _find_post_meeting_step(held: MeetingFollowUp, opinions: Link) -> MeetingNextStep | None:
+def _find_post_meeting_step(follow_up: MeetingFollowUp, opinions_link: Link) -> MeetingNextStep | None:
     """Return the next step to suggest after a meeting: minutes, answers, a resolution or confirmation."""
-    if held.minutes is None and held.state.procedure:
+    if follow_up.minutes is None and follow_up.state.procedure:
         return MeetingNextStep("minutes", _("纪要初稿已按会场记录生成，请核对后公布。"))
-    if n := held.unanswered:
+
+    if count := follow_up.unanswered:
         text = ngettext(
-            "还有 %(n)s 条意见待答复，全部答复后决议才能公示。", "还有 %(n)s 条意见待答复，全部答复后决议才能公示。", n
+            "还有 %(n)s 条意见待答复，全部答复后决议才能公示。",
+            "还有 %(n)s 条意见待答复，全部答复后决议才能公示。",
+            count,
         )
-        return MeetingNextStep(opinions, text % {"n": n})
-    if n := len(held.open_motions):
-        text = ngettext("有 %(n)s 项通过的动议尚未形成决议。", "有 %(n)s 项通过的动议尚未形成决议。", n)
-        return MeetingNextStep("resolve", text % {"n": n})
-    if held.minutes and not held.confirmed:
+        return MeetingNextStep(opinions_link, text % {"n": count})
+
+    if count := len(follow_up.open_motions):
+        text = ngettext("有 %(n)s 项通过的动议尚未形成决议。", "有 %(n)s 项通过的动议尚未形成决议。", count)
+        return MeetingNextStep("resolve", text % {"n": count})
+
+    if follow_up.minutes and not follow_up.confirmed:
         return MeetingNextStep(
-            "confirm", _("第 %(n)s 稿纪要已公布，请到会人员签字确认。") % {"n": held.minutes.version}
+            "confirm", _("第 %(n)s 稿纪要已公布，请到会人员签字确认。") % {"n": follow_up.minutes.version}
         )
+
     return None
 
 
 def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingRecordExtension:
     """Return the actions, links and results that deliberation adds to a meeting's staff page."""
-    held = load_meeting_follow_up(meeting, now=timezone.now())
-    address = reverse("deliberation:opinions", args=[meeting.thread.number])
-    opinions = Link(_("答复意见"), address, "send", _("会后办理"))
-    found = build_paper_vote_action(meeting, held.state, request.viewer, held.now)
-    turn = _find_post_meeting_step(held, opinions) if held.over else None
+    follow_up = load_meeting_follow_up(meeting, now=timezone.now())
+    opinions_url = reverse("deliberation:opinions", args=[meeting.thread.number])
+    opinions_link = Link(_("答复意见"), opinions_url, "send", _("会后办理"))
+    vote_actions = build_paper_vote_action(meeting, follow_up.state, request.viewer, follow_up.now)
+
+    next_step = _find_post_meeting_step(follow_up, opinions_link) if follow_up.over else None
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
-    if decides_drafts and found and found["vote"].offered and not held.record.room_state.undecided:
-        turn = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
+    if decides_drafts and vote_actions and vote_actions["vote"].offered and not follow_up.record.room_state.undecided:
+        next_step = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 
-    ratings = build_ratings_action(meeting, held.state, request.viewer, held.now)
-    if ratings.offered and held.over and not held.record.room_state.appraisals:
-        turn = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
+    ratings = build_ratings_action(meeting, follow_up.state, request.viewer, follow_up.now)
+    if ratings.offered and follow_up.over and not follow_up.record.room_state.appraisals:
+        next_step = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
 
-    later_actions = _build_post_meeting_actions(held, request.viewer) if held.over else {}
+    later_actions = _build_post_meeting_actions(follow_up, request.viewer) if follow_up.over else {}
     if not meeting.thread.public:  # minutes are published, and a record that was entered afterwards is not
         later_actions = {name: action for name, action in later_actions.items() if name == "carry"}
 
     return MeetingRecordExtension(
-        actions={**found, "ratings": ratings, **later_actions},
-        links=[*([opinions] if held.opinions else []), *_list_printout_links(held)],
-        turn=turn,
+        actions={**vote_actions, "ratings": ratings, **later_actions},
+        links=[*([opinions_link] if follow_up.opinions else []), *_list_printout_links(follow_up)],
+        turn=next_step,
         template="deliberation/results.html",
-        context={"held": held},
+        context={"held": follow_up},
         headings=HEADINGS,
     )
 
@@ -267,13 +277,15 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
 @declare_page_access(verb="meeting.call", post=True)
 def serve_legacy_minutes_page(request: Request, number: str, what: str = "") -> HttpResponse:
     """Redirect the former post-meeting page to the meeting's record, while still accepting its forms."""
-    held = load_meeting_follow_up(get_managed_meeting_or_404(request, number), now=timezone.now())
-    if not (held.over and held.meeting.thread.public):
+    follow_up = load_meeting_follow_up(get_managed_meeting_or_404(request, number), now=timezone.now())
+    if not (follow_up.over and follow_up.meeting.thread.public):
         raise Http404
-    subject = build_meeting_subject(held.meeting)
-    action = _build_post_meeting_actions(held, request.viewer).get(what)
+
+    subject = build_meeting_subject(follow_up.meeting)
+    action = _build_post_meeting_actions(follow_up, request.viewer).get(what)
     if request.method != "POST":
         return redirect(f"{subject.url}?do={what}" if action else subject.url)
     if action is None:
         raise Http404
+
     return serve_action(request, subject, action, what)

@@ -24,8 +24,8 @@ from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column,
 WAITING = "waiting"
 
 
-def _build_opinion_answer_url(request: Request, row: Opinion) -> str:
-    return f"{request.path}?do=answer&opinion={row.uuid}"
+def _build_opinion_answer_url(request: Request, opinion: Opinion) -> str:
+    return f"{request.path}?do=answer&opinion={opinion.uuid}"
 
 
 def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]) -> Action:
@@ -33,12 +33,13 @@ def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[
         number = meeting.thread.number
         by = request.viewer
         now = timezone.now()
-        data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
+        answer_fields = {name: form.cleaned_data[name] for name in ("answer", "reason")}
         with batch_meeting_actions(number, by=by, now=now):
-            for row in rows:
-                actions.answer_opinion(number=number, opinion=row.uuid, by=by, now=now, **data)
-        following = meeting.opinions.filter(answer="").order_by("at", "pk").first()
-        return _build_opinion_answer_url(request, following) if following else request.path
+            for opinion in rows:
+                actions.answer_opinion(number=number, opinion=opinion.uuid, by=by, now=now, **answer_fields)
+
+        next_opinion = meeting.opinions.filter(answer="").order_by("at", "pk").first()
+        return _build_opinion_answer_url(request, next_opinion) if next_opinion else request.path
 
     return Action(
         _("答复意见"),
@@ -50,9 +51,11 @@ def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[
     )
 
 
-def _build_opinion_cell(row: Opinion) -> Cell:
+def _build_opinion_cell(opinion: Opinion) -> Cell:
     """Build an opinion's cell, with the speaker's name as a note, which exports leave out."""
-    return Cell(row.text.text or _("（应本人要求，原话已删除）"), note=f"{row.seat.name} · {row.get_side_display()}")
+    return Cell(
+        opinion.text.text or _("（应本人要求，原话已删除）"), note=f"{opinion.seat.name} · {opinion.get_side_display()}"
+    )
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -82,12 +85,14 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
                 "answer",
                 _("处理结果"),
                 [(WAITING, _("待答复")), *Opinion.Answer.choices],
-                apply=lambda rows, ticked: rows.filter(answer__in=["" if one == WAITING else one for one in ticked]),
+                apply=lambda rows, ticked: rows.filter(
+                    answer__in=["" if value == WAITING else value for value in ticked]
+                ),
             ),
         ],
         columns=[
             Column(_("意见"), _build_opinion_cell),
-            Column(_("议题"), lambda row: titles[row.order], sort="order"),
+            Column(_("议题"), lambda opinion: titles[opinion.order], sort="order"),
             Column(_("处理结果"), build_answer_cell, sort="answer"),
             Column(_("理由"), "reason", shown=False),
         ],

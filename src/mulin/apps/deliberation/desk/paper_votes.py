@@ -24,24 +24,28 @@ def build_paper_vote_action(
     procedure = state.procedure
     if procedure is None or procedure.majority is None:
         return {}
-    begun = (
+
+    has_begun = (
         state.phase in {rules.MeetingPhase.NOTICED, rules.MeetingPhase.OPEN}
         and state.starts_at
         and state.starts_at <= now
     )
-    waiting = {order: item.about for order, item in sorted(state.items.items()) if begun and not item.disposition}
-    found = {order: drafts.find_undecided_draft(state.kind, about) for order, about in waiting.items()}
-    motions = {order: draft.motion for order, draft in found.items() if draft}
+    open_items = {
+        order: item.about for order, item in sorted(state.items.items()) if has_begun and not item.disposition
+    }
+
+    drafts_by_item = {order: drafts.find_undecided_draft(state.kind, about) for order, about in open_items.items()}
+    motions = {order: draft.motion for order, draft in drafts_by_item.items() if draft}
     all_drafted = state.kind in drafts.DRAFT_MEETING_KINDS
     if not all_drafted:
-        motions = {order: state.items[order].title for order in waiting if state.items[order].purpose == "decide"}
+        motions = {order: state.items[order].title for order in open_items if state.items[order].purpose == "decide"}
 
-    def build_form(*sent: Any) -> PaperVoteForm:
+    def build_form(*form_args: Any) -> PaperVoteForm:
         lines = meeting.roll.select_related("person__place").order_by("person__place_path", "pk")
         return PaperVoteForm(
-            *sent,
+            *form_args,
             motions=motions,
-            roll=[(str(one.uuid), f"{one.name} {one.person.place.title if one.person else ''}") for one in lines],
+            roll=[(str(line.uuid), f"{line.name} {line.person.place.title if line.person else ''}") for line in lines],
             signed_in={seat.listed for seat in state.sitting_seats.values()},
             procedure=procedure,
             all_drafted=all_drafted,
@@ -50,10 +54,16 @@ def build_paper_vote_action(
 
     def save_paper_vote(form: PaperVoteForm) -> str:
         key = form.cleaned_data["key"]
-        made = actions.record_paper_vote(number=meeting.thread.number, vote=form.build_vote(), by=by, now=now, key=key)
+        resolution = actions.record_paper_vote(
+            number=meeting.thread.number, vote=form.build_vote(), by=by, now=now, key=key
+        )
         # Go on to the new resolution only if no other agenda item is still waiting for a result.
-        over = made and not any(order != form.cleaned_data["item"] for order in waiting)
-        return reverse("deliberation:resolution_desk", args=[made.thread.number]) if made and over else ""
+        is_last_item = resolution and not any(order != form.cleaned_data["item"] for order in open_items)
+        return (
+            reverse("deliberation:resolution_desk", args=[resolution.thread.number])
+            if resolution and is_last_item
+            else ""
+        )
 
     action = Action(
         _("登记表决结果"),

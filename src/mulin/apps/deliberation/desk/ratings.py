@@ -49,19 +49,21 @@ class OpenRating:
 
 
 def _list_open_ratings(meeting: Meeting, state: rules.MeetingState) -> list[OpenRating]:
-    items = {item.about: order for order, item in state.items.items() if item.about and item.purpose == "evaluate"}
+    orders_by_matter = {
+        item.about: order for order, item in state.items.items() if item.about and item.purpose == "evaluate"
+    }
     begun_at = state.opened_at
-    if not items or begun_at is None or state.minutes:
+    if not orders_by_matter or begun_at is None or state.minutes:
         return []
 
-    duties = Duty.objects.filter(number__in=items).exclude(resolution__state=Resolution.State.REVOKED)
+    duties = Duty.objects.filter(number__in=orders_by_matter).exclude(resolution__state=Resolution.State.REVOKED)
     seats = meeting.attendance.filter(uuid__in=state.attendees).exclude(capacity__in=CAPACITIES_BARRED_FROM_APPRAISAL)
-    recorded = set(Appraisal.objects.filter(meeting=meeting).values_list("duty", "seat"))
+    recorded_pairs = set(Appraisal.objects.filter(meeting=meeting).values_list("duty", "seat"))
     return [
-        OpenRating(items[duty.number], duty, seat, max(begun_at, seat.came_at))
+        OpenRating(orders_by_matter[duty.number], duty, seat, max(begun_at, seat.came_at))
         for duty in duties.select_related("owner").order_by("pk")
         for seat in seats.order_by("pk")
-        if (duty.uuid, seat.pk) not in recorded
+        if (duty.uuid, seat.pk) not in recorded_pairs
     ]
 
 
@@ -105,13 +107,14 @@ def build_ratings_action(meeting: Meeting, state: rules.MeetingState, by: Viewer
                 by=by,
                 now=now,
             )
+
         require(not attempt.refusal, _("%(line)s：%(why)s") % {"line": rating.seat.name, "why": attempt.why})
 
     def save_ratings(form: RatingsForm) -> None:
-        given = [rating for rating in ratings if form.cleaned_data[f"grade-{rating.key}"]]
-        require(given, _("请至少登记一人的评议意见。"))
+        graded_ratings = [rating for rating in ratings if form.cleaned_data[f"grade-{rating.key}"]]
+        require(graded_ratings, _("请至少登记一人的评议意见。"))
         with batch_meeting_actions(number, by=by, now=now):
-            for rating in given:
+            for rating in graded_ratings:
                 record_rating(rating, form.cleaned_data)
 
     return Action(

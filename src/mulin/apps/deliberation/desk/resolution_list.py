@@ -58,13 +58,17 @@ def find_next_duty_deadline(row: Resolution) -> date | None:
     return to_local_date(row.thread.due - timedelta(seconds=1)) if row.thread.due else None
 
 
-def _build_title_cell(row: Resolution) -> Cell:
-    address = reverse("deliberation:resolution_desk", args=[row.thread.number])
-    return Cell(Truncator(row.text).chars(60), href=address, note=f"{row.thread.number} · {row.meeting.place.title}")
+def _build_title_cell(resolution: Resolution) -> Cell:
+    url = reverse("deliberation:resolution_desk", args=[resolution.thread.number])
+    return Cell(
+        Truncator(resolution.text).chars(60),
+        href=url,
+        note=f"{resolution.thread.number} · {resolution.meeting.place.title}",
+    )
 
 
-def _build_responsible_units_cell(row: Resolution) -> Cell:
-    owners = list(dict.fromkeys(duty.owner.title for duty in row.duties.all()))
+def _build_responsible_units_cell(resolution: Resolution) -> Cell:
+    owners = list(dict.fromkeys(duty.owner.title for duty in resolution.duties.all()))
     return Cell(owners[0] if owners else "", note=_("另有 %(n)s 家") % {"n": len(owners) - 1} if owners[1:] else "")
 
 
@@ -73,25 +77,27 @@ def list_resolutions(request: Request) -> HttpResponse:
     """List the resolutions of the places where the viewer runs meetings."""
     viewer = request.viewer
     now = timezone.now()
-    rows = queries.list_visible_resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
-    late = queries.list_visible_resolutions(viewer, now=now, state=queries.LATE).values("pk")
+    resolutions = queries.list_visible_resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
+    late_ids = queries.list_visible_resolutions(viewer, now=now, state=queries.LATE).values("pk")
 
     def filter_by_states(found: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:
-        return found.filter(Q(state__in=states) | Q(pk__in=late) if queries.LATE in states else Q(state__in=states))
+        return found.filter(Q(state__in=states) | Q(pk__in=late_ids) if queries.LATE in states else Q(state__in=states))
 
     def filter_by_units(found: QuerySet[Resolution], units: list[str]) -> QuerySet[Resolution]:
         return found.filter(pk__in=Duty.objects.filter(owner__uuid__in=units).values("resolution"))
 
-    running = [(STATUS[state][0], [state]) for state in (State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED)]
-    units = Group.objects.filter(duties__resolution__in=rows).distinct().order_by("place_path", "pk")
+    running_tabs = [
+        (STATUS[state][0], [state]) for state in (State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED)
+    ]
+    units = Group.objects.filter(duties__resolution__in=resolutions).distinct().order_by("place_path", "pk")
     states = [(queries.LATE, _("逾期")), *((state, label) for state, (label, _style) in STATUS.items())]
     listing = Listing(
         title=TITLE,
         parent=Link(meetings.TITLE, reverse("meetings:desk")),
-        rows=rows.prefetch_related("duties__owner"),
+        rows=resolutions.prefetch_related("duties__owner"),
         views=[
-            *meetings.build_state_tabs(rows, running),
-            ListTab(_("逾期"), f"?state={queries.LATE}", filter_by_states(rows, [queries.LATE]).count()),
+            *meetings.build_state_tabs(resolutions, running_tabs),
+            ListTab(_("逾期"), f"?state={queries.LATE}", filter_by_states(resolutions, [queries.LATE]).count()),
         ],
         filters=[
             SearchFilter(_("内容或编号"), ["text", "thread__number"], storable=True),
@@ -104,10 +110,10 @@ def list_resolutions(request: Request) -> HttpResponse:
             Column(_("决议"), _build_title_cell),
             Column(_("状态"), build_resolution_status_cell, sort="state"),
             Column(_("承办单位"), _build_responsible_units_cell),
-            Column(_("通过日期"), lambda row: to_local_date(row.passed_at), sort="passed_at"),
+            Column(_("通过日期"), lambda resolution: to_local_date(resolution.passed_at), sort="passed_at"),
             Column(
                 _("办理时限"),
-                lambda row: build_due_cell(find_next_duty_deadline(row), to_local_date(now)),
+                lambda resolution: build_due_cell(find_next_duty_deadline(resolution), to_local_date(now)),
                 sort="thread__due",
             ),
         ],

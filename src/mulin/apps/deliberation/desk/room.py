@@ -93,6 +93,7 @@ def _render_meeting_room_page(
     now = timezone.now()
     refused_input = refused_input or {}
     room = build_meeting_room_page(meeting, viewer, now, item=item)
+
     agenda_numbers = [
         agenda_item.about
         for agenda_item in room.state.items.values()
@@ -198,16 +199,19 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
     meeting, viewer = _get_managed_meeting_and_viewer(request, number)
     if what not in ROOM_HANDLERS:
         raise Http404
+
     result = _run_meeting_room_form_handler(request, meeting, viewer, what)
     if _is_json_request(request):
         body = {"said": result.message, "seat": result.seat} if isinstance(result, RoomActionResult) else result
         return JsonResponse(body, status=200 if isinstance(result, RoomActionResult) else INVALID_FORM_STATUS)
+
     item = _parse_agenda_item_number(request.POST.get("item"))
     if isinstance(result, RoomActionResult):
         messages.success(request, result.message)
         section = "slips" if what in {"options", "slips", "slip"} else "say"
         query = f"?item={item}&on={section}#{section}" if item else "?on=come#come"
         return redirect(reverse("deliberation:room", args=[number]) + query)
+
     refused_input = {**request.POST.dict(), **result.get("rest", {}), **result}
     return _render_meeting_room_page(
         request, meeting, viewer, item, {_get_submitted_form_name(request, what): refused_input}
@@ -236,6 +240,7 @@ def show_meeting_room_sync_status(request: Request, number: str) -> HttpResponse
                 "now": timezone.now().isoformat(),
             }
         )
+
     patch_cache_control(response, private=True, no_store=True)
     return response
 

@@ -66,6 +66,7 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
             item=item, seat=speaker_seat, words=data["words"], **submission.action_kwargs
         )
         return RoomActionResult(_("已登记为诉求 %(number)s。") % {"number": remark.number})
+
     seat = submission.resolve_seat_id()
     if kind == "hand":
         actions.request_floor(item=item, seat=seat, side=side, **submission.action_kwargs)
@@ -73,6 +74,7 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
     if kind == "opinion":
         actions.record_opinion(item=item, seat=seat, side=side, text=data["words"], **submission.action_kwargs)
         return RoomActionResult(_("意见已记录。"))
+
     speech, requested_side = _find_floor_request(submission, seat)
     actions.record_speech(
         item=item,
@@ -103,11 +105,12 @@ def _get_target_motion_id(submission: RoomSubmission) -> UUID:
     """Return the motion named in the form, else the pending amendment or main motion of the item."""
     if submission.data["motion"]:
         return UUID(str(submission.data["motion"]))
+
     room = load_meeting_room_state(submission.meeting)
-    main = room.find_pending_motion(submission.item)
-    if not main:
+    main_motion = room.find_pending_motion(submission.item)
+    if not main_motion:
         raise Refusal(_("该议题暂无动议。"))
-    return UUID((room.list_pending_amendments(main) or [main])[0])
+    return UUID((room.list_pending_amendments(main_motion) or [main_motion])[0])
 
 
 def _handle_propose_motion(submission: RoomSubmission) -> RoomActionResult:

@@ -28,11 +28,11 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
 
-NAME = "name"  # nobody of the register: signed in by what was typed
-# answers about a registered person who may have no vote
+NAME = "name"  # not a registered resident: signed in under the typed name
+# Answers to the question about a resident who may have no vote.
 ADULT = "adult"
 GUEST = "guest"
-ANOTHER = "+"  # ends an answer: this is not the namesake who is already signed in
+ANOTHER = "+"  # a suffix of an answer: this is not the namesake who is already signed in
 CAPACITY_PRIORITY = (
     Capacity.RESIDENT,
     Capacity.REPRESENTATIVE,
@@ -53,13 +53,19 @@ def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str
         return ""
     if submission.data.get("guest") or submission.data.get("pick", "").startswith(GUEST):
         return Capacity.GUEST
+
     procedure = submission.state.procedure
-    entitled = ELIGIBLE[procedure.eligible] if procedure else frozenset()
-    if not entitled:
+    entitled_capacities = ELIGIBLE[procedure.eligible] if procedure else frozenset()
+    if not entitled_capacities:
         return Capacity.RESIDENT
     if submission.meeting.roll.filter(person=None, name=match.person.name if match.person else match.name).count() == 1:
         return ""  # listed by name alone
-    return Capacity.GUEST if submission.state.roll else next(one for one in CAPACITY_PRIORITY if one in entitled)
+
+    return (
+        Capacity.GUEST
+        if submission.state.roll
+        else next(one for one in CAPACITY_PRIORITY if one in entitled_capacities)
+    )
 
 
 def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> SignInMatch:
@@ -69,16 +75,19 @@ def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> 
         uuid = UUID(value) if value else None
     except ValueError as error:
         raise Refusal(_("请重新选择。")) from error
+
     if kind == "listed" and uuid:
         return SignInMatch(typed, "", listed=uuid)
     if kind == "office" and uuid:
         return SignInMatch(typed, "", office=Office.objects.select_related("person", "group").get(uuid=uuid))
+
     if kind in {"person", ADULT, GUEST} and uuid:
         return SignInMatch(
             typed,
             "",
             person=gate.get_visible_or_404(Person.objects.select_related("place"), submission.by, "read", uuid=uuid),
         )
+
     return SignInMatch(typed, "")
 
 
@@ -88,7 +97,7 @@ def _identify_attendee(submission: RoomSubmission, typed: str) -> SignInMatch:
     )
 
 
-def _require_single_matching_attendee(found: list[SignInMatch], typed: str) -> SignInMatch:
+def _require_single_matching_attendee(matches: list[SignInMatch], typed: str) -> SignInMatch:
     """Return the only attendee who matches the typed text.
 
     Raises
@@ -97,15 +106,16 @@ def _require_single_matching_attendee(found: list[SignInMatch], typed: str) -> S
         Nobody of that name is known, or several are.
 
     """
-    if len(found) == 1:
-        return found[0]
-    if not found:
+    if len(matches) == 1:
+        return matches[0]
+    if not matches:
         message = _("未找到“%(who)s”。如为不在册人员，可按此姓名签到：") % {"who": typed}
         raise Choices(message, [(NAME, typed, _("按姓名签到"))])
-    if len(found) > MOST:
+    if len(matches) > MOST:
         raise Refusal(_("与“%(who)s”匹配的居民较多，请输入更完整的姓名或门牌。") % {"who": typed})
-    message = _("有 %(n)s 人与“%(who)s”相符，请选择：") % {"who": typed, "n": len(found)}
-    raise Choices(message, [(one.key, one.name, one.note) for one in found])
+
+    message = _("有 %(n)s 人与“%(who)s”相符，请选择：") % {"who": typed, "n": len(matches)}
+    raise Choices(message, [(match.key, match.name, match.note) for match in matches])
 
 
 def _build_sign_in_arguments(submission: RoomSubmission, match: SignInMatch) -> dict[str, Any]:
@@ -121,8 +131,8 @@ def _build_sign_in_arguments(submission: RoomSubmission, match: SignInMatch) -> 
     }
 
 
-def _build_signed_in_result(row: Attendance) -> RoomActionResult:
-    return RoomActionResult(_("%(name)s 签到成功。") % {"name": row.name}, seat=str(row.uuid))
+def _build_signed_in_result(attendee: Attendance) -> RoomActionResult:
+    return RoomActionResult(_("%(name)s 签到成功。") % {"name": attendee.name}, seat=str(attendee.uuid))
 
 
 def _build_same_name_attendee_question(refusal: Namesake, key: str) -> Choices:
@@ -146,21 +156,24 @@ def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     except (NoVote, AgeUnclear) as refusal:
         if match.person is None or match.listed is not None:
             raise
-        ways = {ADULT: _("生日已过，有表决权")} if isinstance(refusal, AgeUnclear) else {}
-        ways[GUEST] = _("列席")
-        mark = ANOTHER if submission.data["pick"].endswith(ANOTHER) else ""
-        offered = [(f"{way}:{match.person.uuid}{mark}", match.person.name, note) for way, note in ways.items()]
-        raise Choices(str(refusal), offered) from refusal
+
+        answers = {ADULT: _("生日已过，有表决权")} if isinstance(refusal, AgeUnclear) else {}
+        answers[GUEST] = _("列席")
+        suffix = ANOTHER if submission.data["pick"].endswith(ANOTHER) else ""
+        choices = [
+            (f"{answer}:{match.person.uuid}{suffix}", match.person.name, note) for answer, note in answers.items()
+        ]
+        raise Choices(str(refusal), choices) from refusal
 
 
 def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign an attendee in from a photo of the QR code on a neighbour card."""
-    found = read_qr_codes(submission.data["photo"].read())
-    if not found:
+    codes = read_qr_codes(submission.data["photo"].read())
+    if not codes:
         raise Refusal(_("无法识别照片中的二维码，请靠近重拍或输入卡号。"))
     return _build_signed_in_result(
         actions.sign_in_attendee(
-            **_build_sign_in_arguments(submission, _identify_attendee(submission, found[0])), **submission.action_kwargs
+            **_build_sign_in_arguments(submission, _identify_attendee(submission, codes[0])), **submission.action_kwargs
         )
     )
 
@@ -184,15 +197,21 @@ def handle_unit_sign_in(submission: RoomSubmission) -> RoomActionResult:
 def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign in an absent person on the meeting's list as represented by an attendee."""
     seat = submission.meeting.attendance.get(uuid=submission.resolve_seat_id())
-    wanted = build_name_key(submission.data["absent"])
-    found = [line for line in submission.meeting.roll.select_related("person") if build_name_key(line.name) == wanted]
+    absent_key = build_name_key(submission.data["absent"])
+    namesakes = [
+        line for line in submission.meeting.roll.select_related("person") if build_name_key(line.name) == absent_key
+    ]
+
     # Among namesakes on the list, prefer the one who lives at the proxy's address.
-    at_home = [line for line in found if line.person and seat.person and line.person.place_id == seat.person.place_id]
-    if len(found := at_home or found) != 1:
+    housemates = [
+        line for line in namesakes if line.person and seat.person and line.person.place_id == seat.person.place_id
+    ]
+    if len(namesakes := housemates or namesakes) != 1:
         raise Refusal(_("名单中没有“%(who)s”，或有多人同名。") % {"who": submission.data["absent"]})
-    row = actions.sign_in_attendee(listed=found[0].uuid, proxy=seat.uuid, **submission.action_kwargs)
+
+    absentee = actions.sign_in_attendee(listed=namesakes[0].uuid, proxy=seat.uuid, **submission.action_kwargs)
     return RoomActionResult(
-        _("%(name)s 由 %(other)s 代为参加。") % {"name": row.name, "other": seat.name}, seat=str(row.uuid)
+        _("%(name)s 由 %(other)s 代为参加。") % {"name": absentee.name, "other": seat.name}, seat=str(absentee.uuid)
     )
 
 
@@ -202,26 +221,29 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     Each line is an act whose uuid derives from its text, so resending a sheet signs nobody in twice.
     """
     start = timezone.localtime(submission.state.starts_at or submission.now)
-    resolved = [
+    resolved_lines = [
         (line.typed, _resolve_sign_in_sheet_line(submission, line, start))
         for line in sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"])
     ]
-    lines = [one for _typed, one in resolved if isinstance(one, SignInLine)]
+    lines = [resolved_line for _typed, resolved_line in resolved_lines if isinstance(resolved_line, SignInLine)]
     seats = iter(
         actions.record_sign_in_sheet(number=submission.number, lines=lines, by=submission.by, now=submission.now)
     )
-    signed_in = 0
-    failed = []
-    for typed, one in resolved:
-        outcome = next(seats) if isinstance(one, SignInLine) else one
+
+    signed_in_count = 0
+    failures = []
+    for typed, resolved_line in resolved_lines:
+        outcome = next(seats) if isinstance(resolved_line, SignInLine) else resolved_line
         if isinstance(outcome, Attendance):
-            signed_in += 1
+            signed_in_count += 1
         elif isinstance(outcome, Namesake) or not isinstance(outcome, AlreadyThere):
-            failed.append((typed, str(outcome)))
-    message = ngettext("已签到 %(n)s 人。", "已签到 %(n)s 人。", signed_in) % {"n": signed_in}
-    if failed:
-        why = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in failed)
-        raise Rest(f"{message}\n{why}", {"sheet": "\n".join(line for line, _why in failed)})
+            failures.append((typed, str(outcome)))
+
+    message = ngettext("已签到 %(n)s 人。", "已签到 %(n)s 人。", signed_in_count) % {"n": signed_in_count}
+    if failures:
+        why = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in failures)
+        raise Rest(f"{message}\n{why}", {"sheet": "\n".join(line for line, _why in failures)})
+
     return RoomActionResult(message)
 
 
@@ -230,15 +252,18 @@ def _resolve_sign_in_sheet_line(
 ) -> SignInLine | Refusal:
     """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
-        at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.came) if line.came else min(start, submission.at)
-        went = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
-        found = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
-        if not (found or line.is_one_name):
+        came_at = (
+            sign_in_sheet.resolve_clock_time_near_meeting(start, line.came) if line.came else min(start, submission.at)
+        )
+        went_at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
+        matches = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
+        if not (matches or line.is_one_name):
             message = _("未找到“%(who)s”。每行只填一人的姓名、门牌和时间；姓名分两段的，中间用“·”连接。")
             return Refusal(message % {"who": line.who})
         # The person attended, whether or not a known resident.
-        match = _require_single_matching_attendee(found, line.who) if found else SignInMatch(line.who, "")
+        match = _require_single_matching_attendee(matches, line.who) if matches else SignInMatch(line.who, "")
     except Refusal as refusal:
         return refusal
-    act = uuid5(submission.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")
-    return SignInLine(**_build_sign_in_arguments(submission, match), at=at, went=went, act=act)
+
+    act = uuid5(submission.meeting.uuid, f"{line.who} {line.door} {came_at:%H:%M}")
+    return SignInLine(**_build_sign_in_arguments(submission, match), at=came_at, went=went_at, act=act)

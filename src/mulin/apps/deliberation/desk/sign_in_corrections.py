@@ -25,26 +25,28 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     """Move a sign-in from a namesake to the right person, or delete the sign-in of somebody who never came."""
     viewer = request.viewer
     now = timezone.now()
-    rows = Attendance.objects.select_related("meeting", "person__place")
-    row = gate.get_visible_or_404(rows, viewer, "read", uuid=seat, meeting__thread__number=number)
+    attendees = Attendance.objects.select_related("meeting", "person__place")
+    attendee = gate.get_visible_or_404(attendees, viewer, "read", uuid=seat, meeting__thread__number=number)
     if "strike" in request.POST or get_requested_action(request) == "strike":
         subject = replace(
-            build_meeting_subject(row.meeting, lambda: {"seat": row}), url=reverse("deliberation:room", args=[number])
+            build_meeting_subject(attendee.meeting, lambda: {"seat": attendee}),
+            url=reverse("deliberation:room", args=[number]),
         )
         action = Action(
             _("删除签到"),
             lambda _form: actions.remove_sign_in(number=number, seat=seat, by=viewer, now=now),
             note=_("到会人数减少 1 人，其他人的签到号不变。已完成的表决将重新核算，人数或票数不符的须重新表决。"),
-            success=_("已删除%(name)s的签到。") % {"name": row.name},
+            success=_("已删除%(name)s的签到。") % {"name": attendee.name},
             intro="deliberation/strike_seat_intro.html",
         )
         return serve_action(request, subject, action)
+
     return serve_record_reassignment_page(
         request,
-        replace(build_meeting_subject(row.meeting), url=reverse("deliberation:meeting", args=[number])),
+        replace(build_meeting_subject(attendee.meeting), url=reverse("deliberation:meeting", args=[number])),
         _("更正签到人"),
-        what=row.meeting.title,
-        was=f"{row.name} · {row.person.place.title}" if row.person else row.name,
+        what=attendee.meeting.title,
+        was=f"{attendee.name} · {attendee.person.place.title}" if attendee.person else attendee.name,
         then=[_("到会人数不变，该签到号下的发言和表决记录保留。")],
         move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now

@@ -16,8 +16,12 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.records.writing import load_thread_entries
 
 
-def _build_initial_values(listed: OptionBallotSummary | None) -> dict[str, Any]:
-    return {"money": listed.money, "text": listed.text, "most": listed.state.most or None} if listed else {}
+def _build_initial_values(ballot_summary: OptionBallotSummary | None) -> dict[str, Any]:
+    return (
+        {"money": ballot_summary.money, "text": ballot_summary.text, "most": ballot_summary.state.most or None}
+        if ballot_summary
+        else {}
+    )
 
 
 def build_options_snapshot(listed: OptionBallotSummary | None) -> str:

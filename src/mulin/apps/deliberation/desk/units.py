@@ -28,16 +28,16 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
     """Record whether an invitee attends a meeting, sends somebody else or declines."""
     by = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(
+    invitation = gate.get_visible_or_404(
         Invitation.objects.select_related("meeting__thread", "unit", "office"), by, "answer", uuid=uuid
     )
-    meeting = row.meeting
-    number = row.meeting.thread.number
-    when = meeting.starts_at.isoformat() if meeting.starts_at else ""
+    meeting = invitation.meeting
+    number = invitation.meeting.thread.number
+    start_time = meeting.starts_at.isoformat() if meeting.starts_at else ""
 
     def save_answer(form: InvitationAnswerForm) -> None:
         # The form carries the start time it showed, so nobody accepts a meeting that has since been moved.
-        require(request.POST.get("when", when) == when, _("会议时间已变更，请确认新的时间后再答复。"))
+        require(request.POST.get("when", start_time) == start_time, _("会议时间已变更，请确认新的时间后再答复。"))
         answer_invitation(number=number, invited=uuid, by=by, now=now, **form.cleaned_data)
 
     subject = ActionSubject(
@@ -47,12 +47,12 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
         ),
         number=number,
         facts="deliberation/invitation_facts.html",
-        context=lambda: {"invitation": row, "meeting": meeting, "when": when},
+        context=lambda: {"invitation": invitation, "meeting": meeting, "when": start_time},
     )
     action = Action(
         _("答复会议邀请"),
         save_answer,
-        partial(InvitationAnswerForm, initial={"answer": row.answer}),
+        partial(InvitationAnswerForm, initial={"answer": invitation.answer}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
         button=_("提交答复"),
@@ -67,21 +67,22 @@ def report_duty_done(request: Request, uuid: UUID) -> HttpResponse:
     """Report a duty that belongs to no matter as done; a duty that cannot be reported now is only shown."""
     by = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(
+    duty = gate.get_visible_or_404(
         Duty.objects.select_related("resolution__thread", "owner"), by, "report", uuid=uuid, number=""
     )
-    number = row.resolution.thread.number
-    keeps = gate.has_permission(by, "keep", row.resolution)
+    number = duty.resolution.thread.number
+    is_organiser = gate.has_permission(by, "keep", duty.resolution)
     record = Record(
-        title=row.what,
-        url=reverse("deliberation:resolution_desk" if keeps else "deliberation:resolution", args=[number]),
+        title=duty.what,
+        url=reverse("deliberation:resolution_desk" if is_organiser else "deliberation:resolution", args=[number]),
         number=number,
         template="deliberation/duty_record.html",
         facts="deliberation/duty_facts.html",
-        context=lambda: {"duty": row},
+        context=lambda: {"duty": duty},
     )
-    if request.method != "POST" and (row.done_at or row.resolution.state != Resolution.State.IN_FORCE):
+    if request.method != "POST" and (duty.done_at or duty.resolution.state != Resolution.State.IN_FORCE):
         return serve_record(request, record, next_step=Link(_("查看决议"), record.url))
+
     action = Action(
         _("办结"),
         lambda form: actions.record_duty_done(number=number, duty=uuid, by=by, now=now, **form.cleaned_data),

@@ -93,14 +93,15 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
     gate.get_visible_or_404(meeting.motions.all(), request.viewer, "read", uuid=motion)
     record = load_meeting_record(meeting)
     motion_state = record.room_state.motions[str(motion)]
-    reopening = "reopen" in request.POST or get_requested_action(request) == "reopen"
+
+    is_reopening = "reopen" in request.POST or get_requested_action(request) == "reopen"
     subject = build_meeting_subject(
         meeting,
         lambda: {
             "motion": motion_state,
             "account": vote_counts.describe_motion_result(record.meeting_state, motion_state),
             "doubt": vote_counts.find_reason_vote_is_invalid(record.meeting_state, motion_state),
-            "reopening": reopening,
+            "reopening": is_reopening,
             "by_area": vote_counts.get_meeting_procedure(record.meeting_state).by_area,
             "act": uuid4(),
         },
@@ -109,7 +110,8 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
         subject = replace(subject, url=reverse("deliberation:room", args=[number]))
     if not motion_state.vote and request.method != "POST":
         return redirect(subject.url)
-    reopen = Action(
+
+    reopen_action = Action(
         _("重新审议动议"),
         lambda _form: actions.reopen_motion(number=number, motion=motion, by=request.viewer, now=timezone.now()),
         note=_("本次表决作废，动议须重新表决。原票数保留在公开台账中。"),
@@ -117,5 +119,5 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
         intro="deliberation/count_intro.html",
     )
     return serve_action(
-        request, subject, reopen if reopening else _build_count_correction_action(request, record, motion)
+        request, subject, reopen_action if is_reopening else _build_count_correction_action(request, record, motion)
     )

@@ -44,7 +44,7 @@ class CounterObjectionForm(VisitorObjectionForm):
     )
     channel = forms.ChoiceField(
         label=_("来源"),
-        choices=[(one.value, one.label) for one in (Channel.COUNTER, Channel.PAPER)],
+        choices=[(choice.value, choice.label) for choice in (Channel.COUNTER, Channel.PAPER)],
         initial=Channel.COUNTER,
         widget=forms.RadioSelect,
     )
@@ -62,7 +62,7 @@ class ObjectionAnswerForm(TokenForm):
     )
     upheld = forms.TypedChoiceField(
         label=_("处理结果"),
-        choices=[(one.value, one.label) for one in (Answer.REJECTED, Answer.UPHELD)],
+        choices=[(choice.value, choice.label) for choice in (Answer.REJECTED, Answer.UPHELD)],
         coerce=lambda value: value == Answer.UPHELD,
         widget=forms.RadioSelect,
     )

@@ -59,14 +59,17 @@ class PaperVoteForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.fields["item"].initial = next(iter(motions), None)
         self.units = {str(unit.uuid): unit for unit in units}
-        self.expected = [name for name, _label in roll if name not in signed_in]
+        self.expected = [line_uuid for line_uuid, _label in roll if line_uuid not in signed_in]
         set_field_choices(self, "item", [(str(order), text) for order, text in motions.items()])
         set_field_choices(self, "people", [one for one in roll if self.is_bound or one[0] not in signed_in])
-        for name in ("mover", "seconder", "aside"):
-            set_field_choices(self, name, [("", str(_("无") if name == "aside" else CHOOSE[1])), *roll])
+        for field_name in ("mover", "seconder", "aside"):
+            set_field_choices(self, field_name, [("", str(_("无") if field_name == "aside" else CHOOSE[1])), *roll])
+
         set_field_choices(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
         set_field_choices(
-            self, "owner", [*((name, unit.title) for name, unit in self.units.items()), ("", str(_("暂不确定")))]
+            self,
+            "owner",
+            [*((unit_uuid, unit.title) for unit_uuid, unit in self.units.items()), ("", str(_("暂不确定")))],
         )
         self.fields["owner"].initial = next(iter(self.units), "")
         unasked = [
@@ -74,23 +77,25 @@ class PaperVoteForm(TokenForm):
             *(() if procedure.by_area else ("area", "area_yes")),
             *(() if self.expected else ("ticks", "people")),
         ]
-        for name in unasked:
-            del self.fields[name]
+        for field_name in unasked:
+            del self.fields[field_name]
 
     def build_vote(self) -> PaperVote:
         """Build a `PaperVote` from the validated form."""
-        said = self.cleaned_data
-        ticked = set(said.get("people", ()))
-        absent = said.get("ticks") == "absent"
-        figures = {name: said.get(name) or 0 for name in ("yes", "no", "abstain", "invalid", "area", "area_yes")}
+        cleaned = self.cleaned_data
+        ticked_lines = set(cleaned.get("people", ()))
+        ticks_mean_absent = cleaned.get("ticks") == "absent"
+        figures = {name: cleaned.get(name) or 0 for name in ("yes", "no", "abstain", "invalid", "area", "area_yes")}
         return PaperVote(
-            item=said["item"],
-            present=[UUID(name) for name in self.expected if (name in ticked) != absent],
-            mover=said["mover"],
-            seconder=said["seconder"],
-            count=ChannelCount(said["channel"], **figures),
-            aside=said["aside"],
-            owner=self.units.get(said["owner"]),
-            text=said.get("text", ""),
-            due=said.get("due"),
+            item=cleaned["item"],
+            present=[
+                UUID(line_uuid) for line_uuid in self.expected if (line_uuid in ticked_lines) != ticks_mean_absent
+            ],
+            mover=cleaned["mover"],
+            seconder=cleaned["seconder"],
+            count=ChannelCount(cleaned["channel"], **figures),
+            aside=cleaned["aside"],
+            owner=self.units.get(cleaned["owner"]),
+            text=cleaned.get("text", ""),
+            due=cleaned.get("due"),
         )

@@ -56,12 +56,13 @@ class DutyForm(TokenForm):
 
     def __init__(self, *args: Any, units: Sequence[Group], matters: Iterable[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        owner: Any = self.fields["owner"]
-        owner.queryset = Group.objects.filter(pk__in=[unit.pk for unit in units]).order_by("place_path", "name")
+        owner_field: Any = self.fields["owner"]
+        owner_field.queryset = Group.objects.filter(pk__in=[unit.pk for unit in units]).order_by("place_path", "name")
+
         choices = [*matters]
-        matter: Any = self.fields["matter"]
-        matter.choices = [*choices, ("", _("不关联事项"))]
-        matter.initial = choices[0][0] if choices else ""
+        matter_field: Any = self.fields["matter"]
+        matter_field.choices = [*choices, ("", _("不关联事项"))]
+        matter_field.initial = choices[0][0] if choices else ""
 
 
 class DeleteDutyForm(TokenForm):
@@ -130,9 +131,9 @@ class SeatsForm(TokenForm):
 
     def __init__(self, *args: Any, seats: Sequence[Attendance], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        names = [(str(seat.uuid), f"{seat.name} · {seat.get_capacity_display()}") for seat in seats]
+        choices = [(str(seat.uuid), f"{seat.name} · {seat.get_capacity_display()}") for seat in seats]
         for name in {"seat", "signed", "refused"} & self.fields.keys():
-            set_field_choices(self, name, names)
+            set_field_choices(self, name, choices)
 
 
 class MinutesObjectionForm(SeatsForm):

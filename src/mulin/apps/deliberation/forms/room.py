@@ -92,8 +92,10 @@ class ContributionForm(AttendeeForm):
 
     words = forms.CharField(label=_("发言内容"), required=False, max_length=20_000, strip=True)
     side = forms.ChoiceField(label=_("立场"), required=False, choices=[("", ""), *Side.choices])
-    how = forms.ChoiceField(required=False, choices=[(one, one) for one in ("", "speech", "opinion", "remark", "hand")])
-    usual = forms.ChoiceField(required=False, choices=[(one, one) for one in ("", "speech", "opinion", "remark")])
+    how = forms.ChoiceField(
+        required=False, choices=[(kind, kind) for kind in ("", "speech", "opinion", "remark", "hand")]
+    )
+    usual = forms.ChoiceField(required=False, choices=[(kind, kind) for kind in ("", "speech", "opinion", "remark")])
     seconds = WholeNumberField(required=False, min_value=0, max_value=86_400)
 
     def clean(self) -> dict[str, Any]:

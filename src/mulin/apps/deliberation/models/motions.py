@@ -25,7 +25,7 @@ class Motion(models.Model):
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="motions")
-    order = models.PositiveSmallIntegerField()
+    order = models.PositiveSmallIntegerField()  # the number of the agenda item
     text = models.TextField()
     mover = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="moved")
     seconder = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, null=True, related_name="seconded")
@@ -35,9 +35,9 @@ class Motion(models.Model):
     counted_at = models.DateTimeField(null=True, blank=True)
     entitled = models.PositiveIntegerField(default=0)
     present = models.PositiveIntegerField(default=0)
-    conflicted = models.PositiveIntegerField(default=0)
-    needed = models.PositiveIntegerField(default=0)
-    of = models.PositiveIntegerField(default=0)
+    conflicted = models.PositiveIntegerField(default=0)  # those recused
+    needed = models.PositiveIntegerField(default=0)  # the yes votes needed to pass
+    of = models.PositiveIntegerField(default=0)  # the number of voters on which `needed` is based
     procedure = models.CharField(max_length=60, blank=True)
 
     @property
@@ -64,7 +64,7 @@ class Count(models.Model):
 
     motion = models.ForeignKey(Motion, on_delete=models.CASCADE, related_name="counts")
     channel = models.CharField(max_length=8, choices=Channel.choices)
-    issued = models.PositiveIntegerField(null=True, blank=True)
+    issued = models.PositiveIntegerField(null=True, blank=True)  # ballots handed out
     yes = models.PositiveIntegerField()
     no = models.PositiveIntegerField()
     abstain = models.PositiveIntegerField()

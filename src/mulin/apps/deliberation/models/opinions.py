@@ -20,7 +20,7 @@ class Opinion(models.Model):
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="opinions")
-    order = models.PositiveSmallIntegerField()
+    order = models.PositiveSmallIntegerField()  # the number of the agenda item
     seat = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="opinions")
     side = models.CharField(max_length=8, choices=Side.choices)
     text = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
@@ -41,13 +41,13 @@ class Appraisal(models.Model):
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="appraisals")
-    order = models.PositiveSmallIntegerField()
+    order = models.PositiveSmallIntegerField()  # the number of the agenda item
     seat = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="appraisals")
     duty = models.UUIDField(db_index=True)
     number = models.CharField(max_length=24, blank=True, db_index=True)
     heard = models.BooleanField()
     solved = models.BooleanField()
-    satisfied = models.PositiveSmallIntegerField()
+    satisfied = models.PositiveSmallIntegerField()  # from 1 to 5
     at = models.DateTimeField()
 
     class Meta:

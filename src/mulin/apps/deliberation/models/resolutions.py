@@ -40,11 +40,11 @@ class Resolution(models.Model):
 
 
 class ResolvedMatter(models.Model):
-    """A link from a resolution to a case (thread) that it settles, identified by its register number."""
+    """A link from a resolution to a matter that it settles, identified by its register number."""
 
     resolution = models.ForeignKey(Resolution, on_delete=models.CASCADE, related_name="matters")
     number = models.CharField(max_length=24, db_index=True)
-    state = models.CharField(max_length=10, blank=True)
+    state = models.CharField(max_length=10, blank=True)  # how far the matter has come, such as reopened or explained
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["resolution", "number"], name="matter_resolved_once")]
@@ -59,7 +59,7 @@ class Duty(models.Model):
     number = models.CharField(max_length=24, blank=True, db_index=True)
     what = models.CharField(max_length=300)
     due_on = models.DateField()
-    budget = models.PositiveBigIntegerField(default=0)
+    budget = models.PositiveBigIntegerField(default=0)  # in fen
     done_at = models.DateTimeField(null=True, blank=True)
     done_text = models.TextField(blank=True)
     reminded_at = models.DateTimeField(null=True, blank=True)

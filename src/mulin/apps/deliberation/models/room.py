@@ -26,7 +26,7 @@ class Speech(models.Model):
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="speeches")
-    order = models.PositiveSmallIntegerField()
+    order = models.PositiveSmallIntegerField()  # the number of the agenda item
     seat = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, related_name="speeches")
     side = models.CharField(max_length=8, choices=Side.choices)
     state = models.CharField(max_length=8, choices=State.choices)
@@ -44,8 +44,8 @@ class Remark(models.Model):
 
     uuid = models.UUIDField(unique=True)
     meeting = models.ForeignKey("meetings.Meeting", on_delete=models.PROTECT, related_name="remarks")
-    order = models.PositiveSmallIntegerField(default=0)
-    number = models.CharField(max_length=24, db_index=True)
+    order = models.PositiveSmallIntegerField(default=0)  # the number of the agenda item, or 0
+    number = models.CharField(max_length=24, db_index=True)  # the voice's register number
     seat = models.ForeignKey("meetings.Attendance", on_delete=models.PROTECT, null=True, related_name="remarks")
     text = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="+")
     at = models.DateTimeField()

@@ -12,7 +12,7 @@ from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
 from mulin.engines import typeset
 
-# what is longer was written as a paragraph, and is printed as one
+# Anything longer was written as a paragraph, and is printed as one.
 LONGEST_TITLE = 120
 LONGEST_FACT = 2000
 
@@ -21,25 +21,30 @@ def build_minutes_printout(
     meeting: Meeting, state: rules.MeetingState, text: str, frame: MeetingLetterhead
 ) -> typeset.Record:
     """Build the printout of one version of a meeting's minutes."""
-    found = parse_minutes(text)
+    minutes = parse_minutes(text)
     blocks: list[typeset.Block] = []
-    title = found.title if len(found.title) <= LONGEST_TITLE else ""
-    if found.title and not title:
-        blocks.append(typeset.Paragraph(found.title))
-    facts = [(name, value) for name, value in found.facts if len(value) <= LONGEST_FACT]
+    title = minutes.title if len(minutes.title) <= LONGEST_TITLE else ""
+    if minutes.title and not title:
+        blocks.append(typeset.Paragraph(minutes.title))
+
+    facts = [(name, value) for name, value in minutes.facts if len(value) <= LONGEST_FACT]
     if facts:
         blocks.append(typeset.Facts(facts))
-    for name, value in found.facts:
+
+    for name, value in minutes.facts:
         if len(value) > LONGEST_FACT:
             blocks += [typeset.Heading(name), typeset.Paragraph(value)]
-    for part in found.parts:
+
+    for part in minutes.parts:
         blocks += [typeset.Heading(part.heading)] if part.heading else []
         blocks += [typeset.Paragraph(paragraph) for paragraph in part.paragraphs]
-    for one in state.annotations:
+
+    for annotation in state.annotations:
         blocks += [
             typeset.Heading(_("补充说明")),
-            typeset.Paragraph(f"{format_short_date(to_local_date(one.at))}　{one.text}"),
+            typeset.Paragraph(f"{format_short_date(to_local_date(annotation.at))}　{annotation.text}"),
         ]
+
     blocks.append(typeset.Signing([_("主持人"), _("记录人"), _("到会人员"), _("到会人员")]))
     return typeset.Record(
         community=frame.community,
@@ -69,10 +74,13 @@ def describe_minutes_status(state: rules.MeetingState) -> str:
             return _("%(day)s定稿，未登记签字情况") % facts
         if state.minutes.refused:
             return _("%(day)s确认：到会 %(came)s 人，%(signed)s 人签字，%(refused)s 人拒绝签字") % facts
+
         return _("%(day)s确认：到会 %(came)s 人，%(signed)s 人签字") % facts
+
     if state.minutes:
         return _("第 %(n)s 稿，%(day)s公布，待确认") % {
             "n": state.minutes.version,
             "day": format_short_date(to_local_date(state.minutes.posted_at)),
         }
+
     return ""

@@ -37,18 +37,20 @@ MAX_POSTER_TEXT = 600
 
 def truncate_for_poster(text: str, most: int = MAX_POSTER_TEXT) -> str:
     """Truncate a text to fit a poster, ending with a pointer to the full text online."""
-    more = _("……（扫码查看全文）")
-    return text if len(text) <= most else text[: most - len(more)] + more
+    pointer = _("……（扫码查看全文）")
+    return text if len(text) <= most else text[: most - len(pointer)] + pointer
 
 
 def format_meeting_time(at: datetime | None, until: datetime | None = None) -> str:
     """Format a meeting's date and time, as in 2026年11月28日 星期六 19:00 至 20:40."""
     if at is None:
         return ""
+
     local = at.astimezone(ZONE)
     day = dateformat.format(local, "l j F Y" if is_english_active() else "Y年n月j日 l")
     if until is None or until == at:
         return f"{day} {local:%H:%M}"
+
     return _("%(day)s %(from)s 至 %(until)s") % {
         "day": day,
         "from": f"{local:%H:%M}",

@@ -19,26 +19,32 @@ from mulin.engines import typeset
 ON_THE_BOARD = ("talk", "council", "hearing")
 
 
-def _build_duty_table(owed: Sequence[DutyProgress]) -> typeset.Table:
+def _build_duty_table(duties: Sequence[DutyProgress]) -> typeset.Table:
     columns = [typeset.Column(_("办理内容"), 5), typeset.Column(_("承办单位"), 5), typeset.Column(_("办理时限"), 4)]
     return typeset.Table(
-        columns, [(one.duty.what, one.duty.owner.title, format_short_date(one.duty.due_on)) for one in owed]
+        columns,
+        [
+            (progress.duty.what, progress.duty.owner.title, format_short_date(progress.duty.due_on))
+            for progress in duties
+        ],
     )
 
 
-def _build_objection_or_revocation_blocks(row: Resolution) -> Iterator[typeset.Block]:
+def _build_objection_or_revocation_blocks(resolution: Resolution) -> Iterator[typeset.Block]:
     """Yield the blocks on how to object to a resolution and the answers so far, or on its revocation."""
-    if row.state == Resolution.State.REVOKED:
-        yield typeset.Framed(_("本决议已撤销"), truncate_for_poster(row.revoked_why), tone="warm")
-    elif row.state in {Resolution.State.PASSED, Resolution.State.POSTED}:
-        until = (
-            _("公示至 %(day)s") % {"day": format_short_date(row.posted_until)} if row.posted_until else _("张贴公示")
+    if resolution.state == Resolution.State.REVOKED:
+        yield typeset.Framed(_("本决议已撤销"), truncate_for_poster(resolution.revoked_why), tone="warm")
+    elif resolution.state in {Resolution.State.PASSED, Resolution.State.POSTED}:
+        heading = (
+            _("公示至 %(day)s") % {"day": format_short_date(resolution.posted_until)}
+            if resolution.posted_until
+            else _("张贴公示")
         )
         yield typeset.Framed(
-            until, _("如有异议，您可到服务窗口当面或书面提出，也可在网上提出。异议全部答复后，决议才生效。")
+            heading, _("如有异议，您可到服务窗口当面或书面提出，也可在网上提出。异议全部答复后，决议才生效。")
         )
         for reason in dict.fromkeys(
-            row.objections.exclude(answer="").order_by("order").values_list("reason", flat=True)
+            resolution.objections.exclude(answer="").order_by("order").values_list("reason", flat=True)
         ):
             yield typeset.Paragraph(_("答复异议") + _("：") + truncate_for_poster(reason))
 
@@ -66,43 +72,51 @@ def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count
 def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) -> Iterator[typeset.Block]:  # noqa: FBT001
     if several:
         yield typeset.Heading(topic.item.title)
-    counted = [vote for vote in topic.votes if not vote.amends]
-    for vote in counted:
-        said = _("通过：%(text)s") if vote.passed else _("未通过：%(text)s")
+
+    main_votes = [vote for vote in topic.votes if not vote.amends]
+    for vote in main_votes:
+        template = _("通过：%(text)s") if vote.passed else _("未通过：%(text)s")
         figures = _("应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
         yield typeset.Framed(
-            said % {"text": truncate_for_poster(vote.text)}, figures, tone="good" if vote.passed else "plain"
+            template % {"text": truncate_for_poster(vote.text)}, figures, tone="good" if vote.passed else "plain"
         )
-    if topic.item.disposition and not counted:  # what was voted on says it already
+
+    if topic.item.disposition and not main_votes:  # after a vote, the motion's text already gives the result
         yield typeset.Framed(
             truncate_for_poster(topic.item.disposition), tone="warm" if topic.item.postponed else "good"
         )
+
     if topic.ticked and topic.ticked.state.returned:
         yield from topic.ticked.result.blocks()
-    for one in topic.opinions:
-        if one.answer and one.text:
+
+    for opinion in topic.opinions:
+        if opinion.answer and opinion.text:
             yield typeset.Framed(
-                truncate_for_poster(one.text), truncate_for_poster(f"{one.label}{_('：')}{one.reason}")
+                truncate_for_poster(opinion.text), truncate_for_poster(f"{opinion.label}{_('：')}{opinion.reason}")
             )
+
     if topic.owed:
         yield _build_duty_table(topic.owed)
-    for row in topic.resolutions:
-        yield from _build_objection_or_revocation_blocks(row)
+
+    for resolution in topic.resolutions:
+        yield from _build_objection_or_revocation_blocks(resolution)
 
 
 def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
     """Build the wall poster of a meeting's results."""
     meeting = shown.meeting
-    there = _("%(when)s，到会 %(n)s 人") % {"when": format_meeting_time(meeting.starts_at), "n": shown.total}
-    facts = [(_("时间"), there)]
-    absent = [one.name for one in shown.powers if one.asked and not one.came]
-    if absent:
-        facts.append((_("受邀未到会"), "\n".join(absent)))
+    when_and_count = _("%(when)s，到会 %(n)s 人") % {"when": format_meeting_time(meeting.starts_at), "n": shown.total}
+    facts = [(_("时间"), when_and_count)]
+    absent_names = [official.name for official in shown.powers if official.asked and not official.came]
+    if absent_names:
+        facts.append((_("受邀未到会"), "\n".join(absent_names)))
     if meeting.kind in ON_THE_BOARD and not any(topic.resolutions for topic in shown.topics):
         facts.append((_("张贴期限"), _("至少 %(days)s 天") % {"days": POSTING_DAYS}))
+
     blocks: list[typeset.Block] = [typeset.Facts(facts)]
     for topic in shown.topics:
         blocks += _build_agenda_item_result_blocks(topic, several=len(shown.topics) > 1)
+
     return _build_meeting_poster(shown, frame, _("会议结果"), meeting.title, blocks)
 
 
@@ -114,9 +128,13 @@ def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> ty
         typeset.Column(_("落实情况"), 4),
     ]
     rows = [
-        (one.duty.what, f"{format_short_date(one.duty.due_on)} {one.duty.owner.title}", _describe_duty_progress(one))
+        (
+            progress.duty.what,
+            f"{format_short_date(progress.duty.due_on)} {progress.duty.owner.title}",
+            _describe_duty_progress(progress),
+        )
         for topic in shown.topics
-        for one in topic.owed
+        for progress in topic.owed
     ]
     blocks: list[typeset.Block] = [
         typeset.Facts([(_("决定会议"), f"{shown.meeting.title}\n{format_meeting_time(shown.meeting.starts_at)}")]),
@@ -126,33 +144,34 @@ def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> ty
     return _build_meeting_poster(shown, frame, _("兑现情况"), _("承诺事项及落实情况"), blocks)
 
 
-def _describe_duty_progress(one: DutyProgress) -> str:
-    done = one.duty.done_at
-    said = (
-        f"{one.label}{_('，')}{format_short_date(to_local_date(done))}"
-        if done and one.standing == "done"
-        else one.label
+def _describe_duty_progress(progress: DutyProgress) -> str:
+    done_at = progress.duty.done_at
+    text = (
+        f"{progress.label}{_('，')}{format_short_date(to_local_date(done_at))}"
+        if done_at and progress.standing == "done"
+        else progress.label
     )
-    if not one.judged:
-        return said
-    return said + _("；%(n)s 人参加评议，%(solved)s 人认为已解决") % {"n": one.judged, "solved": one.solved}
+    if not progress.judged:
+        return text
+
+    return text + _("；%(n)s 人参加评议，%(solved)s 人认为已解决") % {"n": progress.judged, "solved": progress.solved}
 
 
 def _build_meeting_poster(
-    shown: MeetingPage, frame: MeetingLetterhead, kind: str, title: str, blocks: Sequence[typeset.Block]
+    page: MeetingPage, letterhead: MeetingLetterhead, kind: str, title: str, blocks: Sequence[typeset.Block]
 ) -> typeset.Poster:
-    meeting = shown.meeting
+    meeting = page.meeting
     return typeset.Poster(
-        community=frame.community,
+        community=letterhead.community,
         kind=kind,
         title=title,
         blocks=blocks,
         signed=meeting.convenor.title if meeting.convenor else "",
-        day=frame.day,
-        phone=frame.phone,
-        link=frame.link,
+        day=letterhead.day,
+        phone=letterhead.phone,
+        link=letterhead.link,
         scan=_("扫码查看全文和进度"),
-        day_code=frame.day_code,
+        day_code=letterhead.day_code,
         number=meeting.thread.number,
         english=is_english_active(),
     )

@@ -17,12 +17,12 @@ from mulin.engines import typeset
 
 FIRST_PAGE = 17  # rows to sign on
 PAGE = 20
-SPARE = 4  # rows left for whoever is not on the list
+SPARE = 4  # blank rows for people who are not on the list
 
 
 def describe_who_may_attend(procedure: Procedure | None) -> str:
     """Describe in everyday words who votes at a meeting and who may come to listen."""
-    told = {
+    descriptions = {
         "residents": _("本地居民均可参加，成年居民每人一票"),
         "delegates": _("代表和居（村）委会成员表决；欢迎居民旁听、发言"),
         "owners": _("业主表决，按人数和专有部分面积计票"),
@@ -34,28 +34,30 @@ def describe_who_may_attend(procedure: Procedure | None) -> str:
         "party": _("党员表决；欢迎旁听"),
         "affected": _("请与议题有关的居民参加；欢迎其他居民旁听"),
     }
-    return told.get(procedure.eligible if procedure else "", _("本地居民均可参加，欢迎旁听、发言"))
+    return descriptions.get(procedure.eligible if procedure else "", _("本地居民均可参加，欢迎旁听、发言"))
 
 
 def describe_speaking_rules(procedure: Procedure | None) -> str:
     """Describe a procedure's limits on speaking, and how to be heard without attending."""
-    said = []
+    sentences = []
     if procedure and procedure.speeches_each and procedure.speech_seconds:
         facts = {"times": procedure.speeches_each, "minutes": format_speaking_time(procedure)}
-        said.append(_("每人就同一动议最多发言 %(times)s 次，每次 %(minutes)s 分钟，未发言者优先。") % facts)
+        sentences.append(_("每人就同一动议最多发言 %(times)s 次，每次 %(minutes)s 分钟，未发言者优先。") % facts)
     elif procedure and procedure.speech_seconds:
-        said.append(_("每人每次发言 %(minutes)s 分钟，未发言者优先。") % {"minutes": format_speaking_time(procedure)})
-    return "".join([*said, _("如您不能到会，可拨打值班电话，我们代为转达意见。")])
+        sentences.append(
+            _("每人每次发言 %(minutes)s 分钟，未发言者优先。") % {"minutes": format_speaking_time(procedure)}
+        )
+    return "".join([*sentences, _("如您不能到会，可拨打值班电话，我们代为转达意见。")])
 
 
 def _describe_agenda_item_purpose(item: AgendaItemState) -> str:
-    told = {
+    descriptions = {
         "inform": _("情况通报"),
         "hear": _("征求居民意见"),
         "decide": _("讨论并决定"),
         "evaluate": _("请居民评议"),
     }
-    return told.get(item.purpose, "")
+    return descriptions.get(item.purpose, "")
 
 
 def build_meeting_notice(
@@ -69,11 +71,13 @@ def build_meeting_notice(
         facts.insert(0, (_("会议范围"), shown.state.part_name))
     if shown.state.urgent:
         facts.append((_("临时通知"), shown.state.urgent))
-    asked = [one.name for one in shown.powers if one.asked]
-    if asked:
-        facts.append((_("邀请到会"), truncate_for_poster("\n".join(asked), 2000)))
+
+    invited_names = [official.name for official in shown.powers if official.asked]
+    if invited_names:
+        facts.append((_("邀请到会"), truncate_for_poster("\n".join(invited_names), 2000)))
     if shown.delegates and shown.delegates.names:
         facts.append((_("代表名单"), truncate_for_poster(_("、").join(shown.delegates.names), 2000)))
+
     blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
     blocks += [
         typeset.Facts([(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)], large=True),
@@ -82,6 +86,7 @@ def build_meeting_notice(
     if shown.topics:
         points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
         blocks += [typeset.Heading(_("会议议题")), typeset.Points(points)]
+
     blocks += [typeset.Heading(_("发言须知")), typeset.Paragraph(describe_speaking_rules(procedure))]
     return typeset.Poster(
         community=frame.community,
@@ -100,8 +105,8 @@ def build_meeting_notice(
     )
 
 
-def _build_reading_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block]:
-    for topic in shown.topics:
+def _build_reading_material_blocks(page: MeetingPage) -> Iterator[typeset.Block]:
+    for topic in page.topics:
         if topic.item.material or topic.item.files:
             yield typeset.Heading(_("材料：%(title)s") % {"title": topic.item.title})
             yield typeset.Paragraph(topic.item.material or _("详见附件，也可扫描右上角二维码在线查看。"))
@@ -114,6 +119,7 @@ def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> types
     facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
     if state.procedure is not None:
         facts.append((_("适用规程"), describe_voting_rules(state.procedure)))
+
     points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
     return typeset.Record(
         community=frame.community,
@@ -135,11 +141,11 @@ def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> types
 
 def describe_voting_rules(procedure: Procedure) -> str:
     """Describe a procedure's quorum and required majority in words."""
-    said = [procedure.title_en if is_english_active() else procedure.title]
+    sentences = [procedure.title_en if is_english_active() else procedure.title]
     if procedure.quorum:
         share = {"of": procedure.quorum.of, "out_of": procedure.quorum.out_of}
         more = procedure.quorum.strictly
-        said.append(
+        sentences.append(
             (
                 _("到会人数须超过应到人数的 %(of)s/%(out_of)s")
                 if more
@@ -147,15 +153,17 @@ def describe_voting_rules(procedure: Procedure) -> str:
             )
             % share
         )
+
     if procedure.majority:
         share = {"of": procedure.majority.of, "out_of": procedure.majority.out_of}
         more = procedure.majority.strictly
-        said.append(
+        sentences.append(
             (_("超过 %(of)s/%(out_of)s 赞成方可通过") if more else _("至少 %(of)s/%(out_of)s 赞成方可通过")) % share
         )
     else:
-        said.append(_("本次会议只听取意见，不表决"))
-    return _("；").join(said)
+        sentences.append(_("本次会议只听取意见，不表决"))
+
+    return _("；").join(sentences)
 
 
 def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequence[Listed]) -> typeset.ListSheet:

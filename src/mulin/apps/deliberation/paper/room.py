@@ -29,18 +29,19 @@ def build_speaking_request_forms(
     rule = _("填好后请交给工作人员，按叫号顺序发言。")
     if procedure and procedure.speech_seconds:
         rule += _("每次发言 %(minutes)s 分钟。") % {"minutes": format_speaking_time(procedure)}
+
     return [
         typeset.SmallForm(
             title=_("发言条"),
             community=frame.community,
             meeting=meeting.title,
             number=meeting.thread.number,
-            serial=str(n),
+            serial=str(serial),
             fields=fields,
             rule=rule,
             phone=frame.phone,
         )
-        for n in range(1, count + 1)
+        for serial in range(1, count + 1)
     ]
 
 
@@ -101,15 +102,16 @@ def build_option_ballots(
     }
     if state.most:
         rule += _("最多勾选 %(n)s 项，多选作废。") % {"n": state.most}
-    offered = [
-        _("%(name)s（%(title)s）") % {"name": f"{n}. {name}", "title": amounts.format_amount(cost)}
-        for n, (name, cost) in enumerate(state.options, 1)
+
+    option_labels = [
+        _("%(name)s（%(title)s）") % {"name": f"{position}. {name}", "title": amounts.format_amount(cost)}
+        for position, (name, cost) in enumerate(state.options, 1)
     ]
     sheet = typeset.LargePrint(
         community=frame.community,
         title=ticked.title,
         number=shown.meeting.thread.number,
-        blocks=[typeset.Paragraph(rule), typeset.Question(_("您希望优先办理哪些项目？"), options=offered)],
+        blocks=[typeset.Paragraph(rule), typeset.Question(_("您希望优先办理哪些项目？"), options=option_labels)],
         phone=frame.phone,
         printed=frame.day,
         points=20,

@@ -17,7 +17,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import get_pinyin_initials, matches_pinyin_initials
 
-MAX_MATCHES = 8  # who could be meant, as many as one sees at a glance
+MAX_MATCHES = 8  # candidates named in a refusal
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ class RoomAttendee:
     n: int
     name: str
     note: str
-    letters: str
+    letters: str  # the name's pinyin initials
     here: bool
     votes: bool
     chairs: bool
@@ -42,36 +42,39 @@ def list_current_sitting_attendees(
     meeting: Meeting, state: rules.MeetingState, viewer: Viewer, now: datetime
 ) -> list[RoomAttendee]:
     """Return the attendees of the current sitting, ordered by their numbers."""
-    there = set(rules.list_attendees_present(state.seats, now))
+    present_seats = set(rules.list_attendees_present(state.seats, now))
     procedure = state.procedure or rules.NO_PROCEDURE
-    rows = meetings.list_meeting_attendance(meeting, viewer).select_related("unit").order_by("pk")
-    found: list[RoomAttendee] = []
+    attendances = meetings.list_meeting_attendance(meeting, viewer).select_related("unit").order_by("pk")
+
+    attendees: list[RoomAttendee] = []
     numbers = state.seat_numbers
-    for row in rows:
-        seat = state.seats.get(str(row.uuid))
+    for attendance in attendances:
+        seat = state.seats.get(str(attendance.uuid))
         if seat is None or seat.sitting != state.sitting:
             continue
-        sitter = RoomAttendee(
-            uuid=row.uuid,
-            n=numbers[str(row.uuid)],
-            name=row.name,
-            note=_describe_attendee_affiliation(row),
-            letters=get_pinyin_initials(row.name),
-            here=str(row.uuid) in there,
+
+        attendee = RoomAttendee(
+            uuid=attendance.uuid,
+            n=numbers[str(attendance.uuid)],
+            name=attendance.name,
+            note=_describe_attendee_affiliation(attendance),
+            letters=get_pinyin_initials(attendance.name),
+            here=str(attendance.uuid) in present_seats,
             votes=rules.has_voting_right(procedure, state, seat),
-            chairs=str(row.uuid) == state.chair,
+            chairs=str(attendance.uuid) == state.chair,
             seat=seat,
         )
-        found.append(sitter)
-    return found
+        attendees.append(attendee)
+
+    return attendees
 
 
-def _describe_attendee_affiliation(row: Attendance) -> str:
-    if row.office is not None:
-        return f"{row.office.group.title} {_(row.office.title)}"
-    if row.unit is not None:
-        return str(row.unit.title)
-    return row.person.place.title if row.person else ""
+def _describe_attendee_affiliation(attendance: Attendance) -> str:
+    if attendance.office is not None:
+        return f"{attendance.office.group.title} {_(attendance.office.title)}"
+    if attendance.unit is not None:
+        return str(attendance.unit.title)
+    return attendance.person.place.title if attendance.person else ""
 
 
 def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAttendee:
@@ -79,22 +82,27 @@ def get_attendee_by_name(people: Sequence[RoomAttendee], typed: str) -> RoomAtte
     text = typed.strip()
     if not text:
         raise Refusal(_("请填写签到号或姓名。"))
+
     number, _blank, rest = text.partition(" ")
     if number.isdecimal():
-        one = next((one for one in people if one.n == int(number)), None)
-        if one is not None and (not rest.strip() or build_name_key(rest) == build_name_key(one.name)):
-            return one
+        attendee = next((attendee for attendee in people if attendee.n == int(number)), None)
+        if attendee is not None and (not rest.strip() or build_name_key(rest) == build_name_key(attendee.name)):
+            return attendee
+
     key = build_name_key(text)
-    found = [
-        one
-        for one in people
-        if key in build_name_key(one.name) or (key.isascii() and matches_pinyin_initials(one.name, key))
+    matches = [
+        attendee
+        for attendee in people
+        if key in build_name_key(attendee.name) or (key.isascii() and matches_pinyin_initials(attendee.name, key))
     ]
-    found = [one for one in found if build_name_key(one.name) == key] or found
-    found = [one for one in found if one.here] or found
-    if not found:
+    # Narrow down to exact names, then to those present, unless that leaves nobody.
+    matches = [attendee for attendee in matches if build_name_key(attendee.name) == key] or matches
+    matches = [attendee for attendee in matches if attendee.here] or matches
+
+    if not matches:
         raise Refusal(_("“%(who)s”尚未签到，请先签到。") % {"who": text})
-    if len(found) > 1:
-        who = "、".join(str(one) for one in found[:MAX_MATCHES])
-        raise Refusal(_("有多人与“%(who)s”相符：%(found)s。请填写签到号。") % {"who": text, "found": who})
-    return found[0]
+    if len(matches) > 1:
+        candidates_text = "、".join(str(attendee) for attendee in matches[:MAX_MATCHES])
+        raise Refusal(_("有多人与“%(who)s”相符：%(found)s。请填写签到号。") % {"who": text, "found": candidates_text})
+
+    return matches[0]

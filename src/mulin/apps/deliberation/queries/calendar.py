@@ -29,8 +29,8 @@ LIST_COLUMNS = (
 
 def _list_scheduled_meetings(viewer: Viewer, within: str) -> QuerySet[Meeting]:
     """Return the visible meetings that have a start time, leaving out those only requested so far."""
-    rows = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
-    return rows.filter(starts_at__isnull=False).select_related("thread", "place").order_by("starts_at", "pk")
+    meetings = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
+    return meetings.filter(starts_at__isnull=False).select_related("thread", "place").order_by("starts_at", "pk")
 
 
 def list_meetings_between(viewer: Viewer, first: datetime, last: datetime, *, within: str = "") -> QuerySet[Meeting]:
@@ -40,21 +40,21 @@ def list_meetings_between(viewer: Viewer, first: datetime, last: datetime, *, wi
 
 def list_meeting_calendar_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for every meeting from `since` on, the same for every subscriber."""
-    rows = _list_scheduled_meetings(ANONYMOUS, within).filter(starts_at__gte=since)
-    return [build_meeting_calendar_event(row) for row in rows.prefetch_related("agenda")]
+    meetings = _list_scheduled_meetings(ANONYMOUS, within).filter(starts_at__gte=since)
+    return [build_meeting_calendar_event(meeting) for meeting in meetings.prefetch_related("agenda")]
 
 
 def build_meeting_calendar_event(row: Meeting) -> FeedEvent:
     """Build the calendar event of a scheduled meeting, without an end time, which is not known."""
     assert row.starts_at is not None  # noqa: S101  only called meetings are asked for
     items = sorted(row.agenda.all(), key=attrgetter("order"))
-    text = [row.notice, *(f"{item.order}. {item.title}" for item in items)]
+    description_lines = [row.notice, *(f"{item.order}. {item.title}" for item in items)]
     return FeedEvent(
         number=row.thread.number,
         starts=row.starts_at,
         summary=_("%(kind)s：%(title)s") % {"kind": row.get_kind_display(), "title": row.title},
         location=f"{row.place.title} {row.room}".strip(),
-        description="\n".join(part for part in text if part),
+        description="\n".join(part for part in description_lines if part),
         path=reverse("deliberation:meeting", args=[row.thread.number]),
         cancelled=row.state in {Meeting.State.CANCELLED, Meeting.State.INQUORATE},
     )

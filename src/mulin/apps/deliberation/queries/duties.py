@@ -25,10 +25,10 @@ class DutyProgress:
     """A duty with its progress and the counts of its appraisals."""
 
     duty: Duty
-    standing: str  # waiting, now, late, done, again
+    standing: str  # waiting, now, late, done, again or closed
     label: str
-    judged: int
-    solved: int
+    judged: int  # appraisals in all
+    solved: int  # appraisals that say it is solved
 
 
 def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress]:
@@ -37,24 +37,24 @@ def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress
 
 
 def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
-    stands = duty.resolution.state
-    matter, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
-    if stands == Resolution.State.REVOKED:
+    resolution_state = duty.resolution.state
+    matter_state, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
+    if resolution_state == Resolution.State.REVOKED:
         standing = "closed"
         label = _("决议已撤销")
-    elif matter == "reopened":
+    elif matter_state == "reopened":
         standing = "again"
         label = _("未解决，重新办理")
     elif duty.done_at:
-        late = (to_local_date(duty.done_at) - duty.due_on).days
+        days_late = (to_local_date(duty.done_at) - duty.due_on).days
         standing = "done"
         label = _("已办结")
-        if late > 0:
-            label = ngettext("已办结，逾期 %(n)s 天", "已办结，逾期 %(n)s 天", late) % {"n": late}
-    elif matter == "explained":
+        if days_late > 0:
+            label = ngettext("已办结，逾期 %(n)s 天", "已办结，逾期 %(n)s 天", days_late) % {"n": days_late}
+    elif matter_state == "explained":
         standing = "closed"
         label = _("无法办理，已说明原因")
-    elif stands in {Resolution.State.PASSED, Resolution.State.POSTED}:
+    elif resolution_state in {Resolution.State.PASSED, Resolution.State.POSTED}:
         standing = "waiting"
         label = _("公示期满后办理")
     elif duty.due_on < today:
@@ -63,21 +63,22 @@ def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
     else:
         standing = "now"
         label = _("办理中")
+
     return DutyProgress(duty, standing, label, judged, solved)
 
 
 def list_duties_with_appraisals(condition: Q) -> list[Duty]:
     """Return duties annotated with their matter's state and the counts of all appraisals and "solved" ones."""
-    # An earlier rating was of the progress, not of the result.
-    of_result = Appraisal.objects.filter(duty=OuterRef("uuid"), at__gte=OuterRef("done_at") - REPORTING_DELAY)
-    appraisals = of_result.order_by().values("duty")
+    # A rating given before the duty was done is of its progress, not of its result.
+    result_appraisals = Appraisal.objects.filter(duty=OuterRef("uuid"), at__gte=OuterRef("done_at") - REPORTING_DELAY)
+    appraisals = result_appraisals.order_by().values("duty")
     matter = ResolvedMatter.objects.filter(resolution=OuterRef("resolution"), number=OuterRef("number"))
-    rows = Duty.objects.filter(condition).annotate(
+    duties = Duty.objects.filter(condition).annotate(
         judged=Coalesce(Subquery(appraisals.annotate(n=Count("pk")).values("n")), 0),
         solved=Coalesce(Subquery(appraisals.filter(solved=True).annotate(n=Count("pk")).values("n")), 0),
         matter_state=Coalesce(Subquery(matter.values("state")[:1]), Value("")),
     )
-    return list(rows.select_related("resolution__thread", "resolution__motion", "owner").order_by("due_on", "pk"))
+    return list(duties.select_related("resolution__thread", "resolution__motion", "owner").order_by("due_on", "pk"))
 
 
 def was_duty_done_at(duty: Duty, moment: datetime) -> bool:

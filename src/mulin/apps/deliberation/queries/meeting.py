@@ -43,7 +43,7 @@ class CountedMotion:
     counted: state.Vote
     words: str
     amends: bool
-    changed: bool  # the words are those after an amendment
+    changed: bool  # the text is the amended one
 
     @property
     def passed(self) -> bool:
@@ -166,25 +166,32 @@ def _load_visible_texts(record: MeetingRecord, viewer: Viewer) -> dict[str, str]
 
     These are speeches, opinions, and the invitees' replies, which are public.
     """
-    wanted = Q(uuid__in=[guest.words for guest in record.meeting_state.invited.values() if guest.words])
+    is_visible = Q(uuid__in=[guest.words for guest in record.meeting_state.invited.values() if guest.words])
     if record.room_state.speeches:
         speeches = Speech.objects.filter(meeting=record.meeting, gist__isnull=False)
-        wanted |= Q(pk__in=gate.filter_visible(speeches, viewer, "read").values("gist"))
+        is_visible |= Q(pk__in=gate.filter_visible(speeches, viewer, "read").values("gist"))
     if record.room_state.opinions:
         opinions = Opinion.objects.filter(meeting=record.meeting)
-        wanted |= Q(pk__in=gate.filter_visible(opinions, viewer, "read").values("text"))
-    rows = Sealed.objects.filter(wanted).exclude(text="")
-    return {str(uuid): text for uuid, text in rows.values_list("uuid", "text")}
+        is_visible |= Q(pk__in=gate.filter_visible(opinions, viewer, "read").values("text"))
+
+    texts = Sealed.objects.filter(is_visible).exclude(text="")
+    return {str(uuid): text for uuid, text in texts.values_list("uuid", "text")}
 
 
 def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, str]) -> list[tuple[str, list[str]]]:
     titles = {Side.FOR: _("赞成意见"), Side.AGAINST: _("反对意见"), Side.ASK: _("现场提问")}
-    spoken = sorted(
-        (one for one in room_state.speeches.values() if one.item == order and one.gist in texts and one.spoke_at),
-        key=lambda one: one.spoke_at or one.asked_at,
+    speeches = sorted(
+        (
+            speech
+            for speech in room_state.speeches.values()
+            if speech.item == order and speech.gist in texts and speech.spoke_at
+        ),
+        key=lambda speech: speech.spoke_at or speech.asked_at,
     )
-    found = [(title, [texts[one.gist] for one in spoken if one.side == side]) for side, title in titles.items()]
-    return [(title, words) for title, words in found if words]
+    gists_by_side = [
+        (title, [texts[speech.gist] for speech in speeches if speech.side == side]) for side, title in titles.items()
+    ]
+    return [(title, gists) for title, gists in gists_by_side if gists]
 
 
 def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
@@ -194,98 +201,120 @@ def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motio
     )
 
 
-def _list_agenda_item_votes(meeting: rules.MeetingState, said: Room, order: int) -> list[CountedMotion]:
+def _list_agenda_item_votes(meeting: rules.MeetingState, room_state: Room, order: int) -> list[CountedMotion]:
     """Return an item's counted motions in order of voting, so an amendment precedes its main motion."""
-    passed = {one.amends for one in said.motions.values() if one.amends and one.state == "passed"}
-    found = [
-        CountedMotion(one.text, one.vote, _describe_vote_and_validity(meeting, one), bool(one.amends), name in passed)
-        for name, one in said.motions.items()
-        if one.item == order and one.vote
+    amended_uuids = {
+        motion.amends for motion in room_state.motions.values() if motion.amends and motion.state == "passed"
+    }
+    votes = [
+        CountedMotion(
+            motion.text,
+            motion.vote,
+            _describe_vote_and_validity(meeting, motion),
+            bool(motion.amends),
+            motion_uuid in amended_uuids,
+        )
+        for motion_uuid, motion in room_state.motions.items()
+        if motion.item == order and motion.vote
     ]
-    return sorted(found, key=lambda vote: vote.counted.at)
+    return sorted(votes, key=lambda vote: vote.counted.at)
 
 
-def _list_agenda_item_opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[AnsweredOpinion]:
+def _list_agenda_item_opinions(room_state: Room, order: int, texts: Mapping[str, str]) -> list[AnsweredOpinion]:
     sides = dict(Side.choices)
     answers = dict(Opinion.Answer.choices)
     return [
         AnsweredOpinion(
-            str(sides[one.side]), texts.get(one.text, ""), one.answer, str(answers.get(one.answer, "")), one.reason
+            str(sides[opinion.side]),
+            texts.get(opinion.text, ""),
+            opinion.answer,
+            str(answers.get(opinion.answer, "")),
+            opinion.reason,
         )
-        for one in sorted(said.opinions.values(), key=lambda one: one.at)
-        if one.item == order
+        for opinion in sorted(room_state.opinions.values(), key=lambda opinion: opinion.at)
+        if opinion.item == order
     ]
 
 
-def _load_public_attachments(meeting: Meeting, held: rules.MeetingState) -> dict[str, Attachment]:
+def _load_public_attachments(meeting: Meeting, meeting_state: rules.MeetingState) -> dict[str, Attachment]:
     """Return a meeting's reading material and the photos of its posted notices, by SHA-256."""
-    wanted = {one.photo for one in held.notices if one.photo}
-    wanted.update(sha256 for item in held.items.values() for sha256 in item.files)
-    if not wanted:
+    hashes = {notice.photo for notice in meeting_state.notices if notice.photo}
+    hashes.update(sha256 for item in meeting_state.items.values() for sha256 in item.files)
+    if not hashes:
         return {}
-    rows = meeting.thread.attachments.filter(sha256__in=wanted, audience=Attachment.PUBLIC)
-    return {row.sha256: row for row in rows}
+
+    attachments = meeting.thread.attachments.filter(sha256__in=hashes, audience=Attachment.PUBLIC)
+    return {attachment.sha256: attachment for attachment in attachments}
 
 
-def _count_attendees_by_capacity(held: rules.MeetingState) -> list[tuple[str, int]]:
-    found = Counter(seat.capacity for seat in held.sitting_seats.values())
-    found[Capacity.RESIDENT] += held.unnamed
-    return [(str(label), found[code]) for code, label in Capacity.choices if found[code]]
+def _count_attendees_by_capacity(meeting_state: rules.MeetingState) -> list[tuple[str, int]]:
+    counts = Counter(seat.capacity for seat in meeting_state.sitting_seats.values())
+    counts[Capacity.RESIDENT] += meeting_state.unnamed
+    return [(str(label), counts[code]) for code, label in Capacity.choices if counts[code]]
 
 
-def _list_official_attendees(held: rules.MeetingState, texts: Mapping[str, str]) -> list[OfficialAttendee]:
+def _list_official_attendees(meeting_state: rules.MeetingState, texts: Mapping[str, str]) -> list[OfficialAttendee]:
     """Return the invited offices and units, followed by those that attended uninvited."""
-    guests = list(held.invited.values())
-    seats = [seat for seat in held.sitting_seats.values() if seat.office or seat.unit]
-    names, unit_of = _load_office_and_unit_names([*guests, *seats])
-    found = []
-    known = set()
+    guests = list(meeting_state.invited.values())
+    seats = [seat for seat in meeting_state.sitting_seats.values() if seat.office or seat.unit]
+    names, unit_by_office = _load_office_and_unit_names([*guests, *seats])
+
+    officials = []
+    invited_indexes = set()
     for guest in guests:
-        there = {
-            number
-            for number, seat in enumerate(seats)
+        seat_indexes = {
+            index
+            for index, seat in enumerate(seats)
             if (guest.office and seat.office == guest.office)
-            or (guest.unit and (seat.unit or unit_of.get(seat.office)) == guest.unit)
+            or (guest.unit and (seat.unit or unit_by_office.get(seat.office)) == guest.unit)
         }
-        known |= there
+        invited_indexes |= seat_indexes
         answer = str(Answer(guest.answer).label) if guest.answer else ""
         name = names.get(guest.office or guest.unit, "")
-        found.append(
-            OfficialAttendee(name, asked=True, came=bool(there), answer=answer, words=texts.get(guest.words, ""))
+        officials.append(
+            OfficialAttendee(name, asked=True, came=bool(seat_indexes), answer=answer, words=texts.get(guest.words, ""))
         )
-    uninvited = [seat for number, seat in enumerate(seats) if number not in known]
+
+    uninvited = [seat for index, seat in enumerate(seats) if index not in invited_indexes]
     return [
-        *found,
+        *officials,
         *(OfficialAttendee(names.get(seat.office or seat.unit, ""), asked=False, came=True) for seat in uninvited),
     ]
 
 
 def _load_office_and_unit_names(
-    those: Collection[rules.InvitationState | rules.Seat],
+    parties: Collection[rules.InvitationState | rules.Seat],
 ) -> tuple[dict[str, str], dict[str, str]]:
     """Return the names of these offices and units by uuid, and each office's unit, in one query."""
-    offices = {one.office for one in those if one.office}
-    units = {one.unit for one in those if one.unit}
+    offices = {party.office for party in parties if party.office}
+    units = {party.unit for party in parties if party.unit}
     if not offices and not units:
         return {}, {}
+
     names = {}
-    unit_of = {}
+    unit_by_office = {}
     rows = Group.objects.filter(Q(uuid__in=units) | Q(offices__uuid__in=offices))
     fields = ("uuid", "name", "name_en", "offices__uuid", "offices__title", "offices__holder_name")
     for unit, name, name_en, office, title, holder in rows.values_list(*fields):
         names[str(unit)] = language.choose_localized_name(name, name_en)
         names[str(office)] = f"{names[str(unit)]} {title} {holder}"
-        unit_of[str(office)] = str(unit)
-    return names, unit_of
+        unit_by_office[str(office)] = str(unit)
+
+    return names, unit_by_office
 
 
-def _summarize_delegates(meeting: Meeting, held: rules.MeetingState, *, alone: bool) -> Delegates | None:
+def _summarize_delegates(meeting: Meeting, meeting_state: rules.MeetingState, *, alone: bool) -> Delegates | None:
     """Summarise a meeting's representatives: always for a hearing, otherwise only for a printout (`alone`)."""
-    if held.procedure is None or held.procedure.eligible not in REPRESENTATIVE_ELECTORATES or not held.roll:
+    if (
+        meeting_state.procedure is None
+        or meeting_state.procedure.eligible not in REPRESENTATIVE_ELECTORATES
+        or not meeting_state.roll
+    ):
         return None
-    if not alone and not held.procedure.answer_opinions:
+    if not alone and not meeting_state.procedure.answer_opinions:
         return None
-    lines = rules.list_roll_lines_with_vote(held.procedure, held)
+
+    lines = rules.list_roll_lines_with_vote(meeting_state.procedure, meeting_state)
     # Read as an anonymous visitor, so that only those who agreed to be named are listed.
     names = list_visible_meeting_roll(meeting, gate.ANONYMOUS).values_list("name", flat=True)
     return Delegates(len(lines), sum(line.affected for line in lines), list(names))
@@ -298,21 +327,21 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
     room_state = record.room_state
     today = to_local_date(now)
     texts = _load_visible_texts(record, viewer)
-    judged = {one.duty for one in room_state.appraisals.values()}
+    appraised_uuids = {appraisal.duty for appraisal in room_state.appraisals.values()}
     duties = (
-        list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=judged))
-        if room_state.motions or judged
+        list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=appraised_uuids))
+        if room_state.motions or appraised_uuids
         else []
     )
     numbers = {item.about for item in meeting_state.items.values()} | {duty.number for duty in duties}
-    faces, files = (
+    threads, files = (
         ({}, {})
         if alone
         else (get_visible_threads_by_number(numbers, viewer), _load_public_attachments(meeting, meeting_state))
     )
     topics = []
     for order, item in sorted(meeting_state.items.items()):
-        here = [
+        item_duties = [
             duty
             for duty in duties
             if duty.resolution.meeting_id == meeting.pk and _get_duty_agenda_item_number(duty) == order
@@ -321,12 +350,12 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
             AgendaItemSummary(
                 order=order,
                 item=item,
-                thread=faces.get(item.about),
+                thread=threads.get(item.about),
                 sides=_group_speeches_by_side(room_state, order, texts),
                 votes=_list_agenda_item_votes(meeting_state, room_state, order),
                 opinions=_list_agenda_item_opinions(room_state, order, texts),
-                resolutions=list({duty.resolution_id: duty.resolution for duty in here}.values()),
-                owed=list_duty_progress(here, today),
+                resolutions=list({duty.resolution_id: duty.resolution for duty in item_duties}.values()),
+                owed=list_duty_progress(item_duties, today),
                 appraised=list_duty_progress(
                     (duty for duty in duties if _is_duty_appraised_under_agenda_item(room_state, order, duty)), today
                 ),
@@ -334,6 +363,7 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
                 ticked=find_option_ballots(room_state, order, item.title),
             )
         )
+
     return MeetingPage(
         meeting=meeting,
         state=meeting_state,
@@ -344,7 +374,7 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
         process=[]
         if alone
         else list_linked_meetings(meeting, [*numbers, *(one.number for one in room_state.remarks.values())], viewer),
-        notices=[(one, files.get(one.photo)) for one in meeting_state.notices],
+        notices=[(notice, files.get(notice.photo)) for notice in meeting_state.notices],
     )
 
 
@@ -352,5 +382,7 @@ def _get_duty_agenda_item_number(duty: Duty) -> int:
     return duty.resolution.motion.order
 
 
-def _is_duty_appraised_under_agenda_item(said: Room, order: int, duty: Duty) -> bool:
-    return any((one.item, one.duty) == (order, str(duty.uuid)) for one in said.appraisals.values())
+def _is_duty_appraised_under_agenda_item(room_state: Room, order: int, duty: Duty) -> bool:
+    return any(
+        (appraisal.item, appraisal.duty) == (order, str(duty.uuid)) for appraisal in room_state.appraisals.values()
+    )

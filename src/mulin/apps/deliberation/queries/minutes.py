@@ -40,11 +40,11 @@ def _describe_meeting_chairperson(record: MeetingRecord) -> str:
 
 def _format_minute_taker_names(record: MeetingRecord) -> str:
     """Return the names of the two staff members who recorded most of a meeting, the busier first."""
-    actors = Counter(
-        line.actor for line in record.lines if line.verb in RECORDER_EVENT_TYPES and line.actor != "system"
+    entry_counts = Counter(
+        entry.actor for entry in record.lines if entry.verb in RECORDER_EVENT_TYPES and entry.actor != "system"
     )
-    known = get_public_actor_names(actors)
-    return _("、").join(known[actor] for actor, _n in actors.most_common(2) if actor in known)
+    names = get_public_actor_names(entry_counts)
+    return _("、").join(names[actor] for actor, _n in entry_counts.most_common(2) if actor in names)
 
 
 def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
@@ -56,21 +56,29 @@ def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iter
         yield _("召集单位"), meeting.convenor.title
     if chair := _describe_meeting_chairperson(record):
         yield _("主持"), chair
+
     yield _("记录"), _format_minute_taker_names(record)
     entitled = rules.count_entitled_voters(state)
     if entitled:
         yield _("应到"), ngettext("%(n)s 人", "%(n)s 人", entitled) % {"n": entitled}
+
     counts = _("，").join(f"{name} {count}" for name, count in page.present)
     yield _("实到"), _("%(n)s 人（%(counts)s）") % {"n": page.total, "counts": counts}
-    came = [one.name for one in page.powers if one.came]
-    if came:
-        yield _("到会单位及任职人员"), _("；").join(came)
-    away = [one.name for one in page.powers if one.asked and not one.came]
-    if away:
-        yield _("缺席"), _("；").join(_("%(name)s（受邀未到会）") % {"name": name} for name in away)
-    for one in page.state.broken:
-        yield _("前次会议"), _describe_inquorate_sitting(one.at, one.entitled, one.present)
-    yield _("议题"), "\n" + "\n".join(f"{n}. {topic.item.title}" for n, topic in enumerate(page.topics, 1))
+    present_names = [official.name for official in page.powers if official.came]
+    if present_names:
+        yield _("到会单位及任职人员"), _("；").join(present_names)
+
+    absent_names = [official.name for official in page.powers if official.asked and not official.came]
+    if absent_names:
+        yield _("缺席"), _("；").join(_("%(name)s（受邀未到会）") % {"name": name} for name in absent_names)
+
+    for sitting in page.state.broken:
+        yield _("前次会议"), _describe_inquorate_sitting(sitting.at, sitting.entitled, sitting.present)
+
+    yield (
+        _("议题"),
+        "\n" + "\n".join(f"{position}. {topic.item.title}" for position, topic in enumerate(page.topics, 1)),
+    )
 
 
 def _describe_inquorate_sitting(at: datetime, entitled: int, present: int) -> str:
@@ -85,31 +93,40 @@ def _describe_inquorate_sitting(at: datetime, entitled: int, present: int) -> st
 
 def _add_full_stop(text: str) -> str:
     """Return a sentence with collapsed whitespace, adding a full stop if it has no closing punctuation."""
-    said = " ".join(text.split())
-    return said if said[-1:] in "。！？；…”）.!?" else f"{said}。"
+    sentence = " ".join(text.split())
+    return sentence if sentence[-1:] in "。！？；…”）.!?" else f"{sentence}。"
 
 
 def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
     for title, texts in topic.sides:
         yield f"{title}：{' '.join(_add_full_stop(text) for text in texts)}"
+
     for opinion in topic.opinions:
         if opinion.text:
             answer = f"{opinion.label}，{opinion.reason}" if opinion.answer else _("会后答复")
             facts = {"side": opinion.side, "text": opinion.text, "answer": answer}
             yield _("意见（%(side)s）：%(text)s（%(answer)s）") % facts
+
     if topic.ticked and topic.ticked.state.returned:
         result = topic.ticked.result
         yield result.summary
         yield from (f"{row.name}（{row.cost}）：{row.ticked}，{row.label}。{row.why}" for row in result.rows)
+
     for vote in topic.votes:
         kind = _("修正案") if vote.amends else _("修正后的动议") if vote.changed else _("动议")
         yield _("%(kind)s：%(text)s") % {"kind": kind, "text": vote.text}
         yield _("表决：应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
+
     if topic.became:
-        said = _("留待下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
-        yield said % {"text": topic.became}
-    for one in topic.owed:
-        facts = {"what": one.duty.what, "owner": one.duty.owner.title, "day": format_short_date(one.duty.due_on)}
+        template = _("留待下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
+        yield template % {"text": topic.became}
+
+    for progress in topic.owed:
+        facts = {
+            "what": progress.duty.what,
+            "owner": progress.duty.owner.title,
+            "day": format_short_date(progress.duty.due_on),
+        }
         yield _("由%(owner)s在%(day)s前完成：%(what)s") % facts
 
 
@@ -122,19 +139,20 @@ def draft_minutes(record: MeetingRecord, *, now: datetime) -> str:
 def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     # Minutes are published, so they are drafted from what an anonymous visitor may read.
     page = build_meeting_page(record, ANONYMOUS, now=now, alone=True)
-    parts = [
+    sections = [
         MinutesSection(
-            f"{format_chinese_numeral(n)}、{topic.item.title}",
+            f"{format_chinese_numeral(position)}、{topic.item.title}",
             tuple(_list_agenda_item_paragraphs(topic)) or (_("无发言记录。"),),
         )
-        for n, topic in enumerate(page.topics, 1)
+        for position, topic in enumerate(page.topics, 1)
     ]
     if ratings := list_rating_sentences(record.meeting):
-        parts.append(MinutesSection(f"{format_chinese_numeral(len(parts) + 1)}、评议情况", ratings))
+        sections.append(MinutesSection(f"{format_chinese_numeral(len(sections) + 1)}、评议情况", ratings))
+
     return format_minutes_text(
         ParsedMinutes(
             _("%(title)s会议纪要") % {"title": record.meeting.title},
             tuple(_list_minutes_header_lines(record, page)),
-            parts,
+            sections,
         )
     )
