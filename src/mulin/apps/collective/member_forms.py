@@ -31,11 +31,9 @@ class SharesField(ParsedTextField):
 
     def describe(self, text: str, value: int) -> str:
         """Return the shares in digits, or "" if they were typed in digits."""
-        return (
-            ""
-            if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", parsing.normalize_input(text))
-            else board_text.format_shares(value)
-        )
+        if re.fullmatch(r"[\d,]+(?:\.\d\d?)? ?[股份]?", parsing.normalize_input(text)):
+            return ""
+        return board_text.format_shares(value)
 
 
 class BankAccountForm(TokenForm):

@@ -27,16 +27,18 @@ PROCEDURES = {
 }
 
 
-def get_draft_decision_category(row: Draft) -> str:
+def get_draft_decision_category(draft: Draft) -> str:
     """Return the key for which meetings may decide a draft; delegates may not on land compensation (art. 28)."""
-    if not row.books.has_members:
+    if not draft.books.has_members:
         return OWNERS
-    return "members_only" if isinstance(row, Payout) and row.source == Payout.Source.COMPENSATION else "collective"
+    if isinstance(draft, Payout) and draft.source == Payout.Source.COMPENSATION:
+        return "members_only"
+    return "collective"
 
 
-def list_deciding_procedures(row: Draft) -> tuple[str, ...]:
+def list_deciding_procedures(draft: Draft) -> tuple[str, ...]:
     """Return the codes of the meeting procedures that may decide a draft."""
-    return PROCEDURES[get_draft_decision_category(row)]
+    return PROCEDURES[get_draft_decision_category(draft)]
 
 
 def _format_chinese_date(day: date) -> str:
@@ -47,57 +49,61 @@ def _format_chinese_amount(fen: int) -> str:
     return f"{amounts.format_hundredths(fen)}元"
 
 
-def _format_lease_motion(row: Contract) -> str:
+def _format_lease_motion(contract: Contract) -> str:
     with translation.override("zh-hans"):
-        months = str(row.get_months_display())
-    rise = (
-        _format_chinese_amount(row.rise_fen)
-        if row.rise_fen
-        else f"{amounts.format_hundredths(row.rise)}%"
-        if row.rise
-        else ""
-    )
-    rises = f"，每{row.rise_years}年涨{rise}" if rise else ""
-    term = f"{_format_chinese_date(row.starts_on)}至{_format_chinese_date(row.ends_on)}"
-    return f"同意把{row.what}租给{row.tenant}：{term}，首年租金{_format_chinese_amount(row.yearly)}，{months}{rises}"
+        payment_interval = str(contract.get_months_display())
 
-
-def _format_payout_motion(row: Payout) -> str:
-    funds = (("公积金", row.reserve), ("公益金", row.welfare))
-    aside = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
-    source = "土地补偿费" if row.source else "收益"
-    total = _format_chinese_amount(row.fen)
-    shared = _format_chinese_amount(row.shared)
-    return f"同意“{row.title}”：{source}{total}，{aside}按表决当天的份额分配{shared}"
-
-
-def _format_amendment_motion(row: Amendment) -> str:
-    lease = f"{row.contract.tenant}租用{row.contract.what}"
-    since = f"从{_format_chinese_date(row.first)}那一期起" if row.first else ""
-    if row.first == queries.get_arrears_due_date(row.contract):
-        since = "从旧账欠租起"
-    if row.kind == Amendment.Kind.REMISSION:
-        return f"同意减免{lease}的租金：{since}共减免{_format_chinese_amount(row.fen)}"
-    parts = [
-        since and f"{since}年租金改为{_format_chinese_amount(row.fen)}",
-        f"租期改到{_format_chinese_date(row.ends_on)}" if row.ends_on else "",
-    ]
-    return f"同意变更{lease}的合同：{'，'.join(filter(None, parts))}"
-
-
-def format_draft_motion(row: Draft) -> str:
-    """Return the motion text for a draft, always in Chinese because it is stored."""
-    if isinstance(row, Amendment):
-        text = f"{_format_amendment_motion(row)}（{row.thread.number} 第{row.order}次变更）。"
+    if contract.rise_fen:
+        rise = _format_chinese_amount(contract.rise_fen)
+    elif contract.rise:
+        rise = f"{amounts.format_hundredths(contract.rise)}%"
     else:
-        motion = _format_lease_motion(row) if isinstance(row, Contract) else _format_payout_motion(row)
-        text = f"{motion}（{row.thread.number}）。"
+        rise = ""
+
+    rise_clause = f"，每{contract.rise_years}年涨{rise}" if rise else ""
+    term = f"{_format_chinese_date(contract.starts_on)}至{_format_chinese_date(contract.ends_on)}"
+    yearly_rent = _format_chinese_amount(contract.yearly)
+    return f"同意把{contract.what}租给{contract.tenant}：{term}，首年租金{yearly_rent}，{payment_interval}{rise_clause}"
+
+
+def _format_payout_motion(payout: Payout) -> str:
+    funds = (("公积金", payout.reserve), ("公益金", payout.welfare))
+    funds_clause = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
+    source = "土地补偿费" if payout.source else "收益"
+    total = _format_chinese_amount(payout.fen)
+    shared_amount = _format_chinese_amount(payout.shared)
+    return f"同意“{payout.title}”：{source}{total}，{funds_clause}按表决当天的份额分配{shared_amount}"
+
+
+def _format_amendment_motion(amendment: Amendment) -> str:
+    lease = f"{amendment.contract.tenant}租用{amendment.contract.what}"
+    since = f"从{_format_chinese_date(amendment.first)}那一期起" if amendment.first else ""
+    if amendment.first == queries.get_arrears_due_date(amendment.contract):
+        since = "从旧账欠租起"
+    if amendment.kind == Amendment.Kind.REMISSION:
+        return f"同意减免{lease}的租金：{since}共减免{_format_chinese_amount(amendment.fen)}"
+
+    changes = []
+    if since:
+        changes.append(f"{since}年租金改为{_format_chinese_amount(amendment.fen)}")
+    if amendment.ends_on:
+        changes.append(f"租期改到{_format_chinese_date(amendment.ends_on)}")
+    return f"同意变更{lease}的合同：{'，'.join(changes)}"
+
+
+def format_draft_motion(draft: Draft) -> str:
+    """Return the motion text for a draft, always in Chinese because it is stored."""
+    if isinstance(draft, Amendment):
+        text = f"{_format_amendment_motion(draft)}（{draft.thread.number} 第{draft.order}次变更）。"
+    else:
+        motion = _format_lease_motion(draft) if isinstance(draft, Contract) else _format_payout_motion(draft)
+        text = f"{motion}（{draft.thread.number}）。"
     return " ".join(text.split())
 
 
-def matches_draft_motion(row: Draft, text: str) -> bool:
+def matches_draft_motion(draft: Draft, text: str) -> bool:
     """Return whether a resolution's text equals a draft's motion, ignoring whitespace."""
-    return "".join(text.split()) == "".join(format_draft_motion(row).split())
+    return "".join(text.split()) == "".join(format_draft_motion(draft).split())
 
 
 def find_undecided_draft(number: str) -> Draft | None:
@@ -110,24 +116,26 @@ def find_undecided_draft(number: str) -> Draft | None:
 
 
 def _build_draft_proposal_for_meeting(number: str) -> drafts.DraftProposal | None:
-    row = find_undecided_draft(number)
-    if row is None:
+    draft = find_undecided_draft(number)
+    if draft is None:
         return None
-    if isinstance(row, Payout):
-        duty = f"发放“{row.title}”"
-        due = row.pay_on
-    elif isinstance(row, Contract):
-        duty = f"签订{row.what}的合同"
-        due = row.starts_on
+
+    if isinstance(draft, Payout):
+        duty = f"发放“{draft.title}”"
+        due_on = draft.pay_on
+    elif isinstance(draft, Contract):
+        duty = f"签订{draft.what}的合同"
+        due_on = draft.starts_on
     else:
-        duty = f"把{row.contract.what}合同的变更书面告知承租方"
-        due = date.min
-    return drafts.DraftProposal(format_draft_motion(row), get_draft_decision_category(row), duty, due)
+        duty = f"把{draft.contract.what}合同的变更书面告知承租方"
+        due_on = date.min
+
+    return drafts.DraftProposal(format_draft_motion(draft), get_draft_decision_category(draft), duty, due_on)
 
 
 def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
-    if plan := Payout.objects.filter(resolution=resolution, state="decided").first():
-        href = reverse("collective:payout", args=[plan.thread.number])
+    if payout := Payout.objects.filter(resolution=resolution, state="decided").first():
+        href = reverse("collective:payout", args=[payout.thread.number])
         return drafts.DraftNextStep(_("发放收益"), href, _("各户金额已核算，请导出签收单或银行代发文件，发放后登记。"))
     if lease := Contract.objects.filter(resolution=resolution, state="draft").first():
         href = f"{reverse('collective:contract', args=[lease.thread.number])}?do=sign"

@@ -26,24 +26,24 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
         thread__changed_at__gt=span.since,
         thread__changed_at__lte=span.until,
     )
-    for statement in {
-        statement.books_id: statement for statement in statements.select_related("thread").order_by("last", "pk")
-    }.values():
+    ordered_statements = statements.select_related("thread").order_by("last", "pk")
+    latest_by_books = {statement.books_id: statement for statement in ordered_statements}
+
+    for statement in latest_by_books.values():
         board = json.loads(statement.content)
         number = statement.thread.number
-        came, went = (board_text.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
+        income = board_text.format_yuan(sum(fen for _kind, fen in board["came"]))
+        spending = board_text.format_yuan(sum(fen for _kind, fen in board["went"]))
         period = board_text.format_date_range(statement.first, statement.last)
         closing = board_text.format_yuan(board["closing"])
-        summary = f"{period}，收入 {came}，支出 {went}，结余 {closing}。"
+        summary = f"{period}，收入 {income}，支出 {spending}，结余 {closing}。"
+        latest_payout = [text for _number, text in board_text.describe_recent_payouts(board)[:1]]
+
         yield news.Story(
             key=f"account:{number}",
             section=news.NEARBY,
             title=f"{statement.thread.holder}公布账目",
-            text=(
-                summary,
-                *(text for _number, text in board_text.describe_recent_payouts(board)[:1]),
-                f"收支明细已张贴在{statement.where}。",
-            ),
+            text=(summary, *latest_payout, f"收支明细已张贴在{statement.where}。"),
             weight=4,
             place_path=statement.thread.place_path,
             number=number,
@@ -52,14 +52,12 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
 
 
 def _compute_income_in_yuan(path: str, first: date, last: date) -> int:
-    rows = Money.objects.filter(thread__kind__in=queries.THREADS, thread__place_path__startswith=path, incoming=True)
-    return (
-        int(
-            rows.filter(day__range=(first, last)).exclude(kind__in=(OPENING, RETURNED)).aggregate(fen=Sum("fen"))["fen"]
-            or 0
-        )
-        // 100
+    incoming_lines = Money.objects.filter(
+        thread__kind__in=queries.THREADS, thread__place_path__startswith=path, incoming=True
     )
+    income_lines = incoming_lines.filter(day__range=(first, last)).exclude(kind__in=(OPENING, RETURNED))
+    total_fen = income_lines.aggregate(fen=Sum("fen"))["fen"] or 0
+    return int(total_fen) // 100
 
 
 def register_news() -> None:

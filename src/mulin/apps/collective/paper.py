@@ -25,13 +25,14 @@ MEMBERS_PER_ROW = 3  # members in a row of the list
 def _build_printable_collective_document(
     row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **record_fields: Any
 ) -> typeset.Record:
+    books = row.books
+    phone = books.group.phone or choose_duty_phone(find_community_of_path(books.place_path), find_subdistrict())
     return typeset.Record(
-        community=row.books.group.title,
+        community=books.group.title,
         title=title,
         number=row.thread.number,
         blocks=blocks,
-        phone=row.books.group.phone
-        or choose_duty_phone(find_community_of_path(row.books.place_path), find_subdistrict()),
+        phone=phone,
         day=day,
         english=is_english_active(),
         **record_fields,
@@ -44,10 +45,8 @@ def _build_wall_notice(
     template = _(
         "如有疑问或异议，请在张贴后 %(n)s 天内到服务台或扫码提出，并说明编号 %(number)s。我们会给您回执，并限期答复。"
     )
-    objection_note = template % {
-        "n": LocalRule.get_in_force(statement.posted_on or day).objection_days,
-        "number": statement.thread.number,
-    }
+    objection_days = LocalRule.get_in_force(statement.posted_on or day).objection_days
+    objection_note = template % {"n": objection_days, "number": statement.thread.number}
     blocks = [*blocks, typeset.Framed(objection_note), typeset.Signing([_("经手人"), _("监督人")])]
     record_fields = {
         "link": link,
@@ -58,20 +57,21 @@ def _build_wall_notice(
     return _build_printable_collective_document(statement, statement.get_kind_display(), blocks, day, **record_fields)
 
 
-def _build_money_lines_table(rows: Iterable[Money]) -> Table:
+def _build_money_lines_table(lines: Iterable[Money]) -> Table:
     columns = [Column(_("日期"), 5), Column(_("摘要"), 10), Column(_("金额"), 5, "right"), Column(_("票据"), 2)]
-    return Table(
-        columns,
-        [
+    rows = []
+    for line in lines:
+        category = _("冲销") if line.counters_id else KINDS[line.kind].title
+        signed_fen = line.fen if line.incoming else -line.fen
+        rows.append(
             [
-                board_text.format_full_date(row.day),
-                f"{_('冲销') if row.counters_id else KINDS[row.kind].title} · {row.what}".rstrip(" ·"),
-                board_text.format_yuan(row.fen if row.incoming else -row.fen),
-                _("有") if row.receipt else "",
+                board_text.format_full_date(line.day),
+                f"{category} · {line.what}".rstrip(" ·"),
+                board_text.format_yuan(signed_fen),
+                _("有") if line.receipt else "",
             ]
-            for row in rows
-        ],
-    )
+        )
+    return Table(columns, rows)
 
 
 def _build_totals_table(board: board_text.BoardData) -> Table:
@@ -83,29 +83,27 @@ def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Blo
     if leases:
         yield Heading(_("合同及交租情况"))
         columns = [Column(_("合同"), 6), Column(_("租期和租金"), 7), Column(_("交租情况和决策依据"), 7)]
-        rows = [
-            [
-                " · ".join(filter(None, cell))
-                for cell in (
-                    (lease.number, lease.what, lease.tenant),
-                    (lease.term, lease.rent, lease.price),
-                    (lease.paid, lease.ground),
-                )
-            ]
-            for lease in leases
-        ]
+        rows = []
+        for lease in leases:
+            cells = (
+                (lease.number, lease.what, lease.tenant),
+                (lease.term, lease.rent, lease.price),
+                (lease.paid, lease.ground),
+            )
+            rows.append([" · ".join(filter(None, parts)) for parts in cells])
         yield Table(columns, rows)
 
-    if warned := [typeset.Point(f"{lease.what} · {' '.join(lease.warnings)}") for lease in leases if lease.warnings]:
+    warnings = [typeset.Point(f"{lease.what} · {' '.join(lease.warnings)}") for lease in leases if lease.warnings]
+    if warnings:
         yield Heading(_("重点提示"))
-        yield typeset.Points(warned)
+        yield typeset.Points(warnings)
 
 
-def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record:
+def build_account_notice(statement: Statement, day: date, link: str) -> typeset.Record:
     """Build the printable account statement as it was frozen, with any later corrections at the top."""
-    board = json.loads(row.content)
+    board = json.loads(statement.content)
     blocks: list[typeset.Block] = []
-    if corrections := list(queries.list_statement_corrections(row)):
+    if corrections := list(queries.list_statement_corrections(statement)):
         corrected_balance = board_text.format_yuan(board["closing"] + money.compute_money_totals(corrections).left)
         blocks += [
             typeset.Framed(_("本期账目公布后有更正，更正后结余 %(left)s。") % {"left": corrected_balance}, tone="warm"),
@@ -113,7 +111,7 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
         ]
 
     blocks += [Heading(_("收支汇总")), _build_totals_table(board)]
-    if row.books.has_members:
+    if statement.books.has_members:
         payout_texts = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("暂无分配方案。")]
         blocks += [Heading(_("收益分配")), *map(Paragraph, payout_texts)]
 
@@ -123,42 +121,38 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
     if asset_rows:
         columns = [Column(title, share) for title, share in zip(asset_headings, (5, 3, 5, 5, 4, 4, 3), strict=True)]
         blocks += [Heading(_("资产清单")), Table(columns, asset_rows)]
-    if lines := list(queries.list_statement_lines(row)):
+    if lines := list(queries.list_statement_lines(statement)):
         blocks += [Heading(_("收支明细")), _build_money_lines_table(lines)]
 
-    return _build_wall_notice(row, blocks, day, link, board_text.format_date_range(row.first, row.last))
+    return _build_wall_notice(
+        statement, blocks, day, link, board_text.format_date_range(statement.first, statement.last)
+    )
 
 
-def list_frozen_member_list_stakes(row: Statement) -> list[Stake]:
+def list_frozen_member_list_stakes(statement: Statement) -> list[Stake]:
     """Return the shareholdings (stakes) on a frozen member list, ordered by household and address."""
-    listed_uuids = set(json.loads(row.content)["stakes"])
-    stakes = row.books.stakes.select_related("person__place").order_by("household", "person__place_path", "pk")
+    listed_uuids = set(json.loads(statement.content)["stakes"])
+    stakes = statement.books.stakes.select_related("person__place").order_by("household", "person__place_path", "pk")
     return [stake for stake in stakes if stake.uuid.hex in listed_uuids]
 
 
-def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Record:
+def build_member_list_notice(statement: Statement, day: date, link: str) -> typeset.Record:
     """Build the printable member list, omitting individual shares, which would reveal each member's payout."""
-    content = json.loads(row.content)
-    names = [
-        " ".join(filter(None, (one.name, households.describe_member_home(one), _("（已故）") if one.kind else "")))
-        for one in list_frozen_member_list_stakes(row)
-        if one.kind != Stake.Kind.COLLECTIVE
-    ]
+    content = json.loads(statement.content)
+    names = []
+    for stake in list_frozen_member_list_stakes(statement):
+        if stake.kind != Stake.Kind.COLLECTIVE:
+            parts = (stake.name, households.describe_member_home(stake), _("（已故）") if stake.kind else "")
+            names.append(" ".join(filter(None, parts)))
+
     padded_names = [*names, *[""] * MEMBERS_PER_ROW]
     rows = [padded_names[start : start + MEMBERS_PER_ROW] for start in range(0, max(1, len(names)), MEMBERS_PER_ROW)]
 
     template = _("成员 %(members)s 人，共 %(shares)s。您可凭邻里卡登录查看本人份额，也可到服务台查询。")
-    blocks: list[typeset.Block] = [
-        Paragraph(
-            template
-            % {
-                "members": content.get("members", len(content["stakes"])),
-                "shares": board_text.format_shares(content["shares"]),
-            }
-        ),
-        Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows),
-    ]
-    return _build_wall_notice(row, blocks, day, link, board_text.format_full_date(row.last))
+    member_count = content.get("members", len(content["stakes"]))
+    summary = template % {"members": member_count, "shares": board_text.format_shares(content["shares"])}
+    blocks: list[typeset.Block] = [Paragraph(summary), Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows)]
+    return _build_wall_notice(statement, blocks, day, link, board_text.format_full_date(statement.last))
 
 
 def _select_payments_to_print(payout: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:
@@ -178,24 +172,26 @@ def _describe_payment_calculation(payout: Payout, payment: households.HouseholdP
     return _("%(parts)s，全户实得 %(sum)s") % {"parts": _("、").join(parts), "sum": board_text.format_yuan(payment.fen)}
 
 
-def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
+def build_payout_receipts(payout: Payout, portions: Sequence[Portion], day: date) -> typeset.Record:
     """Build a sheet of receipt strips, one per household, to be cut apart so that no signer sees another's."""
     columns = [Column(_("领款人"), 4), Column(_("计算明细"), 9), Column(_("签名、日期"), 5)]
-    payments = _select_payments_to_print(row, portions)
+    payments = _select_payments_to_print(payout, portions)
+    rows = [
+        [payment.title, f"{payout.title} · {_describe_payment_calculation(payout, payment)}", ""]
+        for payment in payments
+    ]
+    total = board_text.format_yuan(sum(payment.fen for payment in payments))
+
     blocks: list[typeset.Block] = [
         typeset.Framed(_("请勿张贴。沿横线剪开，每户一条，签字后收回存档。"), tone="warm"),
-        Table(
-            columns,
-            [[one.title, f"{row.title} · {_describe_payment_calculation(row, one)}", ""] for one in payments],
-            row_mm=18,
-        ),
-        typeset.Facts([(_("合计"), board_text.format_yuan(sum(one.fen for one in payments)))]),
+        Table(columns, rows, row_mm=18),
+        typeset.Facts([(_("合计"), total)]),
     ]
-    return _build_printable_collective_document(row, _("收益分配签收单"), blocks, day)
+    return _build_printable_collective_document(payout, _("收益分配签收单"), blocks, day)
 
 
-def list_bank_transfer_rows(row: Payout, portions: Sequence[Portion]) -> Iterator[Sequence[object]]:
+def list_bank_transfer_rows(payout: Payout, portions: Sequence[Portion]) -> Iterator[Sequence[object]]:
     """Yield a payout in the banks' payroll format: a header and one row per household, without totals."""
     yield ("序号", "户名", "账号", "金额", "用途")
-    for order, payment in enumerate(_select_payments_to_print(row, portions), 1):
-        yield (order, payment.payee.name, payment.payee.account, Decimal(payment.fen).scaleb(-2), row.title)
+    for order, payment in enumerate(_select_payments_to_print(payout, portions), 1):
+        yield (order, payment.payee.name, payment.payee.account, Decimal(payment.fen).scaleb(-2), payout.title)

@@ -90,33 +90,30 @@ def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> lis
         url = reverse("collective:board", args=[stake.books.thread.number])
         history_items.append(history.HistoryItem(start_of_day(stake.starts_on), STAKE, _describe_stake(stake), url=url))
 
-    for one in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:most] if stakes else ():
-        payout = one.payout
-        text = f"{payout.title} · {board_text.describe_member_payout_calculation(one, payout)}"
-        url = reverse("collective:payout", args=[payout.thread.number])
-        history_items.append(
-            history.HistoryItem(payout.thread.changed_at, PORTION, text, payout.get_state_display(), url)
-        )
+    if stakes:
+        for portion in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:most]:
+            payout = portion.payout
+            text = f"{payout.title} · {board_text.describe_member_payout_calculation(portion, payout)}"
+            url = reverse("collective:payout", args=[payout.thread.number])
+            history_items.append(
+                history.HistoryItem(payout.thread.changed_at, PORTION, text, payout.get_state_display(), url)
+            )
 
     return sorted(history_items, key=lambda history_item: history_item.at, reverse=True)
 
 
 def _require_mergeable_stakes(merge: merging.MergeContext) -> None:
     """Refuse a merge that would give one person two stakes in a collective, or stakes in two villages."""
-    for one in Stake.objects.filter(person=merge.kept, ends_on=None):
-        for other in Stake.objects.filter(person=merge.other, ends_on=None):
-            beside = one.books_id != other.books_id and get_community_path(one.place_path) == get_community_path(
-                other.place_path
-            )
-            require(beside, _("两份档案均登记了集体份额，请先删除多余的一份再合并。"))
+    for kept_stake in Stake.objects.filter(person=merge.kept, ends_on=None):
+        for other_stake in Stake.objects.filter(person=merge.other, ends_on=None):
+            different_books = kept_stake.books_id != other_stake.books_id
+            same_village = get_community_path(kept_stake.place_path) == get_community_path(other_stake.place_path)
+            require(different_books and same_village, _("两份档案均登记了集体份额，请先删除多余的一份再合并。"))
 
 
 def _list_expired_bank_accounts(now: datetime, days: int) -> QuerySet[Stake]:
-    return (
-        Stake.objects.filter(ends_on__lt=to_local_date(retention.compute_retention_cutoff(now, days)))
-        .exclude(account="")
-        .order_by("pk")
-    )
+    cutoff_day = to_local_date(retention.compute_retention_cutoff(now, days))
+    return Stake.objects.filter(ends_on__lt=cutoff_day).exclude(account="").order_by("pk")
 
 
 def _clear_bank_accounts(rows: Sequence[Stake], _now: datetime) -> int:

@@ -33,7 +33,8 @@ class MemberOrKeeperPolicy:
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading of visible rows; allow anything else to the bookkeeper only, never to the member."""
         if verb != "read":
-            return viewer.can(KEEPER_PERMISSION, (row.stake if self.stake else row).place_path)
+            stake = row.stake if self.stake else row
+            return viewer.can(KEEPER_PERMISSION, stake.place_path)
         return self.visible(type(row).objects.filter(pk=row.pk), viewer, verb).exists()
 
 

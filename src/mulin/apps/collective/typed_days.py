@@ -31,7 +31,7 @@ def _may_correct_dates(row: Contract | Stake | Statement, by: Viewer) -> bool:
 
 
 def _on_posting_date_corrected(statement: Statement, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    assert statement.posted_on  # noqa: S101  it is the day that was corrected
+    assert statement.posted_on  # noqa: S101  it is the date being corrected
     require(
         to_local_date(statement.thread.opened_at) <= statement.posted_on,
         _("张贴日期不能早于公示生成日期，也不能晚于今天。"),
@@ -44,9 +44,10 @@ def _on_posting_date_corrected(statement: Statement, _was: Mapping[str, Any], wr
 
 def _on_signing_date_corrected(contract: Contract, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     require_actor_not_tenant(contract, writer.by)
-    if contract.signed_on and (since := contract.in_force_on or contract.decided_on):
+    approved_on = contract.in_force_on or contract.decided_on
+    if contract.signed_on and approved_on:
         message = _("合同不得倒签：签订日期和起始日期均不能早于批准日期（%(day)s）。")
-        require(contract.signed_on >= since, message % {"day": format_full_date(since)})
+        require(contract.signed_on >= approved_on, message % {"day": format_full_date(approved_on)})
     BooksTransaction(writer, contract.books).save_with_entry(contract, APPLIED)
 
 
@@ -55,10 +56,15 @@ def _list_correctable_stake_dates(stake: Stake) -> list[CorrectableDate]:
 
     Where a stake was changed or inherited, the rows that follow it depend on its last day.
     """
-    hers = stake.books.stakes.filter(person=stake.person_id, name=stake.name, pk__lt=stake.pk)
-    carried_on = hers.filter(ended=CHANGED, ends_on=stake.starts_on - timedelta(days=1)).exists()
-    first = [] if carried_on else [CorrectableDate("starts_on", _("起始日期"), stake.starts_on, planned=True)]
-    return first + (list_column_dates(stake, ends_on=_("终止日期")) if stake.ended not in {"", "died", CHANGED} else [])
+    earlier_stakes = stake.books.stakes.filter(person=stake.person_id, name=stake.name, pk__lt=stake.pk)
+    continues_earlier_stake = earlier_stakes.filter(ended=CHANGED, ends_on=stake.starts_on - timedelta(days=1)).exists()
+
+    dates = []
+    if not continues_earlier_stake:
+        dates.append(CorrectableDate("starts_on", _("起始日期"), stake.starts_on, planned=True))
+    if stake.ended not in {"", "died", CHANGED}:
+        dates += list_column_dates(stake, ends_on=_("终止日期"))
+    return dates
 
 
 def _on_stake_dates_corrected(stake: Stake, was: Mapping[str, Any], writer: RegisterWriter) -> None:

@@ -64,11 +64,8 @@ def _list_people_in_oversized_parties(activity: Activity) -> list[Person]:
         .annotate(size=Count("pk"))
         .filter(size__gt=(activity.places or 0) - activity.kept)
     )
-    return list(
-        Person.with_guests.filter(
-            pk__in=seatless_sign_ups.filter(code__in=oversized_parties.values("code")).values("person")
-        )
-    )
+    oversized_sign_ups = seatless_sign_ups.filter(code__in=oversized_parties.values("code"))
+    return list(Person.with_guests.filter(pk__in=oversized_sign_ups.values("person")))
 
 
 def _find_booked_room_problem(
@@ -213,11 +210,11 @@ def list_activity_setbacks(activity: Activity) -> list[Setback]:
     return list(Setback.objects.filter(watch=WATCH, key__startswith=f"{activity.number}/").order_by("pk"))
 
 
-def has_closed_room(file: ActivityDetails) -> bool:
+def has_closed_room(details: ActivityDetails) -> bool:
     """Return whether any coming date of an activity is in a room that has been closed."""
     return any(
         slot.open and slot.row.room and is_permanently_closed(slot.row.room, to_local_date(slot.row.starts_at))
-        for slot in file.slots
+        for slot in details.slots
     )
 
 

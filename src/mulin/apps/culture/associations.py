@@ -45,11 +45,10 @@ class AssociationPolicy:
 
         # An empty filter means that the viewer has the permission everywhere.
         if purpose == KEEP:
-            return (
-                rows.filter(workers | Q(group__in=list_groups_managed_by(viewer, timezone.localdate())))
-                if workers
-                else rows
-            )
+            if not workers:
+                return rows
+            managed_groups = list_groups_managed_by(viewer, timezone.localdate())
+            return rows.filter(workers | Q(group__in=managed_groups))
 
         return rows if purpose == "read" else rows.exclude(state=associations.CLOSED)
 
@@ -116,9 +115,8 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
 def _list_filing_requests(viewer: Viewer, now: datetime) -> QuerySet[Association]:
     """Return the applications for filing, except those of an association in which the viewer holds an office."""
     own_groups = list_groups_managed_by(viewer, to_local_date(now))
-    return gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk").exclude(
-        group__in=own_groups
-    )
+    applications = gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk")
+    return applications.exclude(group__in=own_groups)
 
 
 def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[Association]:
@@ -133,14 +131,14 @@ def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[
 
 def _list_associations_showing_phone(person: Person) -> QuerySet[Group]:
     """Return the associations whose public page shows this person's telephone number."""
-    rows = Group.objects.exclude(association=None).exclude(phone="")
-    hers = phone.parse_phone_search(person.phone)
-    same = (
-        [pk for pk, number in rows.values_list("pk", "phone") if phone.parse_phone_search(number) == hers]
-        if hers
-        else []
-    )
-    return Group.objects.filter(pk__in=same).order_by("pk")
+    groups = Group.objects.exclude(association=None).exclude(phone="")
+    own_number = phone.parse_phone_search(person.phone)
+    group_ids = []
+    if own_number:
+        group_ids = [
+            pk for pk, number in groups.values_list("pk", "phone") if phone.parse_phone_search(number) == own_number
+        ]
+    return Group.objects.filter(pk__in=group_ids).order_by("pk")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:

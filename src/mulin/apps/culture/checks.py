@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
 from mulin.apps.culture.actions.dates import serialize_occasion
 from mulin.apps.culture.actions.locking import THREAD
@@ -20,63 +20,84 @@ from mulin.engines import sample
 State = SignUp.State
 
 
+class RegisteredOccasion(NamedTuple):
+    """One occasion as the register describes it; `serialized` is the result of `serialize_occasion`."""
+
+    serialized: list[Any]
+    cancelled: bool
+    came: int
+
+
 @dataclass
 class RegisteredActivity:
     """An activity as its register entries describe it: each occasion's data, cancellation and attendance."""
 
-    occasions: dict[int, tuple[list[Any], bool, int]] = field(default_factory=dict)
+    occasions: dict[int, RegisteredOccasion] = field(default_factory=dict)
     last: dict[str, Any] = field(default_factory=dict)  # the latest payload of each verb
     places: tuple[int | None, int] = (None, 0)
 
 
 def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
     """Replay an activity's register entries in order and return the resulting state."""
-    said = RegisteredActivity()
-    for line in lines:
-        fact = said.last[line.verb] = line.payload
-        for one in [fact["occasion"]] if "occasion" in fact else fact.get("occasions", ()):
-            said.occasions[one[0]] = (one, False, 0)
-        if line.verb in ("occasion_cancelled", "roll_taken"):
-            said.occasions[fact["order"]] = (said.occasions[fact["order"]][0], "came" not in fact, fact.get("came", 0))
-        if "kept" in fact:
-            said.places = (fact["places"], fact["kept"])
+    registered = RegisteredActivity()
+    for entry in lines:
+        payload = entry.payload
+        registered.last[entry.verb] = payload
 
-    return said
+        new_occasions = [payload["occasion"]] if "occasion" in payload else payload.get("occasions", ())
+        for serialized in new_occasions:
+            order = serialized[0]
+            registered.occasions[order] = RegisteredOccasion(serialized, cancelled=False, came=0)
+
+        if entry.verb in ("occasion_cancelled", "roll_taken"):
+            order = payload["order"]
+            registered.occasions[order] = registered.occasions[order]._replace(
+                cancelled="came" not in payload, came=payload.get("came", 0)
+            )
+        if "kept" in payload:
+            registered.places = (payload["places"], payload["kept"])
+
+    return registered
+
+
+def _find_wrong_lottery_results(activity: Activity, tickets: Sequence[sample.Ticket]) -> Iterator[str]:
+    """Draw the lottery again and report each sign-up whose rank or state differs."""
+    lots = sign_up_lists.compute_lottery_result(activity, tickets)
+    results = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
+
+    for sign_up in activity.sign_ups.filter(slips__gt=0):
+        rank, won = results[sign_up.code]
+        had_offer = sign_up.offer_until is not None
+        jumped_queue = not won and sign_up.state == State.IN and not had_offer
+        is_misplaced = sign_up.rank != rank or (won and sign_up.state == State.WAITING)
+        # A sign-up restored after a mistaken departure or merge may rightly stand first in line.
+        is_owed_seat = sign_up.rank == SignUp.FIRST_IN_LINE and (won or had_offer)
+        if jumped_queue or (is_misplaced and not is_owed_seat):
+            yield f"报名号 {sign_up.code} 的结果与重新计算的不一致"
 
 
 def _find_lottery_inconsistencies(activity: Activity, registered: RegisteredActivity) -> Iterator[str]:
-    closed = registered.last.get("sign_up_closed")
-    drawn = registered.last.get("places_drawn")
+    closing = registered.last.get("sign_up_closed")
+    draw = registered.last.get("places_drawn")
     tickets = sign_up_lists.list_lottery_tickets(activity)
-    if (sample.list_hash(tickets), activity.drawn_for) != (
-        (closed["list"], closed["places"]) if closed else (sample.list_hash([]), 0)
-    ):
+    registered_list = (closing["list"], closing["places"]) if closing else (sample.list_hash([]), 0)
+    if (sample.list_hash(tickets), activity.drawn_for) != registered_list:
         yield "报名名单在截止后被修改"
         return
 
-    placed = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
-    day = sign_up_lists.find_sealed_sign_up_closing_day(activity) if drawn else None
-    if not activity.day_code == (drawn["code"] if drawn else "") == (day.code if day else ""):
+    placed_sign_ups = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
+    day = sign_up_lists.find_sealed_sign_up_closing_day(activity) if draw else None
+    registered_code = draw["code"] if draw else ""
+    closing_day_code = day.code if day else ""
+    if not activity.day_code == registered_code == closing_day_code:
         yield "抽签未使用截止日的校验码"
-    elif drawn:
-        turns = {
-            lot.ticket.code: (rank, lot.placed)
-            for rank, lot in enumerate(sign_up_lists.compute_lottery_result(activity, tickets), 1)
-        }
-        for one in activity.sign_ups.filter(slips__gt=0):
-            rank, won = turns[one.code]
-            jumped = not won and one.state == State.IN and one.offer_until is None
-            # A sign-up restored after a mistaken departure or merge may rightly stand first in line.
-            owed = one.rank == SignUp.FIRST_IN_LINE and (won or one.offer_until is not None)
-            if jumped or (not owed and (one.rank != rank or (won and one.state == State.WAITING))):
-                yield f"报名号 {one.code} 的结果与重新计算的不一致"
-    elif activity.stage != Activity.Stage.FITS and placed.exists():
+    elif draw:
+        yield from _find_wrong_lottery_results(activity, tickets)
+    elif activity.stage != Activity.Stage.FITS and placed_sign_ups.exists():
         yield "尚未抽签，但已有人获得名额"
 
-    if (
-        sign_up_lists.count_free_seats(activity) < 0
-        or activity.sign_ups.filter(kept=True, state=State.IN).count() > activity.kept
-    ):
+    kept_sign_ups = activity.sign_ups.filter(kept=True, state=State.IN)
+    if sign_up_lists.count_free_seats(activity) < 0 or kept_sign_ups.count() > activity.kept:
         yield "已分配的名额多于公布的名额"
 
 
@@ -84,15 +105,15 @@ def _find_activity_inconsistencies(
     activity: Activity, registered: RegisteredActivity, occasions: list[Occasion]
 ) -> Iterator[str]:
     announcement = registered.last.get("activity_announced") or registered.last.get("activity_recorded", {})
-    if (activity.kind, activity.words, (activity.places, activity.kept)) != (
-        announcement.get("kind"),
-        announcement.get("words"),
-        registered.places,
-    ):
+    stored_facts = (activity.kind, activity.words, (activity.places, activity.kept))
+    if stored_facts != (announcement.get("kind"), announcement.get("words"), registered.places):
         yield "活动的类别、名额或抽签用语与台账不一致"
-    if {
-        occasion.order: (serialize_occasion(occasion), occasion.cancelled, occasion.came) for occasion in occasions
-    } != registered.occasions:
+
+    stored_occasions = {
+        occasion.order: RegisteredOccasion(serialize_occasion(occasion), occasion.cancelled, occasion.came)
+        for occasion in occasions
+    }
+    if stored_occasions != registered.occasions:
         yield "活动的场次和台账不一致"
 
     for occasion in occasions:
@@ -115,13 +136,9 @@ def _verify_activities() -> Iterator[int | checks.Finding]:
         occasions_by_activity[occasion.activity_id].append(occasion)
 
     for activity in Activity.objects.select_related("thread"):
-        for fault in dict.fromkeys(
-            _find_activity_inconsistencies(
-                activity,
-                registered_by_thread.pop(activity.thread_id, RegisteredActivity()),
-                occasions_by_activity[activity.pk],
-            )
-        ):
+        registered = registered_by_thread.pop(activity.thread_id, RegisteredActivity())
+        faults = _find_activity_inconsistencies(activity, registered, occasions_by_activity[activity.pk])
+        for fault in dict.fromkeys(faults):
             yield checks.Finding(activity.number, fault)
         yield 1
 

@@ -36,9 +36,9 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     )
     used_rooms = set(held_occasions.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
     room_points = np.array(sorted({(lon, lat) for lon, lat, _path in used_rooms if lon is not None}), np.int64)
-    unsure_communities = tuple(
-        get_community_path(path) for lon, _lat, path in used_rooms if lon is None
-    )  # that room may be next door
+    # A room that is not on the map may be next door, so buildings out of reach in its community count as unknown.
+    unsure_communities = tuple(get_community_path(path) for lon, _lat, path in used_rooms if lon is None)
+
     walking_map = load_walking_map(span.end, day=span.last)
     is_near_by_path = dict[str, int]()
     if walking_map:
@@ -48,7 +48,8 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
             nearest_rooms = reach.nearest(
                 cost, {"on": reach.snap(walking_map.net, room_points[:, 0], room_points[:, 1])}, WALK_LIMIT_S
             )
-            is_reached = nearest_rooms.at(walking_map.doors)[1][:, 0] >= 0
+            _milliseconds, room_indexes = nearest_rooms.at(walking_map.doors)
+            is_reached = room_indexes[:, 0] >= 0
 
         is_near_by_path = {
             path: int(is_reached[index])
@@ -80,10 +81,11 @@ def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
     for home_path, activity_path, sign_up_state, lost in sign_ups.values_list(
         "person__place_path", "activity__place_path", "state", "lost"
     ):
-        # Who gave up after losing the draw did not get a place; who left otherwise no longer asked for one.
-        # An offer is no place until it is taken, and a sign-up that is unchecked, declined or double is no request.
+        # Leaving after a lost draw counts as getting no place; leaving otherwise withdraws the request.
+        # An offer counts only once it is accepted; unchecked, declined and duplicate sign-ups are not requests.
         silent = sign_up_state in undecided_states or (sign_up_state == state.GONE and not lost)
-        yield Observation(home_path or activity_path, None if silent else int(sign_up_state == state.IN), silent=silent)
+        got_place = None if silent else int(sign_up_state == state.IN)
+        yield Observation(home_path or activity_path, got_place, silent=silent)
 
 
 def register_distances() -> None:

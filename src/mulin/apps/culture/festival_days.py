@@ -48,14 +48,19 @@ class _OccasionHistory:
             self.given_up.pop(to_local_date(span[0]), None)
         self.versions[seq] = dict(self.spans)
         self.arranged[order] = seq
-        if old_span and not _select_time_spans_on_day(self.spans, day := to_local_date(old_span[0])):
-            self.given_up[day] = seq, order
+
+        if old_span:
+            old_day = to_local_date(old_span[0])
+            if not _select_time_spans_on_day(self.spans, old_day):
+                self.given_up[old_day] = seq, order
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
         """Return a day's scheduled hours as of register entry `seq` or, if it had none, as first scheduled later."""
-        since = max((one for one in self.versions if one < seq), default=0)
-        held = (_select_time_spans_on_day(spans, day) for one, spans in self.versions.items() if one >= since)
-        return next(filter(None, held), {})
+        first_seq = max((version_seq for version_seq in self.versions if version_seq < seq), default=0)
+        for version_seq, spans in self.versions.items():
+            if version_seq >= first_seq and (hours := _select_time_spans_on_day(spans, day)):
+                return hours
+        return {}
 
 
 def _select_time_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
@@ -69,7 +74,8 @@ def _load_occasion_histories(thread_ids: set[int]) -> dict[int, _OccasionHistory
         facts = json.loads(payload)
         if verb == "occasion_cancelled":
             histories[thread_id].set_span(facts["order"], None, seq)
-        for order, starts, ends, *_rest in [facts["occasion"]] if "occasion" in facts else facts.get("occasions", ()):
+        new_occasions = [facts["occasion"]] if "occasion" in facts else facts.get("occasions", ())
+        for order, starts, ends, *_rest in new_occasions:
             histories[thread_id].set_span(order, (datetime.fromisoformat(starts), datetime.fromisoformat(ends)), seq)
 
     return histories
@@ -88,9 +94,8 @@ def _find_disruptive_festival_change(
         return (Cause.FESTIVAL_DAY, order) if arranged_seq < seq else None
 
     for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged_seq).items():
-        if not _is_time_span_within_hours(
-            (max(starts, occasion.starts_at), min(ends, occasion.ends_at)), festival.spans.values()
-        ):
+        overlap = (max(starts, occasion.starts_at), min(ends, occasion.ends_at))
+        if not _is_time_span_within_hours(overlap, festival.spans.values()):
             return Cause.FESTIVAL_HOURS, order
 
     return None
@@ -152,8 +157,9 @@ class FestivalDays:
             for occasion in self._list_occasions_outside_festival(part, part_occasions):
                 arranged_seq = self.histories[part.thread_id].arranged.get(occasion.order, 0)
                 if loss := _find_disruptive_festival_change(self.histories[festival.thread_id], occasion, arranged_seq):
-                    obstacle = _build_festival_change_warning(loss[0], part, festival, when)
-                    festival_occasion_ids.append(self.keys[festival.pk, loss[1]])
+                    cause, festival_order = loss
+                    obstacle = _build_festival_change_warning(cause, part, festival, when)
+                    festival_occasion_ids.append(self.keys[festival.pk, festival_order])
                     stranded_occasions.append(occasion)
 
             yield replace(

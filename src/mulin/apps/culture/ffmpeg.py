@@ -63,9 +63,9 @@ def probe_recording(source: Path) -> MediaInfo:
     seconds = float(report["format"].get("duration", 0))
     if not stream_kinds & {"video", "audio"} or seconds > MAX_SECONDS:
         raise Broken
-    return MediaInfo(
-        max(math.ceil(seconds / SEGMENT_SECONDS), 1) if "video" in stream_kinds else 0, "audio" in stream_kinds
-    )
+
+    segment_count = max(math.ceil(seconds / SEGMENT_SECONDS), 1) if "video" in stream_kinds else 0
+    return MediaInfo(segment_count, "audio" in stream_kinds)
 
 
 def convert_video_segment(source: Path, target: Path, span: int, *, last: bool) -> None:

@@ -26,81 +26,107 @@ MOST_DATES = 4
 MOST_CODES = 120
 
 
-def _list_activity_date_lines(file: ActivityDetails) -> Iterator[tuple[str, str]]:
+def _list_activity_date_lines(details: ActivityDetails) -> Iterator[tuple[str, str]]:
     """Yield the labelled lines for an activity's next dates, their rooms, and coming cancelled dates."""
-    own = [slot.row for slot in file.slots if slot.activity == file.row]
-    coming = [row for row in own if row.ends_at > file.now]
-    held = [row for row in coming if not row.cancelled]
-    shown = held[:MOST_DATES]
-    rooms = {row.where for row in held}
-    if held:
-        spans = [
-            f"{formatting.format_day_and_hours(row.starts_at, row.ends_at)} {row.where if len(rooms) > 1 else ''}"
-            for row in shown
-        ]
-        hours = {formatting.format_time_range(row.starts_at, row.ends_at) for row in held}
-        if len(held) > 1 and len(hours) == len(rooms) == 1:  # said once, so that each date fits a line of the picture
-            spans = [
+    own_occasions = [slot.row for slot in details.slots if slot.activity == details.row]
+    upcoming_occasions = [occasion for occasion in own_occasions if occasion.ends_at > details.now]
+    live_occasions = [occasion for occasion in upcoming_occasions if not occasion.cancelled]
+    shown_occasions = live_occasions[:MOST_DATES]
+    rooms = {occasion.where for occasion in live_occasions}
+
+    if live_occasions:
+        time_lines = []
+        for occasion in shown_occasions:
+            location = occasion.where if len(rooms) > 1 else ""
+            time_lines.append(f"{formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)} {location}")
+
+        hours = {formatting.format_time_range(occasion.starts_at, occasion.ends_at) for occasion in live_occasions}
+        # State the hours once, so that each date fits one line of the picture.
+        if len(live_occasions) > 1 and len(hours) == len(rooms) == 1:
+            time_lines = [
                 _("每次 %(hours)s") % {"hours": hours.pop()},
-                *(formatting.format_day_with_weekday(to_local_date(row.starts_at)) for row in shown),
+                *(
+                    formatting.format_day_with_weekday(to_local_date(occasion.starts_at))
+                    for occasion in shown_occasions
+                ),
             ]
-        more = [_("之后还有 %(n)s 次") % {"n": len(held) - len(shown)}] if len(held) > len(shown) else []
-        yield _("时间"), "\n".join(line.strip() for line in (*spans, *more))
-    if len(rooms) == 1 and held[0].where:
-        yield _("地点"), held[0].where
-    if held and (cancelled := [row for row in coming if row.cancelled]):
-        yield (
-            _("已取消"),
-            shorten_text("\n".join(formatting.format_day_and_hours(row.starts_at, row.ends_at) for row in cancelled)),
-        )
+
+        if hidden_count := len(live_occasions) - len(shown_occasions):
+            time_lines.append(_("之后还有 %(n)s 次") % {"n": hidden_count})
+        yield _("时间"), "\n".join(line.strip() for line in time_lines)
+
+    if len(rooms) == 1 and live_occasions[0].where:
+        yield _("地点"), live_occasions[0].where
+
+    cancelled_occasions = [occasion for occasion in upcoming_occasions if occasion.cancelled]
+    if live_occasions and cancelled_occasions:
+        cancelled_lines = [
+            formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at) for occasion in cancelled_occasions
+        ]
+        yield _("已取消"), shorten_text("\n".join(cancelled_lines))
 
 
-def _describe_how_to_sign_up(file: ActivityDetails) -> str:
-    row = file.row
-    if row.places and row.closes_at and row.closes_at <= file.now:
+def _describe_how_to_sign_up(details: ActivityDetails) -> str:
+    activity = details.row
+    if activity.places and activity.closes_at and activity.closes_at <= details.now:
         return _("报名已截止。现在报名，有空位可直接参加，否则排在候补末位。")
-    if row.places and row.closes_at:
+
+    if activity.places and activity.closes_at:
         return _("共 %(n)s 个名额，%(until)s 截止报名") % {
-            "n": row.places,
-            "until": formatting.format_weekday_and_time(row.closes_at),
+            "n": activity.places,
+            "until": formatting.format_weekday_and_time(activity.closes_at),
         }
-    if row.traits.signs_up:
+
+    if activity.traits.signs_up:
         return _("需提前报名")
-    if file.parts_to_sign_up:
-        return shorten_text("\n".join([*file.signing_notes, _("其他项目可直接参加。")]))
+    if details.parts_to_sign_up:
+        return shorten_text("\n".join([*details.signing_notes, _("其他项目可直接参加。")]))
+
     return _("无需报名，欢迎参加")
 
 
-def _build_activity_notice_chat_post(file: ActivityDetails) -> GroupPost:
-    row = file.row
-    if not file.open:
-        text = _("本活动已取消。") if row.thread.state == "cancelled" else _("本活动已结束。") + f"\n{row.outcome}"
-        return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(text), call=_("查看详情"))
-    facts = [*_list_activity_date_lines(file), (_("报名须知"), _describe_how_to_sign_up(file))]
-    if row.traits.signs_up or file.gaps:
-        online = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
-        facts.append((_("报名方式"), online if has_public_address() else _("群内接龙、致电社区或到窗口报名")))
-    if row.rain_plan:
-        facts.append((_("雨天安排"), row.rain_plan))
-    if gap := sum(slot.gap for slot in file.gaps):
+def _build_activity_notice_chat_post(details: ActivityDetails) -> GroupPost:
+    activity = details.row
+    if not details.open:
+        text = (
+            _("本活动已取消。")
+            if activity.thread.state == "cancelled"
+            else _("本活动已结束。") + f"\n{activity.outcome}"
+        )
+        return GroupPost(
+            kind=str(activity.traits.title), title=activity.title, text=shorten_text(text), call=_("查看详情")
+        )
+
+    facts = [*_list_activity_date_lines(details), (_("报名须知"), _describe_how_to_sign_up(details))]
+    if activity.traits.signs_up or details.gaps:
+        online_instructions = _("扫码或点击链接，填写姓名、门牌和电话即可，无需邻里卡")
+        facts.append(
+            (_("报名方式"), online_instructions if has_public_address() else _("群内接龙、致电社区或到窗口报名"))
+        )
+    if activity.rain_plan:
+        facts.append((_("雨天安排"), activity.rain_plan))
+    if gap := sum(slot.gap for slot in details.gaps):
         facts.append((_("志愿者"), _("还缺 %(n)s 人") % {"n": gap}))
-    call = _("报名参加") if row.traits.signs_up else _("查看详情")
-    return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(row.text), facts=facts, call=call)
+
+    call = _("报名参加") if activity.traits.signs_up else _("查看详情")
+    return GroupPost(
+        kind=str(activity.traits.title), title=activity.title, text=shorten_text(activity.text), facts=facts, call=call
+    )
 
 
-def _build_lottery_result_chat_post(row: Activity) -> GroupPost:
-    tickets = sign_up_lists.list_lottery_tickets(row)
-    lots = sign_up_lists.compute_lottery_result(row, tickets) if len(tickets) <= MOST_CODES else []
+def _build_lottery_result_chat_post(activity: Activity) -> GroupPost:
+    tickets = sign_up_lists.list_lottery_tickets(activity)
+    lots = sign_up_lists.compute_lottery_result(activity, tickets) if len(tickets) <= MOST_CODES else []
     codes = [
         (_("中签报名号"), _("、").join(sorted(lot.ticket.code for lot in lots if lot.placed))),
         (_("候补名单（按顺序）"), _("、").join(lot.ticket.code for lot in lots if not lot.placed)),
     ]
-    sums = {"n": sum(ticket.people for ticket in tickets), "places": row.drawn_for}
+    counts = {"n": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
     return GroupPost(
         name="draw",
         kind=_("抽签结果"),
-        title=row.title,
-        text=_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % sums,
+        title=activity.title,
+        text=_("共 %(n)s 人报名，抽取 %(places)s 个名额。请核对您报名条上的报名号。") % counts,
         facts=[(label, value) for label, value in codes if value],
         call=_("查询报名号"),
     )
@@ -108,23 +134,25 @@ def _build_lottery_result_chat_post(row: Activity) -> GroupPost:
 
 def build_activity_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield an activity's group-chat posts: the lottery result while dates are still to come, then the notice."""
-    file = ActivityDetails(Activity.objects.select_related("thread").get(thread=thread), now)
-    if file.row.day_code and file.open:
-        yield _build_lottery_result_chat_post(file.row)
-    yield _build_activity_notice_chat_post(file)
+    details = ActivityDetails(Activity.objects.select_related("thread").get(thread=thread), now)
+    if details.row.day_code and details.open:
+        yield _build_lottery_result_chat_post(details.row)
+    yield _build_activity_notice_chat_post(details)
 
 
 def list_organiser_next_step_links(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[Link]:
     """Yield an organiser's links to print or post the wall notice and to return to the activity."""
-    row = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
-    if not policies.may_run_activity(viewer, row, to_local_date(now)):
+    activity = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
+    if not policies.may_run_activity(viewer, activity, to_local_date(now)):
         return
-    record = reverse("culture:keep", args=[row.number])
-    if row.stage == Activity.Stage.DRAWN and not row.posted_on:
-        yield Link(_("张贴抽签结果"), f"{record}?do=posted", "megaphone")
+
+    manage_url = reverse("culture:keep", args=[activity.number])
+    if activity.stage == Activity.Stage.DRAWN and not activity.posted_on:
+        yield Link(_("张贴抽签结果"), f"{manage_url}?do=posted", "megaphone")
     else:
-        yield Link(_("打印通知"), reverse("culture:notice", args=[row.number, "notice"]), "printer")
-    yield Link(_("管理活动"), record, "calendar-days")
+        yield Link(_("打印通知"), reverse("culture:notice", args=[activity.number, "notice"]), "printer")
+
+    yield Link(_("管理活动"), manage_url, "calendar-days")
 
 
 def register_group_posts() -> None:

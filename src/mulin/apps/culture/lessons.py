@@ -41,9 +41,12 @@ class LessonPolicy:
     def visible(self, rows: QuerySet[Lesson], viewer: Viewer, purpose: str) -> QuerySet[Lesson]:
         """Filter lessons by purpose: the viewer's places for `desk`, plus published for `read`, else published."""
         in_scope = viewer.build_scope_filter(WRITE, "place__path")
-        if purpose == "desk" or (purpose == "read" and not in_scope):  # an empty condition: the verb holds everywhere
+        # An empty filter means that the viewer has the permission everywhere.
+        if purpose == "desk" or (purpose == "read" and not in_scope):
             return rows.filter(in_scope)
-        return rows.filter(PUBLIC | in_scope if purpose == "read" else PUBLIC)
+        if purpose == "read":
+            return rows.filter(PUBLIC | in_scope)
+        return rows.filter(PUBLIC)
 
     def may(self, viewer: Viewer, verb: str, row: Lesson) -> bool:
         """Let anybody read a published lesson; anything else needs the permission at the lesson's place."""

@@ -100,11 +100,12 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
 
         twins = sign_up.activity.sign_ups.filter(person=sign_up.person, occasion=sign_up.occasion, state__in=ACTIVE)
         upcoming_occasions = sign_up.activity.occasions.filter(ends_at__gt=work.now)
+        if sign_up.occasion_id:
+            upcoming_occasions = upcoming_occasions.filter(pk=sign_up.occasion_id)
+
         with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
             if work.mistake and not twins.exists():
-                if (
-                    upcoming_occasions.filter(pk=sign_up.occasion_id) if sign_up.occasion_id else upcoming_occasions
-                ).exists():
+                if upcoming_occasions.exists():
                     sign_up_restoration.restore_sign_up(
                         locked, sign_up, state, since=work.since, offered=open_offer_ids
                     )
@@ -148,9 +149,8 @@ def _report_restored_sign_up(
 
 
 def _remove_departing_leader(work: DepartureContext) -> None:
-    for activity in (
-        _list_upcoming_activities(work.now).filter(leader=work.person).select_related("thread").order_by("pk")
-    ):
+    led_activities = _list_upcoming_activities(work.now).filter(leader=work.person)
+    for activity in led_activities.select_related("thread").order_by("pk"):
         work.update_rows(Activity.objects.filter(pk=activity.pk), leader=None)
         work.add_undo_note([activity.pk, work.person.pk])
 
@@ -212,7 +212,8 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
     )
     best_by_list: dict[tuple[int, int | None], SignUp] = {}
     for sign_up in sorted(sign_ups, key=_compute_sign_up_sort_key):
-        if best_by_list.setdefault((sign_up.activity_id, sign_up.occasion_id), sign_up) is sign_up:
+        best_sign_up = best_by_list.setdefault((sign_up.activity_id, sign_up.occasion_id), sign_up)
+        if best_sign_up is sign_up:
             continue
 
         with activity_transaction(sign_up.activity.number, by=SYSTEM, now=work.now) as locked:
@@ -221,25 +222,24 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             lottery.advance_lottery(locked)
             former_state = sign_up.state
             sign_up.refresh_from_db()
-            _report_restored_sign_up(
-                DepartureUndoContext(work.now, [], [], work.by, work.now, work.said), locked, sign_up, former_state
-            )
+            undo_context = DepartureUndoContext(work.now, [], [], work.by, work.now, work.said)
+            _report_restored_sign_up(undo_context, locked, sign_up, former_state)
 
 
 def _describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
     for title in _list_upcoming_activities(now).filter(leader=person).order_by("pk").values_list("title", flat=True):
         yield _("担任老师或带队人：%(title)s") % {"title": title}
-    for title in (
-        list_upcoming_sign_ups(now).filter(person=person).order_by("pk").values_list("activity__title", flat=True)
-    ):
+
+    sign_ups = list_upcoming_sign_ups(now).filter(person=person).order_by("pk")
+    for title in sign_ups.values_list("activity__title", flat=True):
         yield _("报名：%(title)s") % {"title": title}
 
 
 def _find_leader_change_page(group: Group) -> tuple[str, str] | None:
     number = Association.objects.filter(group=group).values_list("thread__number", flat=True).first()
-    return (
-        (reverse("culture:association_keep", args=[number], query={"do": "lead"}), RUN_PERMISSION) if number else None
-    )
+    if not number:
+        return None
+    return reverse("culture:association_keep", args=[number], query={"do": "lead"}), RUN_PERMISSION
 
 
 def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:

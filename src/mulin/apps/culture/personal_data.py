@@ -81,10 +81,12 @@ def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureResult:
     sign_ups.cancel_future_signups(person, now=now)
-    gone = anonymize_participation(SignUp.objects.filter(person=person), Presence.objects.filter(person=person))
-    return ErasureResult(
-        gone + Activity.objects.filter(leader=person).update(leader=None) + _list_certificates(person).delete()[0]
+    changed_count = anonymize_participation(
+        SignUp.objects.filter(person=person), Presence.objects.filter(person=person)
     )
+    changed_count += Activity.objects.filter(leader=person).update(leader=None)
+    deleted_count, _by_model = _list_certificates(person).delete()
+    return ErasureResult(changed_count + deleted_count)
 
 
 def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:

@@ -47,11 +47,10 @@ def may_run_activity(viewer: Viewer, activity: Activity, today: date) -> bool:
         return False
 
     family = [relative for relative in (activity, activity.parent) if relative]
-    if any(
-        relative.leader and str(relative.leader.uuid) == viewer.person and not relative.leader.left_on
-        for relative in family
-    ):
-        return True
+    for relative in family:
+        leader = relative.leader
+        if leader and str(leader.uuid) == viewer.person and not leader.left_on:
+            return True
 
     group_ids = [relative.group_id for relative in family if relative.group_id]
     return bool(group_ids) and list_groups_managed_by(viewer, today).filter(pk__in=group_ids).exists()
@@ -63,16 +62,11 @@ class ActivityPolicy:
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the announced activities, or for the purpose `run` all that the viewer runs."""
         if purpose != "run":
-            return rows.filter(Q(("thread__public" if rows.model is Activity else "activity__thread__public", True)))
+            public_lookup = "thread__public" if rows.model is Activity else "activity__thread__public"
+            return rows.filter(Q((public_lookup, True)))
 
-        return rows.filter(
-            Q(
-                (
-                    "pk__in" if rows.model is Activity else "activity__in",
-                    list_activities_run_by(viewer, timezone.localdate()),
-                )
-            )
-        )
+        activity_lookup = "pk__in" if rows.model is Activity else "activity__in"
+        return rows.filter(Q((activity_lookup, list_activities_run_by(viewer, timezone.localdate()))))
 
     def may(self, viewer: Viewer, verb: str, row: Activity | Occasion) -> bool:
         """Let anybody read an announced activity; require running it for everything else."""
@@ -90,9 +84,8 @@ class ParticipantPolicy:
         """Return the viewer's own rows, those of residents in the viewer's places, and those of activities run."""
         is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         is_in_scope = Q(person__isnull=False) & viewer.build_scope_filter(RUN_PERMISSION, "person__place_path")
-        return rows.filter(
-            is_own | is_in_scope | Q((self.lookup, list_activities_run_by(viewer, timezone.localdate())))
-        )
+        is_run_by_viewer = Q((self.lookup, list_activities_run_by(viewer, timezone.localdate())))
+        return rows.filter(is_own | is_in_scope | is_run_by_viewer)
 
     def may(self, viewer: Viewer, verb: str, row: SignUp | Presence) -> bool:  # noqa: ARG002
         """Return whether the row is visible to the viewer, whatever the permission asked for."""

@@ -96,6 +96,9 @@ def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[st
 def prune_proxy_folder(names: Collection[str]) -> None:
     """Delete all but the named recordings from the proxy's folder; files not named like recordings stay."""
     proxy_folder = get_proxy_recordings_folder()
-    for path in proxy_folder.glob("*.mp*") if proxy_folder else ():
+    if not proxy_folder:
+        return
+
+    for path in proxy_folder.glob("*.mp*"):
         if NAME.fullmatch(path.name) and path.name.removesuffix(".part") not in names:
             path.unlink(missing_ok=True)

@@ -45,9 +45,8 @@ def _build_managed_activities_filter(viewer: Viewer) -> Q:
 def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
     """Return past occasions without attendance, if lottery tickets, hours or certificates depend on it."""
     has_helpers = Exists(SignUp.objects.filter(occasion=OuterRef("pk"), state=SignUp.State.IN))
-    needs_attendance = Q(
-        activity__kind__in=[*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
-    ) | Q(has_helpers)
+    rolled_kinds = [*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
+    needs_attendance = Q(activity__kind__in=rolled_kinds) | Q(has_helpers)
     return Occasion.objects.filter(
         _build_managed_activities_filter(viewer), needs_attendance, cancelled=False, rolled_at=None, ends_at__lte=now
     )

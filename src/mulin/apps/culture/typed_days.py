@@ -22,20 +22,19 @@ DAYS = {"association_filed": ("on", _("备案日期")), "association_registered"
 
 
 def _apply_filing_date_correction(association: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    require(
-        not may_manage_group(writer.by, association.group, to_local_date(writer.now)),
-        _("您在该社团任职，请交由其他同事办理。"),
-    )
+    holds_office = may_manage_group(writer.by, association.group, to_local_date(writer.now))
+    require(not holds_office, _("您在该社团任职，请交由其他同事办理。"))
+
     days_by_verb = {
         entry.verb: date.fromisoformat(entry.payload["on"])
         for entry in writer.list_thread_entries(association.thread)
         if entry.verb in DAYS
     }
-    association.filed_on, association.registered_on = (days_by_verb.get(verb) for verb in DAYS)
-    require(
-        not (association.filed_on and association.registered_on and association.registered_on < association.filed_on),
-        _("登记日期不能早于备案日期。"),
-    )
+    filed_on = days_by_verb.get("association_filed")
+    registered_on = days_by_verb.get("association_registered")
+    association.filed_on = filed_on
+    association.registered_on = registered_on
+    require(not (filed_on and registered_on and registered_on < filed_on), _("登记日期不能早于备案日期。"))
     association.save(update_fields=["filed_on", "registered_on"])
 
 

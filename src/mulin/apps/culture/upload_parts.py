@@ -23,11 +23,9 @@ SOURCE = "source"
 
 def get_working_folder() -> Path:
     """Return the folder in which ffmpeg reads and writes on this machine."""
-    return (
-        recording_storage.get_recordings_folder()
-        if storage.is_storage_local()
-        else Path(settings.HOME) / "tmp" / recording_storage.FOLDER
-    )
+    if storage.is_storage_local():
+        return recording_storage.get_recordings_folder()
+    return Path(settings.HOME) / "tmp" / recording_storage.FOLDER
 
 
 def get_upload_temp_file_path(upload: UUID, what: str = SOURCE) -> Path:
@@ -81,13 +79,13 @@ def fetch_upload_source(upload: UUID, size: int) -> Path:
     return path
 
 
-def store_conversion_step_output(upload: UUID, what: str) -> None:
+def store_conversion_step_output(upload: UUID, part: str) -> None:
     """Store the output of a conversion step for whichever server runs the last step."""
     if storage.is_storage_local():
-        sync_to_disk(get_upload_temp_file_path(upload, what))
+        sync_to_disk(get_upload_temp_file_path(upload, part))
         return
-    with get_upload_temp_file_path(upload, what).open("rb") as file:
-        storage.save_file(_get_temp_file_storage_name(upload, what), file)
+    with get_upload_temp_file_path(upload, part).open("rb") as file:
+        storage.save_file(_get_temp_file_storage_name(upload, part), file)
 
 
 def fetch_conversion_step_output(upload: UUID, what: str) -> Path:
@@ -105,8 +103,11 @@ def discard_upload_files(upload: UUID) -> None:
         storage.delete_file(file.name)
 
 
-def clear_working_folder(waiting: Collection[str]) -> None:
+def clear_working_folder(upload_names: Collection[str]) -> None:
     """Remove this server's copies of uploads that were finished or given up elsewhere."""
-    for path in () if storage.is_storage_local() else get_working_folder().glob("*.part"):
-        if path.name.partition("-")[0] not in waiting:
+    if storage.is_storage_local():
+        return
+
+    for path in get_working_folder().glob("*.part"):
+        if path.name.partition("-")[0] not in upload_names:
             path.unlink(missing_ok=True)

@@ -28,8 +28,8 @@ def _verify_meeting_proceedings() -> Iterator[int | Finding]:
     series_uuids = {step.meeting_id: str(step.series.uuid) for step in SeriesStep.objects.select_related("series")}
     rows = projection.load_all_meeting_room_rows()
 
-    def describe_mismatches(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
-        _state, room = room_rules.compute_meeting_and_room_states(lines)
+    def describe_mismatches(meeting: Meeting, entries: list[EntryData]) -> Iterator[str]:
+        _state, room = room_rules.compute_meeting_and_room_states(entries)
         yield from (
             f"会场和台账不一致：{part}" for part in projection.list_meeting_room_mismatches(meeting, room, rows)
         )

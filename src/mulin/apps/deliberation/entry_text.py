@@ -22,12 +22,10 @@ def _describe_vote_count(fact: Fact) -> tuple[str, str]:
     vote_totals = {name: sum(count[name] for count in fact["counts"]) for name in ("yes", "no", "abstain")}
     headcounts = {"entitled": fact["entitled"], "present": fact["present"] - fact["conflicted"]}
     verdict = _("通过") if fact["passed"] else pgettext("vote", "未通过")
-    text = _(
+    template = _(
         "应到 %(entitled)s 人，在场有表决权 %(present)s 人；赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票"
-    ) % {
-        **headcounts,
-        **vote_totals,
-    }
+    )
+    text = template % (headcounts | vote_totals)
     return _("表决：%(said)s") % {"said": verdict}, text
 
 

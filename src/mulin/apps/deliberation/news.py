@@ -51,7 +51,7 @@ def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
 def _build_meeting_story(page: MeetingPage) -> Story:
     meeting = page.meeting
     number = page.meeting.thread.number
-    assert meeting.starts_at is not None  # noqa: S101  it was held
+    assert meeting.starts_at is not None  # noqa: S101  a held meeting has a start
     day_text = format_chinese_date(to_local_date(meeting.starts_at))
     kind = str(meeting.get_kind_display())
     photos = Attachment.objects.filter(thread=meeting.thread, audience=Attachment.PUBLIC).exclude(caption="")

@@ -105,8 +105,8 @@ def list_speech_and_opinion_texts(
     speeches: Iterable[Speech], opinions: Iterable[Opinion]
 ) -> list[tuple[Thread, Sealed]]:
     """Return the erasable texts of speeches and opinions, each with its meeting's thread."""
-    found = [(row.meeting.thread, row.gist) for row in speeches if row.gist]
-    return found + [(row.meeting.thread, row.text) for row in opinions]
+    gists = [(speech.meeting.thread, speech.gist) for speech in speeches if speech.gist]
+    return gists + [(opinion.meeting.thread, opinion.text) for opinion in opinions]
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:

@@ -137,7 +137,9 @@ def _resolve_uuid_to_row(
     if column == "amends":
         return Motion.objects.filter(uuid=UUID(value)).first() if value else None
     if column in _SEALED_TEXT_COLUMNS and model is not Motion:
-        return loaded_rows.get(value) or Sealed.objects.filter(uuid=UUID(value)).first() if value else None
+        if not value:
+            return None
+        return loaded_rows.get(value) or Sealed.objects.filter(uuid=UUID(value)).first()
     return value
 
 

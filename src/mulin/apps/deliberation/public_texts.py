@@ -23,12 +23,15 @@ QUOTED_FIELDS: tuple[tuple[type[Any], str], ...] = (
 
 def _list_meeting_quotes(thread: Thread) -> Iterator[tuple[Model, Sealed]]:
     """Yield the speeches, opinions, replies and objections that a meeting's public pages show."""
-    for model, field in QUOTED_FIELDS if thread.kind == "meeting" else ():
+    if thread.kind != "meeting":
+        return
+
+    for model, field in QUOTED_FIELDS:
         rows = gate.filter_visible(model.objects.filter(meeting__thread=thread), gate.ANONYMOUS, "read")
         for row in rows.select_related(field).order_by("pk"):
-            words = getattr(row, field)
-            if words is not None and words.text:
-                yield row, words
+            sealed = getattr(row, field)
+            if sealed is not None and sealed.text:
+                yield row, sealed
 
 
 def register_public_texts() -> None:

@@ -39,8 +39,11 @@ def _build_contract_import_column_hints() -> Hints:
 def _format_rent_increase(rise: int, years: int, fen: int) -> str:
     if fen:
         return _("每 %(n)s 年递增 %(sum)s") % {"n": years, "sum": format_money_with_scale(fen)}
-    said = _("每年递增 %(rise)s%%") if years == 1 else _("每 %(n)s 年递增 %(rise)s%%")
-    return said % {"n": years, "rise": amounts.format_hundredths(rise)} if rise else _("不递增")
+    if not rise:
+        return _("不递增")
+
+    template = _("每年递增 %(rise)s%%") if years == 1 else _("每 %(n)s 年递增 %(rise)s%%")
+    return template % {"n": years, "rise": amounts.format_hundredths(rise)}
 
 
 ASSETS = ImportType(

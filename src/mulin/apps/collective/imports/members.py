@@ -45,19 +45,31 @@ def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
 
 def _passes_luhn(digits: str) -> bool:
     """Return whether a bank card number has a valid Luhn check digit."""
-    return sum(sum(divmod(int(digit) * (1 + at % 2), 10)) for at, digit in enumerate(reversed(digits))) % 10 == 0
+    total = 0
+    for position, digit in enumerate(reversed(digits)):
+        weighted = int(digit) * (1 + position % 2)  # every second digit from the right is doubled
+        total += weighted // 10 + weighted % 10
+    return total % 10 == 0
 
 
 def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
-    written = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
-    long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > SPREADSHEET_PRECISION}
-    noughts = {line: text for line, text in long.items() if not text[SPREADSHEET_PRECISION:].strip("0")}
-    # One card in ten ends in one nought of its own.
+    accounts = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
+    long_accounts = {
+        line: account
+        for line, account in accounts.items()
+        if account.isdecimal() and len(account) > SPREADSHEET_PRECISION
+    }
+    ending_in_zeros = {
+        line: account for line, account in long_accounts.items() if not account[SPREADSHEET_PRECISION:].strip("0")
+    }
+    all_end_in_zeros = len(ending_in_zeros) == len(long_accounts)
+
+    # One genuine card number in ten ends in a zero, so one or two zeros are suspect only with further evidence.
     suspect_lines = [
         line
-        for line, text in noughts.items()
-        if text[SPREADSHEET_PRECISION + 2 :] or (len(noughts) == len(long) and not _passes_luhn(text))
+        for line, account in ending_in_zeros.items()
+        if len(account) > SPREADSHEET_PRECISION + 2 or (all_end_in_zeros and not _passes_luhn(account))
     ]
     if not suspect_lines:
         return
@@ -79,17 +91,21 @@ def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
 
 
 def _is_household_head(draft: ImportDraft, line: SheetRow) -> bool:
-    is_named_as_head = build_name_key(draft.get_row_text(line, "head")) == build_name_key(
-        draft.get_row_text(line, "name")
-    )
-    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or is_named_as_head
+    head_key = build_name_key(draft.get_row_text(line, "head"))
+    name_key = build_name_key(draft.get_row_text(line, "name"))
+    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or head_key == name_key
 
 
 def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[SheetRow]) -> bool:
     """Ask whether rows without a household belong to the one above, if no relation column settles it."""
-    filled = [bool(draft.get_row_text(line, code)) for line in lines]
-    if "relation" in draft.mapped or True not in filled or all(filled[filled.index(True) :]):
+    is_filled = [bool(draft.get_row_text(line, code)) for line in lines]
+    if "relation" in draft.mapped or not any(is_filled):
         return False
+
+    first_filled = is_filled.index(True)
+    if all(is_filled[first_filled:]):
+        return False
+
     text = _("部分行的“%(column)s”为空，这些成员属于哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
     choices = (("above", _("与上一行同户")), ("alone", _("不归户，由本人领款")))
     return draft.ask_question(ImportQuestion("blank:household", text, choices, remember=False)) == "above"
@@ -113,9 +129,12 @@ def assign_row_households(draft: ImportDraft) -> None:
         is_head = _is_household_head(draft, line)
         team = draft.get_row_text(line, "team") or team
         label = draft.get_row_text(line, code) if code != "relation" else ""
-        label = label or (draft.get_row_text(line, "name") if is_head else "")
+        if not label and is_head:
+            label = draft.get_row_text(line, "name")
+
         if not label:
-            household = household if blank_joins_above or draft.get_row_text(line, "relation") else ""
+            if not (blank_joins_above or draft.get_row_text(line, "relation")):
+                household = ""
         elif code == "household":
             household = f"{team}-{label}" if team else label  # numbering restarts in each team
         elif label != previous_label or (is_head and code == "relation"):
@@ -128,24 +147,26 @@ def assign_row_households(draft: ImportDraft) -> None:
 
 def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
     living_members = [line for line in lines if not draft.get_row_text(line, ENDED)]
-    holders = [line for line in living_members if draft.get_row_text(line, "account")]
-    accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in holders}
-    named = {build_name_key(draft.get_row_text(line, "payee")) for line in living_members} - {""}
-    candidates = (
-        [line for line in living_members if build_name_key(draft.get_row_text(line, "name")) in named]
-        if named
-        else holders
-    )
-    require(
-        sum(_is_household_head(draft, line) for line in lines) < 2,
-        _("该户号下有两位户主。如为两户，请填写不同的户号。"),
-    )
-    said = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
-    require(len(accounts) < 2 and len(named) < 2, said)
-    require(candidates or not named, _("领款人不是该户的在世成员。"))
+    account_holders = [line for line in living_members if draft.get_row_text(line, "account")]
+    accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in account_holders}
+    payee_names = {build_name_key(draft.get_row_text(line, "payee")) for line in living_members} - {""}
+    if payee_names:
+        candidates = [
+            line for line in living_members if build_name_key(draft.get_row_text(line, "name")) in payee_names
+        ]
+    else:
+        candidates = account_holders
+
+    head_count = sum(_is_household_head(draft, line) for line in lines)
+    require(head_count < 2, _("该户号下有两位户主。如为两户，请填写不同的户号。"))
+    message = _("该户填写了多个账号或领款人，每户只能保留一个。如由成员各自领款，请不要匹配户号、户主和关系列。")
+    require(len(accounts) < 2 and len(payee_names) < 2, message)
+    require(candidates or not payee_names, _("领款人不是该户的在世成员。"))
+
     payee = min(candidates or living_members, key=lambda line: not _is_household_head(draft, line), default=None)
+    account = next(iter(accounts), "")
     for line in lines:
-        draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
+        draft.set_text(line.number, "account", account if line is payee else "")
         draft.set_text(line.number, PAYEE_KEY, "1" if line is payee else "")
 
 
@@ -180,9 +201,12 @@ class StakesImport(CollectiveImport):
         self.rows: dict[Books, list[Stake]] = defaultdict(list)
         self.payees: dict[Books, dict[str, Stake]] = {}
         self.people: dict[str, list[Person]] = defaultdict(list)
+
         everybody = Person.objects.only("uuid", "name", "name_key", "place_path")
-        for person in everybody if self.by.ref == SYSTEM.ref else gate.filter_visible(everybody, self.by, "list"):
+        visible_people = everybody if self.by.ref == SYSTEM.ref else gate.filter_visible(everybody, self.by, "list")
+        for person in visible_people:
             self.people[person.name_key].append(person)
+
         return super().check(sheet, mapped, progress)
 
     def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
@@ -191,25 +215,17 @@ class StakesImport(CollectiveImport):
             return None
 
         community = self.atlas.by_path[get_community_path(books.place_path)]
-        with suppress(Wrong, Refusal):
-            community = (
-                self.atlas.get_community(collapse_whitespace(row.text("community")), "community")
-                if row.text("community")
-                else community
-            )
+        if row.text("community"):
+            with suppress(Wrong, Refusal):
+                community = self.atlas.get_community(collapse_whitespace(row.text("community")), "community")
 
-        namesakes = [
-            person
-            for person in self.people.get(build_name_key(row.text("name")), ())
-            if person.place_path.startswith(community.path)
-        ]
+        namesakes = self.people.get(build_name_key(row.text("name")), [])
+        namesakes = [person for person in namesakes if person.place_path.startswith(community.path)]
+
         door = None
-        with suppress(Wrong, Refusal):
-            door = (
-                self.atlas.resolve_address(community, row.text("door"), "door")
-                if namesakes and row.text("door")
-                else None
-            )
+        if namesakes and row.text("door"):
+            with suppress(Wrong, Refusal):
+                door = self.atlas.resolve_address(community, row.text("door"), "door")
 
         if door:
             row.values["door"] = door
@@ -221,17 +237,18 @@ class StakesImport(CollectiveImport):
 
     def _build_collective_member_stake(self, row: ImportRow, books: Books) -> Stake:
         person = row.parse_field("name", None, self._find_resident, row, books)
-        name = (
-            person.name
-            if person
-            else row.parse_field(
-                "name", "", clean_place_name, members.NON_RESIDENT_SUFFIX.sub("", row.text("name")), 120
-            )
-        )
+        if person:
+            name = person.name
+        else:
+            bare_name = members.NON_RESIDENT_SUFFIX.sub("", row.text("name"))
+            name = row.parse_field("name", "", clean_place_name, bare_name, 120)
+
         kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
         if not person and kind != Stake.Kind.COLLECTIVE:
             row.values["name"] = _("%(name)s（无居民档案）") % {"name": name}
 
+        shares_unit = row.text(format_measurement_unit_key("shares"))
+        shares_text = append_column_measurement_unit(row.text("shares"), shares_unit)
         return Stake(
             person=person,
             name=name,
@@ -239,12 +256,7 @@ class StakesImport(CollectiveImport):
             household=parse_optional_cell(row, "household", "", clean_cell_text, 40),
             payee=bool(row.text(PAYEE_KEY)),
             birth_year=None if person else parse_optional_cell(row, "birth_year", None, _parse_birth_year),
-            shares=row.parse_field(
-                "shares",
-                0,
-                measures.parse_shares,
-                append_column_measurement_unit(row.text("shares"), row.text(format_measurement_unit_key("shares"))),
-            ),
+            shares=row.parse_field("shares", 0, measures.parse_shares, shares_text),
             starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
             why=row.parse_field("why", "", clean_cell_text, row.text("why"), 120) or "成员名册",
             account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
@@ -277,12 +289,12 @@ class StakesImport(CollectiveImport):
             return "same"
 
         # Nobody may register their own shares or bank account.
-        hers = (
-            str(stake.person.uuid) == self.by.person
-            if stake.person
-            else build_name_key(stake.name) == build_name_key(self.by.name)
-        )
-        require(not hers, _("本人的份额和账号须由其他工作人员登记。"))
+        if stake.person:
+            is_own_stake = str(stake.person.uuid) == self.by.person
+        else:
+            is_own_stake = build_name_key(stake.name) == build_name_key(self.by.name)
+        require(not is_own_stake, _("本人的份额和账号须由其他工作人员登记。"))
+
         self.rolls.validate_new_stake(books, stake)
         self.rows[books].append(stake)
         return "new"

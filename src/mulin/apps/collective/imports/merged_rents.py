@@ -50,5 +50,8 @@ def _join_contract_rows(draft: ImportDraft, groups: Sequence[Sequence[SheetRow]]
     draft.skip_rows(line.number for group in groups for line in group[1:])
 
     spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MAX_SPANS_SHOWN]]
-    said = _("第 %(lines)s 行共用一个租金单元格，将合并为一份合同，包含这几行的资产。")
-    draft.add_note(said % {"lines": _("、").join(spans) + ("…" if groups[MAX_SPANS_SHOWN:] else "")})
+    spans_text = _("、").join(spans)
+    if len(groups) > MAX_SPANS_SHOWN:
+        spans_text += "…"
+    template = _("第 %(lines)s 行共用一个租金单元格，将合并为一份合同，包含这几行的资产。")
+    draft.add_note(template % {"lines": spans_text})

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
-from itertools import chain
 from typing import TypeVar
 
 from django.utils.translation import gettext as _
@@ -74,22 +73,28 @@ def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices:
 
 def parse_asset_kind(text: str, name: str) -> str:
     """Parse an asset's kind; if the sheet gives only an accounting class, infer it from the asset's name."""
-    said = build_name_key(name)[-3:] if re.fullmatch(_BROAD, build_name_key(text)) else build_name_key(text)
-    last = _CLASS_ENDING.sub("", said[:40])
-    endings = (code for code, pattern in _ENDINGS.items() if re.search(f"(?:{pattern})$", last))
-    anywhere = (code for code, pattern in _KINDS.items() if re.search(pattern, said))
-    found = next((code.value for code in chain(endings, anywhere)), "")
-    return found or _match_text_to_choice_code(
-        text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices
-    )
+    kind_words = build_name_key(text)
+    if re.fullmatch(_BROAD, kind_words):
+        kind_words = build_name_key(name)[-3:]
+    stem = _CLASS_ENDING.sub("", kind_words[:40])
+
+    for kind, pattern in _ENDINGS.items():
+        if re.search(f"(?:{pattern})$", stem):
+            return kind.value
+    for kind, pattern in _KINDS.items():
+        if re.search(pattern, kind_words):
+            return kind.value
+
+    patterns = {kind.value: pattern for kind, pattern in _KINDS.items()}
+    return _match_text_to_choice_code(text, patterns, Kind.choices)
 
 
 @lru_cache(maxsize=64)
 def parse_asset_state(text: str) -> str:
     """Parse an asset's state of use: idle, let or self-used."""
-    return _match_text_to_choice_code(
-        text, {State.GONE.value: "(?!)", **{code.value: words for code, words in USES.items()}}, State.choices
-    )
+    patterns = {state.value: pattern for state, pattern in USES.items()}
+    patterns[State.GONE.value] = "(?!)"  # never matches, so only the choice's own label or code selects it
+    return _match_text_to_choice_code(text, patterns, State.choices)
 
 
 @lru_cache(maxsize=64)  # a column repeats a few words

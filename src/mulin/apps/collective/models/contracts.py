@@ -18,10 +18,12 @@ TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years", "rise
 
 def build_rent_terms(*columns: Any) -> rent.RentTerms:
     """Build `rent.RentTerms` from the values of a contract's `TERMS` columns."""
-    *plain, adjustments = columns
-    listed = json.loads(adjustments) if adjustments else ()
-    changes = tuple(rent.RentAdjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in listed)
-    return rent.RentTerms(*[*plain, changes])
+    *plain_terms, adjustments_json = columns
+    stored_adjustments = json.loads(adjustments_json) if adjustments_json else ()
+    adjustments = tuple(
+        rent.RentAdjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in stored_adjustments
+    )
+    return rent.RentTerms(*[*plain_terms, adjustments])
 
 
 class Contract(Decided):

@@ -105,7 +105,9 @@ class Payout(Decided):
     @property
     def paid(self) -> int:
         """Return the amount that members have received so far."""
-        return self.payable - self.unpaid if self.unpaid or self.state == self.State.PAID else 0
+        if self.unpaid or self.state == self.State.PAID:
+            return self.payable - self.unpaid
+        return 0
 
 
 class Portion(models.Model):

@@ -11,12 +11,16 @@ def apportion_by_stakes(fen: int, stakes: Sequence[int]) -> list[int]:
     >>> apportion_by_stakes(1000, [1, 1, 1]), apportion_by_stakes(100, [2, 5, 7])
     ([334, 333, 333], [14, 36, 50])
     """
-    whole = sum(stakes)
-    parts = [divmod(fen * stake, whole) for stake in stakes]
-    given = [part for part, _rest in parts]
-    for index in sorted(range(len(parts)), key=lambda index: -parts[index][1])[: fen - sum(given)]:
-        given[index] += 1
-    return given
+    total_stakes = sum(stakes)
+    divisions = [divmod(fen * stake, total_stakes) for stake in stakes]
+    portions = [portion for portion, _remainder in divisions]
+    remainders = [remainder for _portion, remainder in divisions]
+
+    spare_fen = fen - sum(portions)
+    by_largest_remainder = sorted(range(len(portions)), key=lambda index: -remainders[index])
+    for index in by_largest_remainder[:spare_fen]:
+        portions[index] += 1
+    return portions
 
 
 def count_fen_left_by_rounding(fen: int, stakes: Sequence[int]) -> int:

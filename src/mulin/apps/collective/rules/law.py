@@ -43,10 +43,8 @@ _UNLAWFUL_END_MESSAGE = _(
 
 def require_lawful_end_reason(reason: str, ground: str) -> None:
     """Refuse an unlawful reason for ending a membership, even one attributed to the charter."""
-    require(
-        reason in LAWFUL_END_REASONS and not (reason == "charter" and _UNLAWFUL_REASON_PATTERN.search(ground)),
-        _UNLAWFUL_END_MESSAGE,
-    )
+    is_unlawful_charter_rule = reason == "charter" and _UNLAWFUL_REASON_PATTERN.search(ground)
+    require(reason in LAWFUL_END_REASONS and not is_unlawful_charter_rule, _UNLAWFUL_END_MESSAGE)
     require(ground.strip(), _("请填写依据，如证明材料、组织名称或章程条款。"))
 
 

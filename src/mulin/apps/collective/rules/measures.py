@@ -32,7 +32,8 @@ _RISE_BY_SUM = re.compile(
 
 def parse_amount_in_fen(text: str, head: str = "") -> int:
     """Parse an amount, which may be zero; a bare number is in the column heading's unit, else in yuan."""
-    return parsing.parse_money(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths
+    unit = next((f"{scale}元" for scale in "亿万千" if scale in head), "元")
+    return parsing.parse_money(text, unit).hundredths
 
 
 def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
@@ -53,9 +54,14 @@ def parse_yearly_rent(text: str, head: str, unit: str | None = None) -> int:
         message = _("无法判断“%(text)s”是年租金还是月租金。请将列名改为“年租金”，或按“1500元/月”的格式填写。")
         raise parsing.build_invalid_input_refusal(message, text)
 
-    return (
-        parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
-    ) * periods.pop()
+    fen = parse_amount_in_fen(figure, head) if unit is None else parsing.parse_money(figure, unit).hundredths
+    return fen * periods.pop()
+
+
+def _normalize_increase_text(text: str) -> str:
+    """Return the text with Arabic numerals, keeping a space only between two digits."""
+    with_digits = parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text))
+    return re.sub(r"(?<!\d) | (?!\d)", "", with_digits)
 
 
 @lru_cache(maxsize=64)
@@ -65,7 +71,7 @@ def parse_percent_increase(text: str) -> tuple[int, int]:
     >>> parse_percent_increase("每三年递增5%"), parse_percent_increase("2.5％"), parse_percent_increase("不递增")
     ((500, 3), (250, 1), (0, 1))
     """
-    normalized = re.sub(r"(?<!\d) | (?!\d)", "", parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text)))
+    normalized = _normalize_increase_text(text)
     if normalized in _NO_RISE:
         return 0, 1
 
@@ -85,20 +91,23 @@ def parse_fixed_increase(text: str) -> tuple[int, int] | None:
     >>> parse_fixed_increase("每两年递增500元"), parse_fixed_increase("每年3%")
     ((50000, 2), None)
     """
-    found = _RISE_BY_SUM.fullmatch(
-        re.sub(r"(?<!\d) | (?!\d)", "", parsing.convert_chinese_numerals(parsing.normalize_for_parsing(text)))
-    )
-    if found is None or _ROUGHLY.search(text):
+    match = _RISE_BY_SUM.fullmatch(_normalize_increase_text(text))
+    if match is None or _ROUGHLY.search(text):
         return None
-    return parse_amount_in_fen((found["sum"] or found["ahead"]).replace("yuan", "元")), int(
-        found["years"] or found["every"] or 1
-    )
+
+    amount_text = (match["sum"] or match["ahead"]).replace("yuan", "元")
+    years = int(match["years"] or match["every"] or 1)
+    return parse_amount_in_fen(amount_text), years
 
 
 def parse_rent_increase(text: str) -> tuple[int, int, int]:
     """Parse a percentage or fixed increase into a contract's (rise, rise_years, rise_fen) fields."""
-    by_sum = parse_fixed_increase(text)
-    return (0, by_sum[1], by_sum[0]) if by_sum else (*parse_percent_increase(text), 0)
+    if fixed_increase := parse_fixed_increase(text):
+        fen, years = fixed_increase
+        return 0, years, fen
+
+    percent, years = parse_percent_increase(text)
+    return percent, years, 0
 
 
 def parse_shares(text: str) -> int:

@@ -76,9 +76,9 @@ def compute_term_end(starts_on: date, years: int) -> date:
     return add_months(starts_on, 12 * years) - DAY
 
 
-def divide_half_up(top: int, bottom: int) -> int:
+def divide_half_up(dividend: int, divisor: int) -> int:
     """Divide two integers, rounding a half up."""
-    return (2 * top + bottom) // (2 * bottom)
+    return (2 * dividend + divisor) // (2 * divisor)
 
 
 def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
@@ -91,28 +91,31 @@ def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
             rises_included = _count_months_since_lease_start(terms, adjustment.first) // 12 // terms.rise_years
 
     rises = max(0, year // terms.rise_years - rises_included)
-    for _step in range(rises if terms.rise else 0):
-        fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
+    if terms.rise:
+        for _rise in range(rises):
+            fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
 
     return fen + rises * terms.rise_fen
 
 
 def _count_months_since_lease_start(terms: RentTerms, day: date) -> int:
     months = (day.year - terms.starts_on.year) * 12 + day.month - terms.starts_on.month
-    return max(0, months - (add_months(terms.starts_on, months) > day))
+    if add_months(terms.starts_on, months) > day:
+        months -= 1
+    return max(0, months)
 
 
 def compute_yearly_rent(terms: RentTerms, day: date) -> int:
     """Return the yearly rent on a day, including the increases up to then."""
-    return _compute_rent_for_year(
-        terms, _count_months_since_lease_start(terms, min(day, terms.ends_on)) // 12, max(day, terms.starts_on)
-    )
+    lease_year = _count_months_since_lease_start(terms, min(day, terms.ends_on)) // 12
+    return _compute_rent_for_year(terms, lease_year, max(day, terms.starts_on))
 
 
 def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterator[Instalment]:
     parts_per_year = 12 // months
     for order in count(_count_months_since_lease_start(terms, since) // months):
-        day, next_day = (add_months(terms.starts_on, n * months) for n in (order, order + 1))
+        day = add_months(terms.starts_on, order * months)
+        next_day = add_months(terms.starts_on, (order + 1) * months)
         if day > terms.ends_on or (order and day == terms.ends_on):  # 1 May to 1 May means whole years
             return
 
@@ -122,7 +125,8 @@ def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterato
 
         # A difference of cumulative amounts, so that a year's instalments add up to its rent exactly.
         full_fen = yearly_rent * (part + 1) // parts_per_year - yearly_rent * part // parts_per_year
-        yield Instalment(day, until, divide_half_up(full_fen * ((until - day).days + 1), (next_day - day).days))
+        days_covered = (until - day).days + 1
+        yield Instalment(day, until, divide_half_up(full_fen * days_covered, (next_day - day).days))
 
 
 def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
@@ -141,11 +145,11 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
     return (instalment for instalment in instalments if instalment.day >= first_day and instalment.fen)
 
 
-def apply_rent_waivers(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
+def apply_rent_waivers(instalments: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
     """Yield rent instalments less waivers; each waiver starts at its first date and any rest carries over."""
     pending_waivers = [waiver for waiver in terms.adjustments if waiver.kind == REMISSION]
     waivable_fen = 0
-    for instalment in listed:
+    for instalment in instalments:
         waivable_fen += sum(waiver.fen for waiver in pending_waivers if waiver.first <= instalment.day)
         pending_waivers = [waiver for waiver in pending_waivers if waiver.first > instalment.day]
         waived_fen = min(waivable_fen, instalment.fen)
@@ -153,10 +157,10 @@ def apply_rent_waivers(listed: Iterable[Instalment], terms: RentTerms) -> Iterat
         yield Instalment(instalment.day, instalment.until, instalment.fen - waived_fen) if waived_fen else instalment
 
 
-def allocate_to_instalments(listed: Iterable[Instalment], fen: int) -> list[Instalment]:
+def allocate_to_instalments(instalments: Iterable[Instalment], fen: int) -> list[Instalment]:
     """Split an amount over instalments in the given order, each up to its own amount."""
     parts = []
-    for instalment in listed:
+    for instalment in instalments:
         if fen <= 0:
             break
         parts.append(Instalment(instalment.day, instalment.until, min(fen, instalment.fen)))
@@ -164,9 +168,9 @@ def allocate_to_instalments(listed: Iterable[Instalment], fen: int) -> list[Inst
     return parts
 
 
-def list_overpayments(listed: Iterable[Instalment], paid: Mapping[date, int]) -> list[Instalment]:
+def list_overpayments(instalments: Iterable[Instalment], paid: Mapping[date, int]) -> list[Instalment]:
     """Return the amount paid beyond the rent due, for each overpaid due date."""
-    due_by_day = {instalment.day: instalment.fen for instalment in listed}
+    due_by_day = {instalment.day: instalment.fen for instalment in instalments}
     return [
         Instalment(day, day, excess)
         for day, fen in sorted(paid.items())
@@ -174,22 +178,22 @@ def list_overpayments(listed: Iterable[Instalment], paid: Mapping[date, int]) ->
     ]
 
 
-def compute_rent_balance(listed: Iterable[Instalment], paid: Mapping[date, int], day: date) -> RentBalance:
+def compute_rent_balance(instalments: Iterable[Instalment], paid: Mapping[date, int], day: date) -> RentBalance:
     """Return the rent due, paid and owed on a day, given the payments for each due date."""
     due = settled = owed = 0
-    for instalment in takewhile(lambda instalment: instalment.day <= day, listed):
+    for instalment in takewhile(lambda instalment: instalment.day <= day, instalments):
         received = paid.get(instalment.day, 0)
-        due = due + instalment.fen
-        settled = settled + min(received, instalment.fen)
-        owed = owed + max(0, instalment.fen - received)
+        due += instalment.fen
+        settled += min(received, instalment.fen)
+        owed += max(0, instalment.fen - received)
     return RentBalance(due, settled, owed, sum(paid.values()) - settled)
 
 
-def list_unpaid_instalments(listed: Iterable[Instalment], paid: Mapping[date, int]) -> Iterator[Instalment]:
+def list_unpaid_instalments(instalments: Iterable[Instalment], paid: Mapping[date, int]) -> Iterator[Instalment]:
     """Return the unpaid remainder of each instalment that is not paid in full."""
     return (
         Instalment(instalment.day, instalment.until, unpaid_fen)
-        for instalment in listed
+        for instalment in instalments
         if (unpaid_fen := instalment.fen - paid.get(instalment.day, 0)) > 0
     )
 
@@ -204,14 +208,14 @@ def compute_unit_price(terms: RentTerms, area: int, day: date) -> int:
     return divide_half_up(compute_yearly_rent(terms, day) * 100, area)
 
 
-def compute_median_price(others: Sequence[int]) -> int:
+def compute_median_price(prices: Sequence[int]) -> int:
     """Return the median of some prices, or 0 if there are none."""
-    return divide_half_up(median_low(others) + median_high(others), 2) if others else 0
+    return divide_half_up(median_low(prices) + median_high(prices), 2) if prices else 0
 
 
-def is_underpriced(own: int, usual_price: int) -> bool:
+def is_underpriced(price: int, usual_price: int) -> bool:
     """Return whether a price is at most two thirds of the usual price."""
-    return bool(usual_price) and 3 * own <= 2 * usual_price
+    return bool(usual_price) and 3 * price <= 2 * usual_price
 
 
 def is_long_lease(terms: RentTerms) -> bool:

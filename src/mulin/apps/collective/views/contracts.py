@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from itertools import islice
 from typing import Any
 
 from django.http import Http404, HttpResponse
@@ -38,29 +37,24 @@ def _build_instalment_rows(contract: Contract, paid: dict[date, int], today: dat
     instalments = list(queries.list_contract_instalments(contract))
     arrears_cutoff = today if keeps else rent.get_public_arrears_cutoff(today)
     past_instalments = [instalment for instalment in instalments if instalment.day <= today]
+    upcoming_instalments = instalments[len(past_instalments) : len(past_instalments) + AHEAD]
+
     rows = []
-    for instalment in (*past_instalments, *islice(instalments, len(past_instalments), len(past_instalments) + AHEAD)):
-        unpaid_fen = instalment.fen - paid.get(instalment.day, 0)
+    for instalment in (*past_instalments, *upcoming_instalments):
+        paid_fen = paid.get(instalment.day, 0)
+        unpaid_fen = instalment.fen - paid_fen
         if unpaid_fen > 0 and instalment.day <= arrears_cutoff:
             status = _("欠租 %(owed)s") % {"owed": board_text.format_yuan(unpaid_fen)}
         elif instalment.day <= today and instalment not in past_instalments[-PAST:]:
             continue
+        elif unpaid_fen > 0:
+            status = _("待收")
         else:
-            status = _("待收") if unpaid_fen > 0 else _("已交清") if instalment.fen else _("已减免")
+            status = _("已交清") if instalment.fen else _("已减免")
 
-        due_label = (
-            _("历史欠租")
-            if instalment.day == queries.get_arrears_due_date(contract)
-            else board_text.format_full_date(instalment.day)
-        )
-        rows.append(
-            [
-                due_label,
-                board_text.format_yuan(instalment.fen),
-                board_text.format_yuan(instalment.fen - unpaid_fen),
-                status,
-            ]
-        )
+        is_old_arrears = instalment.day == queries.get_arrears_due_date(contract)
+        due_label = _("历史欠租") if is_old_arrears else board_text.format_full_date(instalment.day)
+        rows.append([due_label, board_text.format_yuan(instalment.fen), board_text.format_yuan(paid_fen), status])
 
     return rows
 
@@ -77,9 +71,8 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     lines = list(money.list_money_lines(contract.thread))
     paid: dict[date, int] = {}
     for line in lines:
-        paid[date.fromisoformat(line.about)] = paid.get(date.fromisoformat(line.about), 0) + (
-            line.fen if line.incoming else -line.fen
-        )
+        due_date = date.fromisoformat(line.about)
+        paid[due_date] = paid.get(due_date, 0) + (line.fen if line.incoming else -line.fen)
 
     comparison_prices = board.load_comparison_prices([contract], today)
     nearby_prices = {
@@ -92,18 +85,15 @@ def show_contract(request: Request, number: str) -> HttpResponse:
 
     pending_amendment = queries.find_pending_amendment(contract)
     lease = board.serialize_lease(contract, paid, comparison_prices, today)
-    undecided_draft = (
-        contract if contract.state == Contract.State.DRAFT and not contract.in_force_on else pending_amendment
-    )
+    awaits_decision = contract.state == Contract.State.DRAFT and not contract.in_force_on
+    undecided_draft = contract if awaits_decision else pending_amendment
+    cheapest_first = sorted(nearby_contracts, key=lambda neighbour: nearby_prices[neighbour.pk])
     context: dict[str, Any] = {
         "contract": contract,
         "books": contract.books,
         "said": board_text.build_lease_description(lease),
         "area": amounts.format_area(contract.area),
-        "beside": [
-            (neighbour, nearby_prices[neighbour.pk])
-            for neighbour in sorted(nearby_contracts, key=lambda neighbour: nearby_prices[neighbour.pk])
-        ],
+        "beside": [(neighbour, nearby_prices[neighbour.pk]) for neighbour in cheapest_first],
         **build_meeting_decision_context(contract.thread, undecided_draft),
         "earlier": board_text.describe_untracked_rent(lease) if contract.earns else "",
         "heads": [_("应交日期"), _("应交"), _("已交"), _("情况")],
@@ -116,9 +106,8 @@ def show_contract(request: Request, number: str) -> HttpResponse:
             raise Http404
         return render(request, "collective/contract.html", context)
 
-    actions = components.build_propose_to_meeting_action(
-        request, pending_amendment or contract
-    ) | build_contract_actions(request, contract, paid, lines)
+    actions = components.build_propose_to_meeting_action(request, pending_amendment or contract)
+    actions = actions | build_contract_actions(request, contract, paid, lines)
     actions |= build_contract_change_actions(request, contract, pending_amendment, context["ahead"])
     if undecided_draft and not actions["sign"].offered:
         hint, next_step = get_next_approval_step(undecided_draft, context["items"], by)

@@ -33,24 +33,26 @@ def show_payout(request: Request, number: str) -> HttpResponse:
     by = request.viewer
     if "save" in request.GET:
         portions, discloses = load_portions_for_export(request, payout)
-        if file := build_spreadsheet_response(
-            request, payout.title, partial(paper.list_bank_transfer_rows, payout, portions), discloses=discloses
-        ):
-            return file
+        list_rows = partial(paper.list_bank_transfer_rows, payout, portions)
+        if response := build_spreadsheet_response(request, payout.title, list_rows, discloses=discloses):
+            return response
         raise Http404
 
-    hers = payout.portions.filter(stake__person__uuid=by.person).select_related("stake") if by.person else None
+    own_calculations = []
+    if by.person:
+        own_portions = payout.portions.filter(stake__person__uuid=by.person).select_related("stake")
+        own_calculations = [
+            board_text.describe_member_payout_calculation(portion, payout)
+            for portion in gate.filter_visible(own_portions, by, "read")
+        ]
+
     is_draft = payout.state == Payout.State.DRAFT
     context: dict[str, Any] = {
         "payout": payout,
         "books": payout.books,
         "plan": board_text.describe_payout_plan(payout),
         "proved": board_text.describe_payout_arithmetic(payout) if payout.members else [],
-        "hers": [
-            board_text.describe_member_payout_calculation(one, payout) for one in gate.filter_visible(hers, by, "read")
-        ]
-        if hers is not None
-        else [],
+        "hers": own_calculations,
         "own_shares": households.describe_collective_shares(payout.books, timezone.localdate()) if is_draft else "",
         "left_out_summary": households.describe_payout_exclusions(payout.books, timezone.localdate())
         if is_draft
@@ -66,11 +68,10 @@ def show_payout(request: Request, number: str) -> HttpResponse:
     payments = households.list_household_payments(payout)
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
     if payout.state == Payout.State.DECIDED:
-        hint = (
-            _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": len(outstanding_payments)}
-            if payout.unpaid
-            else _("决议已生效，发放后请登记。")
-        )
+        if payout.unpaid:
+            hint = _("尚有 %(n)s 户未发放，补发后请登记。") % {"n": len(outstanding_payments)}
+        else:
+            hint = _("决议已生效，发放后请登记。")
 
     context |= {
         "turn": hint,

@@ -88,9 +88,8 @@ def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
     """Show a group's assets, leases and accounts for this year or an earlier one."""
     by = request.viewer
     today = timezone.localdate()
-    books = gate.get_visible_or_404(
-        annotate_latest_register_hash(_annotate_viewer_shares(by, today)), by, "read", thread__number=number
-    )
+    annotated_books = annotate_latest_register_hash(_annotate_viewer_shares(by, today))
+    books = gate.get_visible_or_404(annotated_books, by, "read", thread__number=number)
     years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
     year = next((candidate for candidate in years if str(candidate) == request.GET.get("year")), today.year)
 
@@ -193,9 +192,9 @@ def download_statement_pdf(request: Request, number: str) -> HttpResponse:
         people = (stake.person.uuid for stake in paper.list_frozen_member_list_stakes(statement) if stake.person)
         discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
 
-    notice = (
-        paper.build_member_list_notice if statement.kind == Statement.Kind.MEMBERS else paper.build_account_notice
-    )(statement, timezone.localdate(), link)
+    is_member_list = statement.kind == Statement.Kind.MEMBERS
+    build_notice = paper.build_member_list_notice if is_member_list else paper.build_account_notice
+    notice = build_notice(statement, timezone.localdate(), link)
     return render_pdf_response(
         "record", notice, file=number, place_path=statement.books.place_path, discloses=discloses
     )

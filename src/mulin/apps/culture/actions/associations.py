@@ -25,7 +25,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
-from mulin.core.groups.models import Group, GroupKind, Membership
+from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.groups.queries import list_office_holders, may_manage_group
 from mulin.core.notifications import private_notices
 from mulin.core.people.consent import may_be_under_14
@@ -72,9 +72,8 @@ def _require_not_closed(association: Association) -> None:
 
 
 def _apply_association_transition(writer: RegisterWriter, association: Association, verb: str, **facts: Any) -> None:
-    association.state = associations.compute_association_state(
-        [*(line.verb for line in writer.list_thread_entries(association.thread)), verb]
-    )
+    earlier_verbs = [entry.verb for entry in writer.list_thread_entries(association.thread)]
+    association.state = associations.compute_association_state([*earlier_verbs, verb])
     writer.add_entry(association.thread, verb, facts)
     association.save()
     writer.update_thread(association.thread, state=association.state)
@@ -92,6 +91,10 @@ def _find_unfiled_group_by_name(name: str, path: str) -> Group | None:
                 _("已有同名社团“%(name)s”，编号 %(number)s。") % {"name": association, "number": association.number}
             )
     return namesake
+
+
+def _clean_profile_fields(about: AssociationProfile) -> dict[str, Any]:
+    return {name: collapse_whitespace(getattr(about, name)) for name in PROFILE_FIELDS}
 
 
 def found_association(
@@ -112,7 +115,8 @@ def found_association(
         if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
             return queries.get_association_queryset().get(thread__number=earlier_number)
 
-        Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
+        # Lock the place, or two concurrent requests for the same name would both find it free.
+        Place.objects.select_for_update(no_key=True).get(pk=place.pk)
         group = _find_unfiled_group_by_name(about.name, place.path)
         thread = writer.open_thread(
             kind=THREAD,
@@ -140,9 +144,7 @@ def found_association(
             group.phone = collapse_whitespace(about.phone)
             group.save(update_fields=["phone"])
 
-        association = Association.objects.create(
-            thread=thread, group=group, **{n: collapse_whitespace(getattr(about, n)) for n in PROFILE_FIELDS}
-        )
+        association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
         writer.add_entry(thread, "association_begun", {"kind": association.kind, "field": association.field})
         _appoint_leader(association, leader, now, new=is_new_group)
         _create_memberships(association, [leader, *members], now, new=is_new_group)
@@ -151,9 +153,9 @@ def found_association(
     return association
 
 
-def compute_association_version(row: Association) -> str:
+def compute_association_version(association: Association) -> str:
     """Return a fingerprint of an association's editable fields, to detect concurrent edits."""
-    return compute_row_fingerprint(row, *PROFILE_FIELDS) + groups.compute_group_version(row.group)
+    return compute_row_fingerprint(association, *PROFILE_FIELDS) + groups.compute_group_version(association.group)
 
 
 def update_association(
@@ -183,17 +185,16 @@ def update_association(
         groups.update_group(
             group=group, name=name, name_en=group.name_en, phone=about.phone, hours=group.hours, by=SYSTEM, now=now
         )
-        Association.objects.filter(pk=association.pk).update(
-            **{n: collapse_whitespace(getattr(about, n)) for n in PROFILE_FIELDS}
-        )
+        Association.objects.filter(pk=association.pk).update(**_clean_profile_fields(about))
 
 
 def _appoint_leader(association: Association, person: Person, now: datetime, *, new: bool = False) -> None:
     today = to_local_date(now)
     require(not may_be_under_14(person.birth_year, today, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
-    leader_offices = (
-        [] if new else list(list_office_holders(association.group, today).filter(title=LEADER).exclude(ends_on=today))
-    )
+
+    leader_offices: list[Office] = []
+    if not new:
+        leader_offices = list(list_office_holders(association.group, today).filter(title=LEADER).exclude(ends_on=today))
     if [office.person_id for office in leader_offices] == [person.pk]:
         return
 
@@ -408,10 +409,8 @@ def post_annual_account(*, number: str, year: int, by: Viewer, now: datetime) ->
     """
     with write_to_register(by=by, now=now) as writer:
         association = lock_association(number, by)
-        require(
-            to_local_date(association.thread.opened_at).year <= year <= to_local_date(now).year,
-            _("该年度没有此社团的记录。"),
-        )
+        founding_year = to_local_date(association.thread.opened_at).year
+        require(founding_year <= year <= to_local_date(now).year, _("该年度没有此社团的记录。"))
         _store_annual_account(writer, association, year)
 
 

@@ -99,10 +99,12 @@ def _build_attendance_records(
 
 
 def _update_excused_absences(expected: Sequence[SignUp], order: int, excused: Collection[int]) -> None:
-    for row in expected:
-        if (str(order) in row.excused.split()) != (row.pk in excused):
-            row.excused = " ".join(sorted(set(row.excused.split()) ^ {str(order)}))
-            row.save(update_fields=["excused"])
+    for sign_up in expected:
+        excused_orders = set(sign_up.excused.split())
+        was_excused = str(order) in excused_orders
+        if was_excused != (sign_up.pk in excused):
+            sign_up.excused = " ".join(sorted(excused_orders ^ {str(order)}))  # adds or removes this occasion
+            sign_up.save(update_fields=["excused"])
 
 
 def record_attendance(
@@ -145,9 +147,10 @@ def record_attendance(
         new_presences = _build_attendance_records(occasion, attendees, expected_sign_ups)
 
         old_presences = list(occasion.presences.select_related("sign_up")) if occasion.came else []
+        # The presence of an erased person identifies nobody; it is left alone and still counts.
         identified_presences = {
             _get_attendee_key(presence): presence for presence in old_presences if presence.person_id or presence.name
-        }  # the erased stay counted
+        }
         removed_presences = [
             presence for attendee_key, presence in identified_presences.items() if attendee_key not in new_presences
         ]
@@ -163,16 +166,12 @@ def record_attendance(
             presence for attendee_key, presence in new_presences.items() if attendee_key not in identified_presences
         )
         for attendee_key, presence in identified_presences.items():
-            if (
-                attendee_key in new_presences and new_presences[attendee_key].helped and not presence.helped
-            ):  # took the shift after a first roll
-                Presence.objects.filter(pk=presence.pk).update(helped=True, sign_up=new_presences[attendee_key].sign_up)
+            new_presence = new_presences.get(attendee_key)
+            if new_presence and new_presence.helped and not presence.helped:  # took the shift after the first roll call
+                Presence.objects.filter(pk=presence.pk).update(helped=True, sign_up=new_presence.sign_up)
 
-        _update_excused_absences(
-            expected_sign_ups,
-            order,
-            {presence.pk for presence in excused if _get_attendee_key(presence) not in new_presences},
-        )
+        excused_ids = {sign_up.pk for sign_up in excused if _get_attendee_key(sign_up) not in new_presences}
+        _update_excused_absences(expected_sign_ups, order, excused_ids)
         occasion.came = len(old_presences) - len(identified_presences) + len(new_presences) + guests
         occasion.guests = guests
         occasion.rolled_at = now
@@ -194,17 +193,12 @@ def record_attendance(
             and str(leader.uuid) != occasion.recorder
             and build_name_key(leader.name) != build_name_key(by.name)
         ):
-            waiting = (
-                list(attendance.list_occasion_unconfirmed_shifts(occasion))
-                if old_presences
-                else [presence for presence in new_presences.values() if presence.helped]
-            )
-            _send_shifts_to_timebank(
-                locked,
-                occasion,
-                [presence for presence in waiting if presence.person not in (None, leader)],
-                str(leader.uuid),
-            )
+            if old_presences:
+                unconfirmed_shifts = list(attendance.list_occasion_unconfirmed_shifts(occasion))
+            else:
+                unconfirmed_shifts = [presence for presence in new_presences.values() if presence.helped]
+            vouched_shifts = [shift for shift in unconfirmed_shifts if shift.person not in (None, leader)]
+            _send_shifts_to_timebank(locked, occasion, vouched_shifts, str(leader.uuid))
 
     return occasion
 
@@ -240,33 +234,38 @@ def issue_course_certificates(
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         activity = locked.activity
-        if not (
-            locked.actor_is_organiser
-            or (person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)))
-        ):
-            raise Http404
+        if not locked.actor_is_organiser:
+            acts_for_person = person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path))
+            if not acts_for_person:
+                raise Http404
 
         require(activity.traits.learning, _("只有课程和讲座可以开具学习证明。"))
         unfinished_occasions = activity.occasions.filter(cancelled=False, rolled_at=None)
         require(not unfinished_occasions.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
         occasions_by_person = attendance.list_attended_occasions(activity, person)
         require(occasions_by_person, _("点名册中没有到课记录，无法开具证明。"))
-        known = {(row.person_id, row.times, row.minutes): row for row in Proof.objects.filter(thread=activity.thread)}
-        proofs = [
-            known.get((who, len(rows), sum(row.minutes for row in rows)))
-            or Proof(
-                number=certificates.generate_certificate_number(),
-                person_id=who,
-                thread=activity.thread,
-                place_path=activity.place_path,
-                first_on=to_local_date(rows[0].starts_at),
-                last_on=to_local_date(rows[-1].starts_at),
-                times=len(rows),
-                minutes=sum(row.minutes for row in rows),
-                issued_at=now,
-            )
-            for who, rows in occasions_by_person.items()
-        ]
-        Proof.objects.bulk_create([row for row in proofs if row.pk is None])
+
+        issued_proofs = {
+            (proof.person_id, proof.times, proof.minutes): proof
+            for proof in Proof.objects.filter(thread=activity.thread)
+        }
+        proofs = []
+        for person_id, occasions in occasions_by_person.items():
+            minutes = sum(occasion.minutes for occasion in occasions)
+            proof = issued_proofs.get((person_id, len(occasions), minutes))
+            if proof is None:
+                proof = Proof(
+                    number=certificates.generate_certificate_number(),
+                    person_id=person_id,
+                    thread=activity.thread,
+                    place_path=activity.place_path,
+                    first_on=to_local_date(occasions[0].starts_at),
+                    last_on=to_local_date(occasions[-1].starts_at),
+                    times=len(occasions),
+                    minutes=minutes,
+                    issued_at=now,
+                )
+            proofs.append(proof)
+        Proof.objects.bulk_create([proof for proof in proofs if proof.pk is None])
 
     return proofs

@@ -52,45 +52,43 @@ def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | Non
     candidates = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
     sign_up = candidates.select_related("occasion__room").first()
     macs = tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(number, receipt))
-    return sign_up if sign_up and any(constant_time_compare(sign_up.secret_mac, mac) for mac in macs) else None
+    if sign_up and any(constant_time_compare(sign_up.secret_mac, mac) for mac in macs):
+        return sign_up
+    return None
 
 
-def choose_sign_up_state(held: ActivityTransaction, shift: Occasion | None) -> str:
+def choose_sign_up_state(locked: ActivityTransaction, shift: Occasion | None) -> str:
     """Return the state that one more sign-up for the activity or shift would get now."""
-    activity = held.activity
+    activity = locked.activity
     if shift or activity.places is None:
-        seat_count = cardless_review.count_public_seats(activity, shift, held.writer.now)
+        seat_count = cardless_review.count_public_seats(activity, shift, locked.writer.now)
         taken_count = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
         return State.FULL if seat_count is not None and taken_count >= seat_count else State.IN
 
     if activity.stage == Stage.OPEN:
         return State.ENTERED
 
-    return (
-        State.IN if activity.stage != Stage.CLOSED and sign_up_lists.count_free_seats(activity) > 0 else State.WAITING
-    )
+    if activity.stage != Stage.CLOSED and sign_up_lists.count_free_seats(activity) > 0:
+        return State.IN
+    return State.WAITING
 
 
-def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
+def resolve_pending_sign_up(locked: ActivityTransaction, sign_up: SignUp, state: str) -> None:
     """Set a pending sign-up's state, and notify the person if that grants or refuses a place."""
-    row.state = state
-    row.save(update_fields=["state"])
+    sign_up.state = state
+    sign_up.save(update_fields=["state"])
+
     if state == State.FULL:
-        held.notify_people([(row.person, format_sign_up_reference(row), "很抱歉，核对时名额已满，您未能报名成功。")])
-    elif row.occasion:
-        held.notify_people(
-            [
-                (
-                    row.person,
-                    format_sign_up_reference(row),
-                    f"报名成功，请{format_spoken_time(row.occasion.starts_at)}到场服务。",
-                )
-            ]
-        )
-    elif state == State.IN and held.activity.stage == Stage.DRAWN:
-        held.notify_people([(row.person, format_sign_up_reference(row), f"尚有空位，报名号{row.code}已获得名额。")])
+        text = "很抱歉，核对时名额已满，您未能报名成功。"
+        locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
+    elif sign_up.occasion:
+        text = f"报名成功，请{format_spoken_time(sign_up.occasion.starts_at)}到场服务。"
+        locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
+    elif state == State.IN and locked.activity.stage == Stage.DRAWN:
+        text = f"尚有空位，报名号{sign_up.code}已获得名额。"
+        locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
     elif state == State.IN:
-        notify_admitted_people(held, [row])
+        notify_admitted_people(locked, [sign_up])
 
 
 def _is_below_unverified_sign_up_limit(locked: ActivityTransaction, shift: Occasion | None) -> bool:
@@ -99,18 +97,18 @@ def _is_below_unverified_sign_up_limit(locked: ActivityTransaction, shift: Occas
     return limit is None or unverified_sign_ups.count() < limit
 
 
-def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) -> None:
+def admit_pending_sign_ups(locked: ActivityTransaction, shift: Occasion | None) -> None:
     """Activate a list's earliest pending sign-ups, up to the limit on those with an unverified identity."""
-    pending_sign_ups = cardless_review.list_unverified_sign_ups(held.writer.now).filter(
-        activity=held.activity, occasion=shift, state=State.PENDING
+    pending_sign_ups = cardless_review.list_unverified_sign_ups(locked.writer.now).filter(
+        activity=locked.activity, occasion=shift, state=State.PENDING
     )
     for sign_up in pending_sign_ups.select_related("person", "occasion"):
-        if (
-            not _is_below_unverified_sign_up_limit(held, shift)
-            or (state := choose_sign_up_state(held, shift)) == State.FULL
-        ):
+        if not _is_below_unverified_sign_up_limit(locked, shift):
             return
-        resolve_pending_sign_up(held, sign_up, state)
+        state = choose_sign_up_state(locked, shift)
+        if state == State.FULL:
+            return
+        resolve_pending_sign_up(locked, sign_up, state)
 
 
 def _require_sign_up_open(locked: ActivityTransaction, shift: Occasion | None) -> None:
@@ -164,9 +162,9 @@ def sign_up_without_card(
             "wording": formatting.describe_sign_up_consent(),
         }
         Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **consent_fields)
-        receipt = SignUpReceipt(
-            sign_ups.pick_sign_up_code(set(activity.sign_ups.values_list("code", flat=True))), secret
-        )
+
+        used_codes = set(activity.sign_ups.values_list("code", flat=True))
+        receipt = SignUpReceipt(sign_ups.pick_sign_up_code(used_codes), secret)
         SignUp.objects.create(
             activity=activity,
             occasion=shift,
@@ -205,5 +203,7 @@ def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer
         sign_up = _get_sign_up_or_404(number, receipt)
         SignUp.objects.filter(pk=sign_up.pk, state=State.PENDING).update(state=State.GONE)
         sign_ups.cancel_sign_up(number=number, code=sign_up.code, by=SYSTEM, now=now)
-    with activity_transaction(number, by=SYSTEM, now=now) as locked:  # anew, because leaving may have moved the list on
+
+    # A second transaction reloads the activity, because the cancellation may have moved the waiting list.
+    with activity_transaction(number, by=SYSTEM, now=now) as locked:
         admit_pending_sign_ups(locked, sign_up.occasion)

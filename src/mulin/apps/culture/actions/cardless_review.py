@@ -49,14 +49,10 @@ def _find_matching_verified_guest(guest: Person) -> Person:
     """
     namesakes = guests.list_guests().filter(name_key=guest.name_key, place_path=guest.place_path)
     verified_namesakes = namesakes.exclude(pk__in=cardless_review.list_unverified_guest_ids()).order_by("pk")
-    return next(
-        (
-            one
-            for one in verified_namesakes
-            if phone.extract_phone_digits(one.phone) == phone.extract_phone_digits(guest.phone)
-        ),
-        guest,
-    )
+    for namesake in verified_namesakes:
+        if phone.extract_phone_digits(namesake.phone) == phone.extract_phone_digits(guest.phone):
+            return namesake
+    return guest
 
 
 def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person: Person) -> None:
@@ -64,13 +60,14 @@ def _drop_duplicate_sign_up(locked: ActivityTransaction, sign_up: SignUp, person
 
     A sign-up made with a card or by a worker is never lost to one that anybody could have typed.
     """
-    hers = locked.activity.sign_ups.filter(person=person, occasion=sign_up.occasion, state__in=ACTIVE)
-    if twin := hers.exclude(pk=sign_up.pk).first():
-        as_good = not twin.secret_mac and (twin.state in (State.IN, State.OFFERED) or twin.state == sign_up.state)
-        _close_sign_up(
-            locked, sign_up if sign_up.state == State.PENDING or twin.pk < sign_up.pk or as_good else twin, State.DOUBLE
-        )
-    elif (shift := sign_up.occasion) and person != sign_up.person and shift.ends_at > locked.writer.now:
+    active_sign_ups = locked.activity.sign_ups.filter(person=person, occasion=sign_up.occasion, state__in=ACTIVE)
+    twin = active_sign_ups.exclude(pk=sign_up.pk).first()
+    shift = sign_up.occasion
+    if twin:
+        twin_is_as_good = not twin.secret_mac and twin.state in (State.IN, State.OFFERED, sign_up.state)
+        keep_twin = sign_up.state == State.PENDING or twin.pk < sign_up.pk or twin_is_as_good
+        _close_sign_up(locked, sign_up if keep_twin else twin, State.DOUBLE)
+    elif shift and person != sign_up.person and shift.ends_at > locked.writer.now:
         availability.require_helpers_available([availability.BusyPeriod(person.pk, shift.starts_at, shift.ends_at)])
 
 
@@ -84,14 +81,16 @@ def _confirm_sign_up(locked: ActivityTransaction, sign_up: SignUp, guest: Person
     _drop_duplicate_sign_up(locked, sign_up, person)
     sign_up.person = person
     sign_up.unchecked = False
-    sign_up.door = sign_up.door if person.guest else ""
+    if not person.guest:
+        sign_up.door = ""
     sign_up.save(update_fields=["unchecked", "door"])
     if person != guest:
         merge_people(keep=person, other=guest, by=by, now=now)
         locked.activity.refresh_from_db()
 
-    for namesake in guests.list_resident_namesakes(person) if person.guest else ():
-        record_not_duplicates(one=person, other=namesake, by=by, now=now)
+    if person.guest:
+        for namesake in guests.list_resident_namesakes(person):
+            record_not_duplicates(one=person, other=namesake, by=by, now=now)
 
     if sign_up.state == State.PENDING:
         cardless.resolve_pending_sign_up(locked, sign_up, cardless.choose_sign_up_state(locked, sign_up.occasion))

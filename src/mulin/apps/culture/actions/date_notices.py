@@ -34,9 +34,12 @@ STYLE = DateWordingStyle(
 )
 
 
-def get_occasion_time_and_location(row: Occasion) -> Slot | None:
+def get_occasion_time_and_location(occasion: Occasion) -> Slot | None:
     """Return the time and location of an activity's date (occasion), or None if it is cancelled."""
-    return None if row.cancelled else Slot(row.starts_at, row.ends_at, f"{row.room.name if row.room else ''}{row.spot}")
+    if occasion.cancelled:
+        return None
+    room_name = occasion.room.name if occasion.room else ""
+    return Slot(occasion.starts_at, occasion.ends_at, f"{room_name}{occasion.spot}")
 
 
 def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list[Person], dict[int, list[Person]]]:
@@ -48,17 +51,19 @@ def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list
     today = to_local_date(now)
     recently_left = Q(person__left_on__gte=today - MAY_COME_BACK)
     sign_ups = activity.sign_ups.filter(Q(state__in=ACTIVE) | recently_left, person__isnull=False)
+
     leader_ids = [activity.leader_id, activity.parent.leader_id if activity.parent else None]
-    is_recipient = Q(pk__in=sign_ups.filter(occasion=None).values("person")) | Q(
-        pk__in=[key for key in leader_ids if key]
-    )
-    vacant = [format_leader_vacancy_key(one) for one in (activity, activity.parent) if one]
-    is_recipient |= Q(pk__in=Vacancy.objects.filter(subject__in=vacant).values("departure__person"))
+    is_recipient = Q(pk__in=sign_ups.filter(occasion=None).values("person"))
+    is_recipient |= Q(pk__in=[leader_id for leader_id in leader_ids if leader_id])
+    vacancy_keys = [format_leader_vacancy_key(activity)]
+    if activity.parent:
+        vacancy_keys.append(format_leader_vacancy_key(activity.parent))
+    is_recipient |= Q(pk__in=Vacancy.objects.filter(subject__in=vacancy_keys).values("departure__person"))
+
     if activity.group_id:
         offices = Office.objects.filter(group=activity.group_id)
-        is_recipient |= Q(pk__in=filter_offices_held_on(offices, today).values("person")) | Q(
-            pk__in=offices.filter(recently_left).values("person")
-        )
+        is_recipient |= Q(pk__in=filter_offices_held_on(offices, today).values("person"))
+        is_recipient |= Q(pk__in=offices.filter(recently_left).values("person"))
         if activity.traits.regular:
             memberships = Membership.objects.filter(
                 Q(ends_on=None) | Q(ends_on__gte=today) | recently_left, group=activity.group_id
@@ -86,25 +91,22 @@ def _list_closed_rooms(activity: Activity) -> tuple[str, ...]:
     return tuple(Facility.objects.filter(uuid__in=room_uuids).values_list("name", flat=True)) if room_uuids else ()
 
 
-def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
+def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occasion, Slot | None]]) -> None:
     """Notify everybody concerned about changed activity dates, each given with its previous time and place."""
-    activity = held.activity
+    activity = locked.activity
     link = reverse("culture:activity", args=[activity.number])
     subject = AppointmentSubject(
-        activity.number, STYLE, activity.title, link, nothing_left=not held.list_upcoming_occasions().exists()
+        activity.number, STYLE, activity.title, link, nothing_left=not locked.list_upcoming_occasions().exists()
     )
-    everybody, helpers = list_date_notice_recipients(activity, held.writer.now)
+    everybody, helpers = list_date_notice_recipients(activity, locked.writer.now)
     closed_rooms = _list_closed_rooms(activity)
-    changes = {
-        row.pk: DateChange(
-            str(row.order),
-            was,
-            get_occasion_time_and_location(row),
-            row.why,
-            bool(was and was.place.startswith(closed_rooms)),
-        )
-        for row, was in changed
-    }
+
+    changes = {}
+    for occasion, old_slot in changed:
+        was_in_closed_room = bool(old_slot and old_slot.place.startswith(closed_rooms))
+        new_slot = get_occasion_time_and_location(occasion)
+        changes[occasion.pk] = DateChange(str(occasion.order), old_slot, new_slot, occasion.why, was_in_closed_room)
+
     notices = [
         notice
         for occasion_id, change in changes.items()
@@ -113,7 +115,7 @@ def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occas
         )
     ]
     bystanders = [(subject, change) for change in changes.values()]
-    appointments.announce_date_changes(notices, now=held.writer.now, by=held.writer.by, bystanders=bystanders)
+    appointments.announce_date_changes(notices, now=locked.writer.now, by=locked.writer.by, bystanders=bystanders)
 
 
 def format_leader_vacancy_message(title: str) -> str:
@@ -121,16 +123,16 @@ def format_leader_vacancy_message(title: str) -> str:
     return f"“{title}”：老师或带队人不能再来了，社区正在找人接替。时间地点有变会另行通知。"
 
 
-def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
+def notify_leader_changed(locked: ActivityTransaction, former_title: str) -> None:
     """Tell an activity's participants that it has a new leader, replacing any unsent message about the leader.
 
     The message leaves out the leader's name, which is not public.
     """
-    activity = held.activity
-    now = held.writer.now
+    activity = locked.activity
+    now = locked.writer.now
     reference = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
     private_notices.cancel_pending_private_notices([reference], now=now)
-    if activity.leader is None or not held.list_upcoming_occasions().exists():
+    if activity.leader is None or not locked.list_upcoming_occasions().exists():
         return
 
     active_sign_ups = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)
@@ -141,16 +143,16 @@ def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
         person__in=active_sign_ups.values("person"), text=format_leader_vacancy_message(former_title)
     )
     delivery_records.expire_pending_notifications(vacancy_notifications, now)
-    held.notify_people((person, reference, "老师或带队人已调整，活动已安排妥当。") for person in people)
+    locked.notify_people((person, reference, "老师或带队人已调整，活动已安排妥当。") for person in people)
 
 
-def drop_date_notices_for_leavers(held: ActivityTransaction, people: Collection[Person | None]) -> None:
+def drop_date_notices_for_leavers(locked: ActivityTransaction, people: Collection[Person | None]) -> None:
     """Drop the unsent date notifications of people who no longer take part in the activity."""
-    if not appointments.list_pending_date_messages([held.activity.number]).exists():
+    if not appointments.list_pending_date_messages([locked.activity.number]).exists():
         return
 
-    everybody, helpers = list_date_notice_recipients(held.activity, held.writer.now)
+    everybody, helpers = list_date_notice_recipients(locked.activity, locked.writer.now)
     leavers = set(people).difference(everybody, *helpers.values())
     appointments.cancel_pending_date_messages(
-        [held.activity.number], people=[person for person in leavers if person], now=held.writer.now
+        [locked.activity.number], people=[person for person in leavers if person], now=locked.writer.now
     )

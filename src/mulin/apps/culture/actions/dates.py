@@ -53,13 +53,13 @@ class OccasionPlan:
     helpers: int = 0
 
 
-def serialize_occasion(row: Occasion) -> list[Any]:
+def serialize_occasion(occasion: Occasion) -> list[Any]:
     """Return the number, start, end and room of an activity's date (occasion) for a register entry."""
     return [
-        row.order,
-        format_chain_timestamp(row.starts_at),
-        format_chain_timestamp(row.ends_at),
-        str(row.room.uuid) if row.room else "",
+        occasion.order,
+        format_chain_timestamp(occasion.starts_at),
+        format_chain_timestamp(occasion.ends_at),
+        str(occasion.room.uuid) if occasion.room else "",
     ]
 
 
@@ -87,53 +87,65 @@ def _validate_occasion(activity: Activity, plan: OccasionPlan, now: datetime) ->
         require(day > to_local_date(activity.closes_at), _("报名最迟须在首场前一天截止，以便当晚抽签。"))
 
 
+def _require_no_overlap(plans: Sequence[OccasionPlan]) -> None:
+    """Refuse two occasions in the same room and spot at the same time."""
+    plans_by_day_and_spot: dict[tuple[object, ...], list[OccasionPlan]] = {}
+    for plan in plans:
+        room_id = plan.room.pk if plan.room else None
+        day_and_spot = (to_local_date(plan.starts), room_id, collapse_whitespace(plan.spot))
+        plans_by_day_and_spot.setdefault(day_and_spot, []).append(plan)
+
+    for spot_plans in plans_by_day_and_spot.values():
+        for first, second in combinations(spot_plans, 2):
+            if first.starts < second.ends and second.starts < first.ends:
+                raise Refusal(_("%(day)s该时段已有场次。") % {"day": format_short_date(to_local_date(first.starts))})
+
+
 def _require_rooms_free(activity: Activity, plans: Sequence[OccasionPlan], other_occasions: Sequence[Occasion]) -> None:
     """Refuse occasions that clash with the activity's own dates or with other room bookings.
 
     A festival and its parts share their rooms; one activity cannot be in one spot twice at a time.
     """
-    own = [
+    existing_plans = [
         OccasionPlan(occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
         for occasion in other_occasions
         if not occasion.cancelled
     ]
-    days: dict[tuple[object, ...], list[OccasionPlan]] = {}
-    for plan in (*own, *plans):
-        days.setdefault(
-            (to_local_date(plan.starts), plan.room and plan.room.pk, collapse_whitespace(plan.spot)), []
-        ).append(plan)
+    _require_no_overlap([*existing_plans, *plans])
+    if not activity.traits.takes_room:
+        return
 
-    for first, second in (pair for same in days.values() for pair in combinations(same, 2)):
-        if first.starts < second.ends and second.starts < first.ends:
-            raise Refusal(_("%(day)s该时段已有场次。") % {"day": format_short_date(to_local_date(first.starts))})
+    festival_number = (activity.parent or activity).number
+    if activity.parent_id:
+        # While the festival has booked a room, nobody else can have it, so its parts need no check there.
+        festival_occasions = Occasion.objects.filter(activity=activity.parent_id, cancelled=False)
+        for room_id, starts, ends in festival_occasions.values_list("room", "starts_at", "ends_at"):
+            plans = [
+                plan
+                for plan in plans
+                if not (plan.room and plan.room.pk == room_id and starts <= plan.starts <= plan.ends <= ends)
+            ]
 
-    if activity.traits.takes_room:
-        whole = (activity.parent or activity).number
-        if activity.parent_id:  # while its whole has the room, nobody else can
-            had = Occasion.objects.filter(activity=activity.parent_id, cancelled=False)
-            for room, starts, ends in had.values_list("room", "starts_at", "ends_at"):
-                plans = [
-                    o for o in plans if not (o.room and o.room.pk == room and starts <= o.starts <= o.ends <= ends)
-                ]
-
-        # spots of one room at one time are one booking, but `bookings` compares what is wanted with itself
-        for spot in {collapse_whitespace(plan.spot) for plan in plans}:
-            there = [plan for plan in plans if collapse_whitespace(plan.spot) == spot]
-            wanted = [bookings.Booking(plan.room.pk, plan.starts, plan.ends) for plan in there if plan.room]
-            bookings.require_rooms_free(wanted, instead_of=whole, seats=activity.places or 0)
+    # Several spots may share a room at one time, which `bookings` would take for a clash; so check each spot alone.
+    for spot in {collapse_whitespace(plan.spot) for plan in plans}:
+        spot_plans = [plan for plan in plans if collapse_whitespace(plan.spot) == spot]
+        spot_bookings = [bookings.Booking(plan.room.pk, plan.starts, plan.ends) for plan in spot_plans if plan.room]
+        bookings.require_rooms_free(spot_bookings, instead_of=festival_number, seats=activity.places or 0)
 
 
 def create_activity_occasions(
-    held: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int
+    locked: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int
 ) -> list[list[Any]]:
     """Validate and create an activity's dates (occasions); return their data for the register entry."""
-    activity = held.activity
-    now = held.writer.now
+    activity = locked.activity
+    now = locked.writer.now
     require(first + len(when) - 1 <= MAX_OCCASIONS, _("每个活动最多安排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
     for plan in when:
         _validate_occasion(activity, plan, now)
 
-    _require_rooms_free(activity, when, list(activity.occasions.select_related("room")) if first > 1 else [])
+    existing_occasions = list(activity.occasions.select_related("room")) if first > 1 else []
+    _require_rooms_free(activity, when, existing_occasions)
+
     occasions = Occasion.objects.bulk_create(
         Occasion(
             activity=activity,
@@ -154,9 +166,8 @@ def _update_activity_state(locked: ActivityTransaction) -> None:
     """Mark an activity as cancelled if no date is left, or as planned if a date is still to come."""
     activity = locked.activity
     state = activity.thread.state
-    last_end = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False).aggregate(
-        last=Max("ends_at")
-    )["last"]
+    occasions = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False)
+    last_end = occasions.aggregate(last=Max("ends_at"))["last"]
     if last_end is None:
         state = CANCELLED
     elif last_end > locked.writer.now:
@@ -180,11 +191,8 @@ def add_occasions_to_activity(
         sign_up_deadline.bring_sign_up_deadline_forward(locked, min(plan.starts for plan in when))
 
         last_order = locked.activity.occasions.aggregate(last=Max("order"))["last"] or 0
-        locked.writer.add_entry(
-            locked.activity.thread,
-            "occasions_added",
-            {"occasions": create_activity_occasions(locked, when, first=last_order + 1)},
-        )
+        serialized_occasions = create_activity_occasions(locked, when, first=last_order + 1)
+        locked.writer.add_entry(locked.activity.thread, "occasions_added", {"occasions": serialized_occasions})
         _update_activity_state(locked)
 
         added_occasions = locked.activity.occasions.filter(order__gt=last_order).select_related("room")
@@ -194,9 +202,9 @@ def add_occasions_to_activity(
 def _remove_double_booked_helpers(locked: ActivityTransaction, occasion: Occasion) -> list[SignUp]:
     """Remove and return the helpers who have another appointment at the occasion's new time."""
     helpers = list(occasion.helpers.filter(state=SignUp.State.IN, person__isnull=False).select_related("person"))
-    busy_periods = availability.list_busy_periods(
-        [helper.person_id for helper in helpers if helper.person_id], occasion.starts_at, occasion.ends_at
-    )
+    person_ids = [helper.person_id for helper in helpers if helper.person_id]
+    busy_periods = availability.list_busy_periods(person_ids, occasion.starts_at, occasion.ends_at)
+
     double_booked = [
         helper
         for helper in helpers
@@ -217,12 +225,9 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     sign_up_deadline.bring_sign_up_deadline_forward(locked, plan.starts)
     _validate_occasion(activity, plan, now)
     _require_rooms_free(activity, [plan], list(activity.occasions.exclude(pk=occasion.pk).select_related("room")))
-    is_unchanged = (occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot) == (
-        plan.starts,
-        plan.ends,
-        plan.room,
-        collapse_whitespace(plan.spot),
-    )
+
+    current = (occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
+    is_unchanged = current == (plan.starts, plan.ends, plan.room, collapse_whitespace(plan.spot))
 
     helper_count = occasion.helpers.filter(state=SignUp.State.IN).count()
     require(
@@ -251,10 +256,8 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     old_time = format_spoken_time(old_start)
     new_time = format_spoken_time(occasion.starts_at)
     text = f"原定{old_time}的场次改在{new_time}。因您届时另有安排，已取消您本场的志愿者报名。"
-    locked.notify_people(
-        (helper.person, private_notices.format_arrangement_reference("CC", occasion.uuid), text)
-        for helper in removed_helpers
-    )
+    reference = private_notices.format_arrangement_reference("CC", occasion.uuid)
+    locked.notify_people((helper.person, reference, text) for helper in removed_helpers)
 
 
 def reschedule_activity_occasion(
@@ -297,7 +300,11 @@ def _cancel_occasions_and_notify(locked: ActivityTransaction, occasions: Sequenc
 def cancel_activity_occasion(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel one date (occasion) of an activity, whether in the future or in the past."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
-        if not locked.is_replay and not (occasion := locked.get_occasion(order)).cancelled:
+        if locked.is_replay:
+            return
+
+        occasion = locked.get_occasion(order)
+        if not occasion.cancelled:
             _cancel_occasions_and_notify(locked, [occasion], why)
 
 

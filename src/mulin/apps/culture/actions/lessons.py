@@ -111,9 +111,9 @@ def create_lesson(*, words: LessonContent, place: Place, by: Viewer, now: dateti
     return lesson
 
 
-def compute_lesson_version(row: Lesson) -> str:
+def compute_lesson_version(lesson: Lesson) -> str:
     """Return a fingerprint of a lesson's editable fields, to detect concurrent edits."""
-    return compute_row_fingerprint(row, "title", "teacher", "text", "course_id")
+    return compute_row_fingerprint(lesson, "title", "teacher", "text", "course_id")
 
 
 def update_lesson_draft(*, number: str, words: LessonContent, by: Viewer, now: datetime, based_on: str = "") -> None:
@@ -135,9 +135,9 @@ def set_lesson_captions(*, number: str, data: bytes, by: Viewer) -> None:
         lesson.save()
 
 
-def discard_lesson_uploads(row: Lesson) -> None:
+def discard_lesson_uploads(lesson: Lesson) -> None:
     """Delete a locked lesson's unfinished uploads, and their files after the commit."""
-    for upload in Upload.objects.filter(lesson=row):
+    for upload in Upload.objects.filter(lesson=lesson):
         transaction.on_commit(partial(upload_parts.discard_upload_files, upload.uuid), robust=True)
         upload.delete()
 
@@ -209,9 +209,9 @@ def discard_lesson_draft(*, number: str, by: Viewer, now: datetime) -> None:
         _apply_lesson_transition(writer, lesson, "lesson_dropped")
 
 
-def withdraw_lesson_recordings(rows: QuerySet[Lesson], *, now: datetime) -> int:
+def withdraw_lesson_recordings(lessons: QuerySet[Lesson], *, now: datetime) -> int:
     """Remove the recordings of lessons after a person in them withdrew consent; the texts stay."""
-    numbers = list(rows.order_by("pk").values_list("thread__number", flat=True))
+    numbers = list(lessons.order_by("pk").values_list("thread__number", flat=True))
     for number in numbers:
         with write_to_register(by=SYSTEM, now=now) as writer:
             lesson = lock_lesson(number, SYSTEM)
@@ -226,8 +226,10 @@ def withdraw_lesson_recordings(rows: QuerySet[Lesson], *, now: datetime) -> int:
 def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
     """Remove the lesson recordings that show a person who withdrew consent to photos."""
     if event.purpose == Purpose.PHOTO:
-        rows = Lesson.objects.filter(shown__uuid=event.person)
-        withdraw_lesson_recordings(rows.filter(thread__number=event.subject) if event.subject else rows, now=event.at)
+        lessons = Lesson.objects.filter(shown__uuid=event.person)
+        if event.subject:
+            lessons = lessons.filter(thread__number=event.subject)
+        withdraw_lesson_recordings(lessons, now=event.at)
 
 
 def list_recording_names(*, published: bool) -> set[str]:

@@ -69,13 +69,12 @@ def activity_transaction(
     def lock_activity(writer: RegisterWriter) -> ActivityTransaction:
         return ActivityTransaction(writer, lock_row_or_404(Activity, "thread", "leader", thread__number=number))
 
-    def require_organiser(held: ActivityTransaction) -> None:
-        if not held.actor_is_organiser:
+    def require_organiser(locked: ActivityTransaction) -> None:
+        if not locked.actor_is_organiser:
             raise Http404
 
-    with action_transaction(
-        lock_activity, require_organiser if check_permission else None, by=by, now=now, key=key
-    ) as locked:
+    guard = require_organiser if check_permission else None
+    with action_transaction(lock_activity, guard, by=by, now=now, key=key) as locked:
         yield locked
 
 

@@ -43,7 +43,8 @@ def _close_sign_up_list(locked: ActivityTransaction) -> None:
     entrants_by_slips: dict[int, list[SignUp]] = {}
     for party in sign_up_lists.group_sign_ups_into_parties(entrants):
         # A party gets one ticket, plus one for each lost draw that counts for its first person.
-        entrants_by_slips.setdefault(1 + lost_draws.get(party[0].person_id or 0, 0), []).extend(party)
+        slips = 1 + lost_draws.get(party[0].person_id or 0, 0)
+        entrants_by_slips.setdefault(slips, []).extend(party)
 
     for slips, slip_holders in entrants_by_slips.items():
         _update_sign_ups(slip_holders, slips=slips)
@@ -65,40 +66,47 @@ def _draw_lots_for_seats(locked: ActivityTransaction, day: Day) -> None:
     activity = locked.activity
     activity.stage = Stage.DRAWN
     activity.day_code = day.code
-    lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
-    turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
-    rows = list(activity.sign_ups.filter(slips__gt=0).select_related("person"))
-    there = [sign_up for sign_up in rows if sign_up.state == State.ENTERED]
-    for sign_up in rows:
-        sign_up.rank = turns[sign_up.code][0]
 
-    SignUp.objects.bulk_update(rows, ["rank"], batch_size=500)
-    _update_sign_ups([sign_up for sign_up in there if turns[sign_up.code][1]], state=State.IN)
-    _update_sign_ups([sign_up for sign_up in there if not turns[sign_up.code][1]], state=State.WAITING, lost=True)
-    placed = sum(lot.ticket.people for lot in lots if lot.placed)
-    facts = {"day": day.date.isoformat(), "code": day.code, "in": placed, "waiting": len(rows) - placed}
+    lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
+    rank_by_code = {lot.ticket.code: rank for rank, lot in enumerate(lots, 1)}
+    placed_by_code = {lot.ticket.code: lot.placed for lot in lots}
+
+    drawn_sign_ups = list(activity.sign_ups.filter(slips__gt=0).select_related("person"))
+    for sign_up in drawn_sign_ups:
+        sign_up.rank = rank_by_code[sign_up.code]
+    SignUp.objects.bulk_update(drawn_sign_ups, ["rank"], batch_size=500)
+
+    entrants = [sign_up for sign_up in drawn_sign_ups if sign_up.state == State.ENTERED]
+    winners = [sign_up for sign_up in entrants if placed_by_code[sign_up.code]]
+    losers = [sign_up for sign_up in entrants if not placed_by_code[sign_up.code]]
+    _update_sign_ups(winners, state=State.IN)
+    _update_sign_ups(losers, state=State.WAITING, lost=True)
+
+    placed_count = sum(lot.ticket.people for lot in lots if lot.placed)
+    waiting_count = len(drawn_sign_ups) - placed_count
+    facts = {"day": day.date.isoformat(), "code": day.code, "in": placed_count, "waiting": waiting_count}
     locked.writer.add_entry(activity.thread, "places_drawn", facts)
-    won = [sign_up for sign_up in there if turns[sign_up.code][1]]
-    notify_admitted_people(locked, won)
-    lost = "本次未中签。如有名额空出会通知您；下次报名您可多得一支签。"
+
+    notify_admitted_people(locked, winners)
+    lost_text = "本次未中签。如有名额空出会通知您；下次报名您可多得一支签。"
     short = ShortMessage("未中签，如有名额空出会通知您", title=activity.title)
     notes = [
         private_notices.PersonalNote(
             sign_up.person,
             waiting_list_offers.format_sign_up_reference(sign_up),
-            f"“{activity.title}”：报名号{sign_up.code}{lost}",
+            f"“{activity.title}”：报名号{sign_up.code}{lost_text}",
             short=short,
         )
-        for sign_up in there
-        if sign_up.person and not turns[sign_up.code][1]
+        for sign_up in losers
+        if sign_up.person
     ]
     private_notices.queue_personal_notes(notes, now=locked.writer.now)
 
 
-def advance_lottery(held: ActivityTransaction) -> None:
+def advance_lottery(locked: ActivityTransaction) -> None:
     """Run an activity's due lottery steps as the system user: close sign-up, draw seats, offer free ones."""
-    activity = held.activity
-    now = held.writer.now
+    activity = locked.activity
+    now = locked.writer.now
     if activity.places is None:
         return
 

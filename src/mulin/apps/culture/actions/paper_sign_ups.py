@@ -22,12 +22,12 @@ def may_enter_paper_sign_ups(activity: Activity, viewer: Viewer) -> bool:
     return viewer.ref.startswith("login:") and viewer.can(RUN_PERMISSION, activity.place_path)
 
 
-def compute_paper_sign_up_time(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
+def compute_paper_sign_up_time(locked: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
-    announced_at = held.activity.thread.opened_at
-    require(may_enter_paper_sign_ups(held.activity, held.writer.by), _("纸质报名须由社区工作人员补录。"))
+    announced_at = locked.activity.thread.opened_at
+    require(may_enter_paper_sign_ups(locked.activity, locked.writer.by), _("纸质报名须由社区工作人员补录。"))
     require(announced_at < occasion.starts_at, _("该场次在开始后才发布，不能补录报名。"))
-    last_day = to_local_date(min(occasion.starts_at, held.writer.now))
+    last_day = to_local_date(min(occasion.starts_at, locked.writer.now))
     require(
         to_local_date(announced_at) <= day <= last_day, _("报名日期须在活动发布之后、场次开始之前，且不能晚于今天。")
     )
@@ -43,14 +43,16 @@ def can_paper_sign_ups_join_lottery(activity: Activity, viewer: Viewer, now: dat
     return closed_today and may_enter_paper_sign_ups(activity, viewer)
 
 
-def add_sign_ups_to_lottery(held: ActivityTransaction, codes: Collection[str]) -> None:
+def add_sign_ups_to_lottery(locked: ActivityTransaction, codes: Collection[str]) -> None:
     """Add new sign-ups, alone or in groups, to a closed sign-up list before its lottery is drawn.
 
     The list's new hash enters the register while the day's code is still unknown.
     """
-    activity = held.activity
+    activity = locked.activity
     waiting_sign_ups = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
-    if not (can_paper_sign_ups_join_lottery(activity, held.writer.by, held.writer.now) and waiting_sign_ups.exists()):
+    if not (
+        can_paper_sign_ups_join_lottery(activity, locked.writer.by, locked.writer.now) and waiting_sign_ups.exists()
+    ):
         return
 
     lost_draws = sign_up_lists.count_lost_seat_lotteries(waiting_sign_ups.values("person"))
@@ -61,4 +63,4 @@ def add_sign_ups_to_lottery(held: ActivityTransaction, codes: Collection[str]) -
 
     tickets = sign_up_lists.list_lottery_tickets(activity)
     facts = {"codes": len(tickets), "people": sum(ticket.people for ticket in tickets), "places": activity.drawn_for}
-    held.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})
+    locked.writer.add_entry(activity.thread, "sign_up_closed", facts | {"list": sample.list_hash(tickets)})

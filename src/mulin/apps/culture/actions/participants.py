@@ -24,38 +24,38 @@ from mulin.core.records.references import find_referenced_rows
 Participant = Person | GuestDetails | str  # a text is a name as a neighbour wrote it
 
 
-def get_or_create_participant(who: Participant, place_path: str, now: datetime) -> Person:
+def get_or_create_participant(participant: Participant, place_path: str, now: datetime) -> Person:
     """Return a participant's person record, creating one for a new guest."""
-    if isinstance(who, Person):
-        return who
-    name, phone = (who.name, who.phone) if isinstance(who, GuestDetails) else (who, "")
+    if isinstance(participant, Person):
+        return participant
+    name, phone = (participant.name, participant.phone) if isinstance(participant, GuestDetails) else (participant, "")
     return guests.get_or_create_guest(name=name, phone=phone, place_path=place_path, now=now)
 
 
-def resolve_sign_up_companion(who: Participant, first: Person, now: datetime) -> tuple[Person, str]:
+def resolve_sign_up_companion(companion: Participant, first: Person, now: datetime) -> tuple[Person, str]:
     """Return the person record of a companion in a sign-up, and the name if only a name was given.
 
     A name that fits one resident of their community means that resident. Any other name creates a guest,
     and if several residents share it a worker is asked. The neighbour who typed the name learns nothing
     about who lives there.
     """
-    if isinstance(who, str):
-        name, resident = guests.find_named_resident(who, get_community_path(first.place_path) or first.place_path)
+    if isinstance(companion, str):
+        name, resident = guests.find_named_resident(companion, get_community_path(first.place_path) or first.place_path)
         if resident is not None:
             return resident, resident.name
-        who = GuestDetails(name)
+        companion = GuestDetails(name)
 
-    person = get_or_create_participant(who, first.place_path, now)
-    return person, "" if isinstance(who, Person) else person.name
+    person = get_or_create_participant(companion, first.place_path, now)
+    return person, "" if isinstance(companion, Person) else person.name
 
 
-def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said: bool) -> str:
+def link_sign_up_to_resident(locked: ActivityTransaction, person: Person, *, said: bool) -> str:
     """Link a resident to a sign-up that has only the name; return its code, or an empty string.
 
     Unless `said` confirms that the two are one person, only a companion's row is linked, and only to the
     sole resident of that name.
     """
-    unlinked_sign_ups = held.activity.sign_ups.filter(
+    unlinked_sign_ups = locked.activity.sign_ups.filter(
         Q(person=None) | Q(person__guest=True), occasion=None, state__in=ACTIVE
     )
     matches = [
@@ -63,11 +63,11 @@ def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said:
         for sign_up in unlinked_sign_ups.filter(unchecked=False).select_related("person")
         if build_name_key(sign_up.who) == person.name_key
     ]
-    if len(matches) != 1 or held.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
+    if len(matches) != 1 or locked.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
         return ""
 
     sign_up = matches[0]
-    guest = matches[0].person
+    guest = sign_up.person
     namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
     if not said and (sign_up.first or (guest and guest.phone) or namesakes.count() != 1):
         return ""
@@ -76,7 +76,7 @@ def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said:
     _reassign_attendance(sign_up, person)
     # A guest with other records stays, and a worker is asked whether to merge the two.
     if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
-        _readdress_guest_notifications(guest, person, held.writer.now)
+        _readdress_guest_notifications(guest, person, locked.writer.now)
         guest.delete()
 
     return sign_up.code

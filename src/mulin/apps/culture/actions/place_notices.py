@@ -38,14 +38,14 @@ def _build_admission_message(activity: Activity, sign_up: SignUp, next_occasion:
     )
 
 
-def notify_admitted_people(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
+def notify_admitted_people(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) -> None:
     """Notify people that they have a seat in an activity and when to come; send nothing after the last date."""
-    next_occasion = held.list_upcoming_occasions().select_related("room").order_by("starts_at").first()
-    link = reverse("culture:activity", args=[held.activity.number])
+    next_occasion = locked.list_upcoming_occasions().select_related("room").order_by("starts_at").first()
+    link = reverse("culture:activity", args=[locked.activity.number])
     notes = []
-    for sign_up in rows:
+    for sign_up in sign_ups:
         if sign_up.person and next_occasion:
-            wording = _build_admission_message(held.activity, sign_up, next_occasion)
+            wording = _build_admission_message(locked.activity, sign_up, next_occasion)
             notes.append(
                 private_notices.PersonalNote(
                     sign_up.person,
@@ -57,7 +57,7 @@ def notify_admitted_people(held: ActivityTransaction, rows: Sequence[SignUp]) ->
                 )
             )
 
-    private_notices.queue_personal_notes(notes, now=held.writer.now)
+    private_notices.queue_personal_notes(notes, now=locked.writer.now)
 
 
 def _refresh_admission_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
@@ -79,9 +79,8 @@ def _refresh_admission_messages(messages: Sequence[Notification], now: datetime)
 
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
-        if (sign_up := sign_ups_by_reference.get(message.about)) and (
-            next_occasion := next_occasions.get(sign_up.activity_id)
-        ):
+        sign_up = sign_ups_by_reference.get(message.about)
+        if sign_up and (next_occasion := next_occasions.get(sign_up.activity_id)):
             wordings[message.pk] = _build_admission_message(
                 sign_up.activity, sign_up, None if next_occasion.cancelled else next_occasion
             )

@@ -102,7 +102,7 @@ def _open_sign_up_period(
 
     require(0 <= seats.kept < places, _("预留名额须少于总名额。"))
     require(closes_at, _("限名额的活动须留出报名和抽签时间，报名最迟在首场前一天截止。"))
-    assert closes_at is not None  # noqa: S101 - just insisted on
+    assert closes_at is not None  # noqa: S101 - required above
     require(closes_at >= now + timedelta(hours=1), _("报名截止时间须至少在一小时以后。"))
 
     activity.places = places
@@ -120,8 +120,9 @@ def _may_announce_activity(
         return policies.may_run_activity(by, parent, to_local_date(now))
     if by.ref == SYSTEM.ref or by.can(policies.RUN_PERMISSION, place.path):
         return True
-    at_home = group is not None and get_community_path(group.place_path) == place.path
-    return at_home and group is not None and groups.may_manage_group(by, group, to_local_date(now))
+    if group is None or get_community_path(group.place_path) != place.path:
+        return False
+    return groups.may_manage_group(by, group, to_local_date(now))
 
 
 def announce_activity(
@@ -215,8 +216,10 @@ def update_activity(
         activity.leader = get_or_create_participant(leader, activity.place_path, now) if leader else None
         fills_vacancy = leader is not None and fill_vacancy(format_leader_vacancy_key(activity))
         activity.save()
-        # by name: a guest without a telephone gets a new record whenever she is typed
-        if fills_vacancy or (former_leader and former_leader.name != (activity.leader.name if activity.leader else "")):
+
+        # Compare names, because a guest without a telephone gets a new record each time the name is typed.
+        leader_name = activity.leader.name if activity.leader else ""
+        if fills_vacancy or (former_leader and former_leader.name != leader_name):
             notify_leader_changed(locked, former_title)
 
         locked.writer.update_thread(activity.thread, title=activity.title)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture.actions.attendance import record_attendance
 from mulin.apps.culture.actions.dates import serialize_occasion
 from mulin.apps.culture.actions.locking import CANCELLED, REPORTED, THREAD, ActivityTransaction, activity_transaction
-from mulin.apps.culture.models import Activity, Occasion, Presence
+from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.models.activities import UNKNOWN_LENGTH
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.attendance import list_expected_sign_ups
@@ -99,12 +99,12 @@ def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity
     sign_ups = {
         presence.name: presence.sign_up for presence in presences.exclude(sign_up=None).select_related("sign_up")
     }
-    came = [
-        sign_ups.get(attendee) or attendee if isinstance(attendee, str) else attendee for attendee in past.attendees
-    ]
-    excused = [
-        sign_up for sign_up in list_expected_sign_ups(occasion, names=False) if str(order) in sign_up.excused.split()
-    ]
+    came: list[Person | SignUp | str] = []
+    for attendee in past.attendees:
+        sign_up = sign_ups.get(attendee) if isinstance(attendee, str) else None
+        came.append(sign_up or attendee)
+    expected_sign_ups = list_expected_sign_ups(occasion, names=False)
+    excused = [expected for expected in expected_sign_ups if str(order) in expected.excused.split()]
 
     record_attendance(
         number=locked.activity.number,

@@ -85,11 +85,11 @@ def _store_without_conversion(source: Path) -> dict[str, str]:
         if kind == recordings.MP3:
             return {"sound": recording_storage.store_recording(source, "mp3")}
 
-        codecs = (
-            recordings.read_mp4_codecs(file)
-            if kind == recordings.MP4
-            else recordings.Mp4Codecs(frozenset(), frozenset())
-        )
+        if kind == recordings.MP4:
+            codecs = recordings.read_mp4_codecs(file)
+        else:
+            codecs = recordings.Mp4Codecs(frozenset(), frozenset())
+
         if codecs.film & recordings.HEVC:
             return {"problem": Problem.HEVC}
         if not codecs.film & recordings.PLAYABLE or (codecs.sound and b"mp4a" not in codecs.sound):
@@ -127,9 +127,11 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
 
     fetch = partial(upload_parts.fetch_conversion_step_output, upload.uuid)
     lesson_fields = {"sound": recording_storage.store_recording(fetch("sound"), "mp3")} if probe.sound else {}
-    if spans := [temp_path(str(one)) for one in range(probe.spans) if _has_video_track(fetch(str(one)))]:
+    segment_names = [str(index) for index in range(probe.spans)]
+    segments = [temp_path(name) for name in segment_names if _has_video_track(fetch(name))]
+    if segments:
         temp_path("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
-        ffmpeg.join_video_segments(spans, temp_path(), temp_path("list"), temp_path("film"))
+        ffmpeg.join_video_segments(segments, temp_path(), temp_path("list"), temp_path("film"))
         lesson_fields["film"] = recording_storage.store_recording(temp_path("film"), "mp4")
 
     return lesson_fields or {"problem": Problem.BROKEN}
@@ -148,11 +150,10 @@ def _run_conversion_job(work: JobRun) -> None:
     with work.keep_lease_alive():
         try:
             source = upload_parts.fetch_upload_source(upload.uuid, upload.size)
-            lesson_fields = (
-                _run_conversion_step(upload, step)
-                if ffmpeg.is_ffmpeg_installed()
-                else _store_without_conversion(source)
-            )
+            if ffmpeg.is_ffmpeg_installed():
+                lesson_fields = _run_conversion_step(upload, step)
+            else:
+                lesson_fields = _store_without_conversion(source)
         except (recordings.Broken, FileNotFoundError):
             lesson_fields = {"problem": Problem.BROKEN}
 
@@ -201,15 +202,15 @@ def sweep_recordings(*, now: datetime) -> None:
         Upload.objects.filter(touched_at__lt=now - UPLOAD_EXPIRY).delete()
         upload_names = {uuid.hex for uuid in Upload.objects.values_list("uuid", flat=True)}
         upload_parts.clear_working_folder(upload_names)
-        recording_storage.remove_stray_files(
-            files, upload_names | lessons.list_recording_names(published=False), now - timedelta(hours=1)
-        )
+        names_in_use = upload_names | lessons.list_recording_names(published=False)
+        recording_storage.remove_stray_files(files, names_in_use, now - timedelta(hours=1))
 
-    if missing_from_proxy := [
+    missing_from_proxy = [
         name
         for name in published_names
         if not recording_storage.get_recording_url(name) and recording_storage.get_recording_size(name)
-    ]:
+    ]
+    if missing_from_proxy:
         server = servers.get_server_id()
         key = f"{lessons.OFFER}:{now:%Y-%m-%dT%H}:{server}:{min(missing_from_proxy)[:16]}"
         jobs.enqueue_job(lessons.OFFER, by=SYSTEM, now=now, key=key, facts={"server": server})

@@ -29,10 +29,10 @@ def _store_sign_up_deadline(locked: ActivityTransaction, closes_at: datetime) ->
     locked.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
 
 
-def bring_sign_up_deadline_forward(held: ActivityTransaction, starts: datetime) -> None:
+def bring_sign_up_deadline_forward(locked: ActivityTransaction, starts: datetime) -> None:
     """Move the sign-up deadline to before a new first date, if enough time is left."""
-    activity = held.activity
-    now = held.writer.now
+    activity = locked.activity
+    now = locked.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
         return
 
@@ -40,7 +40,7 @@ def bring_sign_up_deadline_forward(held: ActivityTransaction, starts: datetime) 
         last_hour = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
         closes_at = sign_up_period.compute_default_sign_up_deadline(starts, now) or last_hour
         if closes_at >= now + MINIMUM_NOTICE:
-            _store_sign_up_deadline(held, closes_at)
+            _store_sign_up_deadline(locked, closes_at)
 
 
 def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now: datetime, key: str = "") -> None:

@@ -25,7 +25,7 @@ def _save_sign_up_state(sign_up: SignUp, **values: object) -> str:
 
 
 def restore_sign_up(
-    held: ActivityTransaction, row: SignUp, state: str, *, since: datetime, offered: Collection[int] = ()
+    locked: ActivityTransaction, sign_up: SignUp, state: str, *, since: datetime, offered: Collection[int] = ()
 ) -> str:
     """Put a cancelled sign-up back in its former state as far as possible; return its new state.
 
@@ -33,34 +33,30 @@ def restore_sign_up(
     somebody has accepted stays that person's; the restored sign-up is then first in line. The caller
     advances the list afterwards.
     """
-    activity = held.activity
-    if row.occasion:
-        return _restore_helper_shift(held, row)
+    activity = locked.activity
+    if sign_up.occasion:
+        return _restore_helper_shift(locked, sign_up)
 
     if activity.places is None:
-        capacity = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
-        return _save_sign_up_state(
-            row,
-            state=State.GONE
-            if capacity and sign_up_lists.compute_sign_up_totals(activity).all >= capacity
-            else State.IN,
-        )
+        capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+        is_full = capacity and sign_up_lists.compute_sign_up_totals(activity).all >= capacity
+        return _save_sign_up_state(sign_up, state=State.GONE if is_full else State.IN)
 
-    if row.kept and sign_up_lists.compute_sign_up_totals(activity).kept < activity.kept:
-        return _save_sign_up_state(row, state=State.IN)
-    if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and row.slips):
-        return _save_sign_up_state(row, state=State.ENTERED, kept=False)
-    if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, row):
+    if sign_up.kept and sign_up_lists.compute_sign_up_totals(activity).kept < activity.kept:
+        return _save_sign_up_state(sign_up, state=State.IN)
+    if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and sign_up.slips):
+        return _save_sign_up_state(sign_up, state=State.ENTERED, kept=False)
+    if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, sign_up):
         state = State.WAITING
-        row.lost = bool(row.slips)
+        sign_up.lost = bool(sign_up.slips)
 
     if state == State.WAITING:
         for party in _list_parties_newly_offered_seats(activity, offered):
             if not _was_seat_offer_delivered(party, since):
-                _withdraw_mistaken_seat_offer(held, party, since)
-        return _save_sign_up_state(row, state=State.WAITING, lost=row.lost)
+                _withdraw_mistaken_seat_offer(locked, party, since)
+        return _save_sign_up_state(sign_up, state=State.WAITING, lost=sign_up.lost)
 
-    return _restore_activity_seat(held, row, state, since, offered)
+    return _restore_activity_seat(locked, sign_up, state, since, offered)
 
 
 def _restore_activity_seat(
@@ -75,11 +71,8 @@ def _restore_activity_seat(
 def _has_won_seat_lottery(activity: Activity, sign_up: SignUp) -> bool:
     if activity.stage != Stage.DRAWN or not sign_up.slips:
         return False
-    return any(
-        lot.placed
-        for lot in sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
-        if lot.ticket.code == sign_up.code
-    )
+    lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
+    return any(lot.placed for lot in lots if lot.ticket.code == sign_up.code)
 
 
 def _restore_helper_shift(locked: ActivityTransaction, sign_up: SignUp) -> str:
@@ -105,11 +98,8 @@ def _list_parties_newly_offered_seats(activity: Activity, offered: Collection[in
 
 
 def _was_seat_offer_delivered(party: list[SignUp], since: datetime) -> bool:
-    return (
-        delivery_records.list_delivered_notifications([format_sign_up_reference(sign_up) for sign_up in party])
-        .filter(at__gte=since)
-        .exists()
-    )
+    references = [format_sign_up_reference(sign_up) for sign_up in party]
+    return delivery_records.list_delivered_notifications(references).filter(at__gte=since).exists()
 
 
 def _withdraw_mistaken_seat_offer(locked: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
@@ -132,7 +122,9 @@ def _try_to_free_seat(locked: ActivityTransaction, since: datetime, offered: Col
             parties_to_withdraw.append(party)
             free_seats += len(party)
 
-    for party in parties_to_withdraw if free_seats >= 1 else ():
-        _withdraw_mistaken_seat_offer(locked, party, since)
+    if free_seats < 1:
+        return False
 
-    return free_seats >= 1
+    for party in parties_to_withdraw:
+        _withdraw_mistaken_seat_offer(locked, party, since)
+    return True

@@ -42,10 +42,9 @@ State = SignUp.State
 def _may_act_for_person(locked: ActivityTransaction, person: Person | None) -> bool:
     """Return whether the actor is the person, a worker for the person's home, or runs the activity."""
     by = locked.writer.by
-    return (
-        bool(person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)))
-        or locked.actor_is_organiser
-    )
+    if person and (str(person.uuid) == by.person or by.can(RUN_PERMISSION, person.place_path)):
+        return True
+    return locked.actor_is_organiser
 
 
 def _build_sign_up(
@@ -77,9 +76,9 @@ def pick_sign_up_code(taken: Collection[str]) -> str:
 class _SignUpRoster:
     """The people on an activity's or shift's list, kept in memory to refuse duplicates as more are added."""
 
-    def __init__(self, held: ActivityTransaction, occasion: int | None = None) -> None:
+    def __init__(self, locked: ActivityTransaction, occasion: int | None = None) -> None:
         columns = ("code", "person", "person__name", "person__guest", "name", "state", "occasion", "unchecked")
-        rows = held.activity.sign_ups.values_list(*columns)
+        rows = locked.activity.sign_ups.values_list(*columns)
         self.codes: set[str] = set()
         self.people: set[int] = set()
         self.names: dict[str, set[bool]] = {}  # name key: for the people of that name, whether each is a resident
@@ -97,7 +96,8 @@ class _SignUpRoster:
 
     def _record_member(self, person: int | None, name: str, *, resident: bool) -> None:
         self.size += 1
-        self.people |= {person} if person else set()
+        if person:
+            self.people.add(person)
         self.names.setdefault(build_name_key(name), set()).add(resident)
 
     def has_unlinked_namesake(self, person: Person) -> bool:
@@ -112,11 +112,14 @@ class _SignUpRoster:
         code = pick_sign_up_code(self.codes)
         self.codes.add(code)
         for index, sign_up in enumerate(party):
-            said = {"name": sign_up.who}
-            alike = self.names.get(build_name_key(sign_up.who), set())
-            require(sign_up.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % said)
-            if not namesake and (False in alike or (alike and not sign_up.is_resident)):
-                raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % said)
+            details = {"name": sign_up.who}
+            namesake_residency = self.names.get(build_name_key(sign_up.who), set())
+            require(sign_up.person_id not in self.people, _("%(name)s已在名单中，不能重复报名。") % details)
+            if not namesake and namesake_residency:
+                all_are_residents = False not in namesake_residency and sign_up.is_resident
+                if not all_are_residents:
+                    raise Refusal(_("名单中已有%(name)s。如为同名的另一人，请到窗口说明。") % details)
+
             sign_up.code = code
             sign_up.first = index == 0
             self._record_member(sign_up.person_id, sign_up.who, resident=sign_up.is_resident)
@@ -127,31 +130,28 @@ class _SignUpRoster:
 def _choose_party_sign_up_state(locked: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
     activity = locked.activity
-    said = {"size": size}
-    seats = (
-        locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
-        if activity.places is None
-        else None
-    )
-    room = seats if activity.places is None else activity.kept if kept else activity.places - activity.kept
+    if activity.places is None:
+        capacity = locked.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
+    else:
+        capacity = activity.places - activity.kept
+
     if kept:
-        left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
-        require(size <= left, _("预留名额仅剩 %(n)s 个。") % {"n": left})
+        kept_left = activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
+        require(size <= kept_left, _("预留名额仅剩 %(n)s 个。") % {"n": kept_left})
         return State.IN
 
-    require(not room or size <= room, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % (said | {"n": room}))
+    details = {"size": size, "n": capacity}
+    require(not capacity or size <= capacity, _("本次报名共 %(size)s 人，但只有 %(n)s 个名额。") % details)
     require(size <= LARGEST_PARTY, _("每次最多 %(n)s 人一起报名，请分开报名。") % {"n": LARGEST_PARTY})
+
     if activity.places is None:
-        require(not seats or taken + size <= seats, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": seats})
+        require(not capacity or taken + size <= capacity, _("场地最多容纳 %(n)s 人，报名已满。") % {"n": capacity})
         return State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
-
-    return (
-        State.IN
-        if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_seats(activity)
-        else State.WAITING
-    )
+    if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_seats(activity):
+        return State.IN
+    return State.WAITING
 
 
 def _is_actor_or_household(sign_up: SignUp, by: Viewer) -> bool:
@@ -193,9 +193,9 @@ def sign_up_parties(
             if not party or not _may_act_for_person(locked, party[0] if isinstance(party[0], Person) else None):
                 raise Http404
 
-        if (kept and not locked.actor_is_organiser) or (
-            (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or locked.actor_is_organiser)
-        ):
+        if kept and not locked.actor_is_organiser:
+            raise Http404
+        if (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or locked.actor_is_organiser):
             raise Http404
 
         if locked.earlier_result is not None:
@@ -306,13 +306,12 @@ def sign_up_helpers(
 
         codes = [roster.add_party([sign_up]) for sign_up in shift_sign_ups]
         require(len(shift_sign_ups) <= open_places, _("该场次志愿者已招满，感谢您的支持，请选择其他场次。"))
-        availability.require_helpers_available(
-            [
-                availability.BusyPeriod(sign_up.person_id, occasion.starts_at, occasion.ends_at)
-                for sign_up in shift_sign_ups
-                if sign_up.person_id
-            ]
-        )
+        periods = [
+            availability.BusyPeriod(sign_up.person_id, occasion.starts_at, occasion.ends_at)
+            for sign_up in shift_sign_ups
+            if sign_up.person_id
+        ]
+        availability.require_helpers_available(periods)
 
         SignUp.objects.bulk_create(shift_sign_ups)
         locked.store_result(" ".join(codes[:20]))
@@ -333,9 +332,8 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         lottery.advance_lottery(locked)
         party = _list_party_sign_ups_or_404(locked, code)
-        party = [
-            sign_up for sign_up in party if sign_up.state == State.OFFERED
-        ] or party  # one of a party may have waited alone
+        offered = [sign_up for sign_up in party if sign_up.state == State.OFFERED]
+        party = offered or party  # one of a party may have waited alone
         if locked.is_replay or (party and party[0].state == State.IN):
             return
 
@@ -366,10 +364,11 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
             locked.notify_people([(leader, activity.number, text)])
 
     by = locked.writer.by
-    asked = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)  # at the counter the first is there herself
+    # At the counter the party's first person is present and needs no message.
+    is_at_counter = by.ref == SYSTEM.ref or by.can_somewhere(RUN_PERMISSION)
+    recipients = sign_ups[1:] if is_at_counter else sign_ups
     locked.notify_people(
-        (sign_up.person, format_sign_up_reference(sign_up), f"报名号{sign_up.code}已取消。")
-        for sign_up in (sign_ups[1:] if asked else sign_ups)
+        (sign_up.person, format_sign_up_reference(sign_up), f"报名号{sign_up.code}已取消。") for sign_up in recipients
     )
     lottery.advance_lottery(locked)
 
@@ -377,7 +376,7 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
 def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: str = "", key: str = "") -> None:
     """Cancel a party's sign-up for an activity or shift.
 
-    `only` is the UUID of a single row to cancel. A member other than the first can cancel only her own row.
+    `only` is the UUID of a single row to cancel. A member other than the first can cancel only their own row.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         lottery.advance_lottery(locked)
@@ -390,11 +389,10 @@ def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: s
             return
 
         shift = party[0].occasion
-        is_over = (
-            shift.ends_at <= now or party[0].presences.exists()
-            if shift
-            else not locked.list_upcoming_occasions().exists()
-        )
+        if shift:
+            is_over = shift.ends_at <= now or party[0].presences.exists()
+        else:
+            is_over = not locked.list_upcoming_occasions().exists()
         require(not is_over, _("活动已结束，无需取消报名。"))
         _cancel_sign_ups(locked, party)
 

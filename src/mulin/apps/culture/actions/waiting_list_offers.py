@@ -30,9 +30,9 @@ BEFORE_START = timedelta(hours=3)
 KEPT_PLACE_GRACE = timedelta(hours=2)  # a worker who has just kept a place has somebody in mind
 
 
-def format_sign_up_reference(row: SignUp) -> str:
+def format_sign_up_reference(sign_up: SignUp) -> str:
     """Return the reference under which notifications about a sign-up are stored."""
-    return private_notices.format_arrangement_reference("BM", row.uuid)
+    return private_notices.format_arrangement_reference("BM", sign_up.uuid)
 
 
 def find_last_occasion_start_time(activity: Activity) -> datetime | None:
@@ -87,7 +87,8 @@ def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime)
     open_days = OpenDays()
     wordings: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
-        if (sign_up := offers.get(message.about)) and (last_start := vars(sign_up)["last_start"]):
+        sign_up = offers.get(message.about)
+        if sign_up and (last_start := vars(sign_up)["last_start"]):
             by_worker = deadlines.is_delivered_by_worker(message)
             until = deadlines.compute_response_deadline(
                 ANSWER_ALLOWANCE, now, rung=by_worker, latest=last_start, open_days=open_days
@@ -126,12 +127,12 @@ def record_seat_offer_notified(*, number: str, code: str, by: Viewer, now: datet
             Activity.objects.filter(pk=locked.activity.pk).update(look_at=now)
 
 
-def withdraw_all_seat_offers(held: ActivityTransaction) -> None:
+def withdraw_all_seat_offers(locked: ActivityTransaction) -> None:
     """Withdraw every open offer of a seat in an activity that no longer takes place.
 
     The people keep their turn in case the activity is reinstated.
     """
-    _withdraw_seat_offers(list(held.activity.sign_ups.filter(state=State.OFFERED)), held.writer.now)
+    _withdraw_seat_offers(list(locked.activity.sign_ups.filter(state=State.OFFERED)), locked.writer.now)
 
 
 def _withdraw_seat_offers(sign_ups: Sequence[SignUp], now: datetime) -> None:
@@ -185,13 +186,11 @@ def _compute_reserved_seats_release_time(locked: ActivityTransaction) -> datetim
     if activity.closed_on:
         noon = max(noon, end_of_day(activity.closed_on) + NOON)
 
-    changes = (line for line in locked.writer.list_thread_entries(activity.thread) if line.verb == "places_changed")
-    return max(
-        [
-            min(noon, first_start - BEFORE_START),
-            *(line.at + KEPT_PLACE_GRACE for line in changes if line.actor != SYSTEM.ref),
-        ]
-    )
+    entries = locked.writer.list_thread_entries(activity.thread)
+    grace_ends = [
+        entry.at + KEPT_PLACE_GRACE for entry in entries if entry.verb == "places_changed" and entry.actor != SYSTEM.ref
+    ]
+    return max([min(noon, first_start - BEFORE_START), *grace_ends])
 
 
 def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime | None:
@@ -206,7 +205,7 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
     unused_kept = activity.kept and activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
     release_at = _compute_reserved_seats_release_time(locked) if unused_kept else None
     if release_at and release_at <= locked.writer.now:
-        seats_left = seats_left + unused_kept
+        seats_left += unused_kept
         release_at = None
 
     offered_sign_ups: list[SignUp] = []
@@ -228,28 +227,29 @@ def _offer_free_seats(locked: ActivityTransaction, until: datetime) -> datetime 
     return release_at
 
 
-def advance_waiting_list(held: ActivityTransaction) -> datetime | None:
+def advance_waiting_list(locked: ActivityTransaction) -> datetime | None:
     """End expired offers of seats and make new ones; return when the activity next needs processing."""
-    activity = held.activity
-    now = held.writer.now
+    activity = locked.activity
+    now = locked.writer.now
     open_offers = activity.sign_ups.filter(state=State.OFFERED)
     if not activity.sign_ups.filter(state__in=(State.OFFERED, State.WAITING)).exists():
         return None
 
     last_start = find_last_occasion_start_time(activity)
     if last_start is None:
-        withdraw_all_seat_offers(held)
+        withdraw_all_seat_offers(locked)
         return None
 
     new_deadline = deadlines.compute_response_deadline(ANSWER_ALLOWANCE, now, rung=True, latest=last_start)
     for party in sign_up_lists.group_sign_ups_into_parties(open_offers.select_related("person").order_by("pk")):
-        _expire_or_renew_seat_offer(held, party, last_start, new_deadline)
+        _expire_or_renew_seat_offer(locked, party, last_start, new_deadline)
 
-    release_at = _offer_free_seats(held, new_deadline) if last_start > now else None
+    release_at = _offer_free_seats(locked, new_deadline) if last_start > now else None
     tonight = end_of_day(to_local_date(now))
     offer_ends = (
-        min(until, tonight) if untold else until for until, untold in open_offers.values_list("offer_until", "untold")
-    )  # type: ignore[type-var]
+        min(until, tonight) if untold else until  # type: ignore[type-var]
+        for until, untold in open_offers.values_list("offer_until", "untold")
+    )
     return min(filter(None, (release_at, *offer_ends)), default=None)
 
 

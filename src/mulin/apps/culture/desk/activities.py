@@ -89,14 +89,18 @@ def list_managed_activities(request: Request) -> HttpResponse:
     flags = {"open": (_("报名中"), Q(stage=Activity.Stage.OPEN)), "helpers": (_("缺志愿者"), Q(short=True))}
     live_occasions = Occasion.objects.filter(cancelled=False)
 
-    def build_title_cell(row: Any) -> Cell:
-        tags = ((flags["helpers"][0], "warm"),) if row.short else ()
-        url = (
-            reverse("culture:keep", args=[row.number])
-            if row.thread.public
-            else reverse("worklog:event", args=[row.number, 1])
-        )
-        return Cell(row.title, url, row.number, tags=tags)
+    def build_title_cell(activity: Any) -> Cell:
+        tags = ((flags["helpers"][0], "warm"),) if activity.short else ()
+        if activity.thread.public:
+            url = reverse("culture:keep", args=[activity.number])
+        else:
+            url = reverse("worklog:event", args=[activity.number, 1])
+        return Cell(activity.title, url, activity.number, tags=tags)
+
+    links = []
+    if viewer.can_somewhere(RUN_PERMISSION):
+        links.append(Link(_("补记"), reverse("worklog:new", query={"category": "activity"}), "pencil-line"))
+    links.append(Link(_("全部活动"), reverse("culture:activities"), "eye"))
 
     listing = Listing(
         title=TITLE if viewer.grants else _("我负责的活动"),
@@ -139,14 +143,7 @@ def list_managed_activities(request: Request) -> HttpResponse:
             DateFilter(_("日期"), "at__date"),
         ],
         export=Export(NOBODY),
-        links=[
-            *(
-                [Link(_("补记"), reverse("worklog:new", query={"category": "activity"}), "pencil-line")]
-                if viewer.can_somewhere(RUN_PERMISSION)
-                else []
-            ),
-            Link(_("全部活动"), reverse("culture:activities"), "eye"),
-        ],
+        links=links,
         primary=Link(_("发布活动"), reverse("culture:new"), "plus") if _may_create_activity(request) else "",
         empty=_("暂无活动"),
         layout=choose_base_template(request.viewer),
@@ -169,11 +166,13 @@ def create_activity(request: Request) -> HttpResponse:
         parent = details.row
         initial = {"kind": "stall", **initial}
         back = ActivityDesk(request, details).parent
-        for row in [slot.row for slot in details.slots if slot.activity == parent and slot.open][:1]:
-            starts = row.starts_at.astimezone(ZONE)
-            ends = row.ends_at.astimezone(ZONE)
+        open_occasions = [slot.row for slot in details.slots if slot.activity == parent and slot.open]
+        if open_occasions:
+            occasion = open_occasions[0]
+            starts = occasion.starts_at.astimezone(ZONE)
+            ends = occasion.ends_at.astimezone(ZONE)
             initial |= {"day": starts.date(), "starts": starts.time(), "ends": ends.time()}
-            initial |= {"room": str(row.room.uuid)} if row.room else {"spot": row.spot}
+            initial |= {"room": str(occasion.room.uuid)} if occasion.room else {"spot": occasion.spot}
     elif not _may_create_activity(request):
         raise Http404
 
@@ -343,16 +342,16 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         sign_ups = gate.filter_visible(
             activity.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list"
         )
+        paste_links = desk.list_paste_links() if activity.traits.signs_up and details.open else []
+        current_slots = [*(slot for slot in details.past if slot.unrolled), *details.coming]
+        past_slots = [slot for slot in details.past if not slot.unrolled]
         return desk.build_context("keep") | {
             "turn": hint,
-            "visible_links": [
-                *(desk.list_paste_links() if activity.traits.signs_up and details.open else []),
-                *desk.list_sign_up_check_links(),
-            ],
+            "visible_links": [*paste_links, *desk.list_sign_up_check_links()],
             "setbacks": arrangements.list_activity_setbacks(activity),
             "status": build_activity_state_cell(activity, over=not details.open),
-            "current": [*(slot for slot in details.past if slot.unrolled), *details.coming][:DATES],
-            "past": [slot for slot in details.past if not slot.unrolled][-DATES:],
+            "current": current_slots[:DATES],
+            "past": past_slots[-DATES:],
             "latest": sign_ups.select_related("person").order_by("-pk")[:LATEST] if activity.traits.signs_up else [],
             "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up else None,
             "real": money.build_money_table(details.money, MONEY_KINDS),

@@ -44,21 +44,21 @@ ENTRIES = {
 }
 
 
-def build_activity_state_cell(row: Activity, *, over: bool) -> Cell:
+def build_activity_state_cell(activity: Activity, *, over: bool) -> Cell:
     """Build the table cell that shows an activity's state."""
-    if row.thread.state == "cancelled":
+    if activity.thread.state == "cancelled":
         return Cell(_("已取消"), style=ENDED)
     if over:
         return Cell(_("已结束"), style=DONE)
     waiting_labels: dict[str, Text] = {Activity.Stage.OPEN: _("报名中"), Activity.Stage.CLOSED: _("待抽签")}
     return (
-        Cell(waiting_labels[row.stage], style=WAITING)
-        if row.stage in waiting_labels
+        Cell(waiting_labels[activity.stage], style=WAITING)
+        if activity.stage in waiting_labels
         else Cell(_("已排期"), style=DOING)
     )
 
 
-def list_activity_history(row: Activity, order: int | None = None) -> list[TimelineItem]:
+def list_activity_history(activity: Activity, order: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an activity, or of one of its occasions."""
 
     def describe_entry(line: EntryData) -> str:
@@ -66,7 +66,7 @@ def list_activity_history(row: Activity, order: int | None = None) -> list[Timel
         return sentence % line.payload if "%(" in sentence else ""
 
     return build_register_timeline(
-        row.thread,
+        activity.thread,
         ENTRIES,
         describe=describe_entry,
         keep=lambda entry: order is None or entry.payload.get("order") == order,
@@ -87,11 +87,10 @@ class ActivityDesk:
 
     def list_paste_links(self) -> list[Link]:
         """Return the link for pasting a chat list (接龙), for staff only: the preview shows addresses."""
-        url = (
-            self.build_page_url("paste_helpers", self.occasion.order)
-            if self.occasion
-            else self.build_page_url("paste_sign_ups")
-        )
+        if self.occasion:
+            url = self.build_page_url("paste_helpers", self.occasion.order)
+        else:
+            url = self.build_page_url("paste_sign_ups")
         return [Link(_("粘贴接龙"), url, "clipboard-list")] if self.request.viewer.can_somewhere(RUN_PERMISSION) else []
 
     def list_sign_up_check_links(self) -> list[Link]:
@@ -117,10 +116,9 @@ class ActivityDesk:
         details = self.file
         viewer = self.request.viewer
 
-        def submit_and_redirect(sent: ActivityActionForm) -> str:
-            return then(
-                step(**{"number": details.row.number, "by": viewer, "now": details.now} | sent.build_action_arguments())
-            )
+        def submit_and_redirect(bound_form: ActivityActionForm) -> str:
+            arguments = {"number": details.row.number, "by": viewer, "now": details.now}
+            return then(step(**arguments | bound_form.build_action_arguments()))
 
         return Action(
             label, submit_and_redirect, partial(form, file=details, viewer=viewer, occasion=self.occasion), **options

@@ -36,9 +36,9 @@ STATES = {
 }
 
 
-def build_association_state_cell(row: Association) -> Cell:
+def build_association_state_cell(association: Association) -> Cell:
     """Return the table cell for an association's state; an open filing request shows as awaiting review."""
-    label, style = STATES[APPLIED if row.applied_at else row.state]
+    label, style = STATES[APPLIED if association.applied_at else association.state]
     return Cell(label, style=style)
 
 
@@ -52,16 +52,17 @@ def list_filing_requirements() -> list[tuple[Text, list[associations.FilingRequi
 
 
 def _filter_associations_by_state(rows: QuerySet[Association], ticked: list[str]) -> QuerySet[Association]:
-    found = Q(state__in=ticked, applied_at=None)
-    return rows.filter(found | Q(applied_at__isnull=False) if APPLIED in ticked else found)
+    condition = Q(state__in=ticked, applied_at=None)
+    if APPLIED in ticked:
+        condition |= Q(applied_at__isnull=False)
+    return rows.filter(condition)
 
 
 def _build_list_actions(by: Viewer) -> dict[str, Action]:
     def create_association(form: association_forms.FoundAssociationForm) -> str:
         arguments = {name: form.cleaned_data[name] for name in ("place", "founders", "key")}
-        associations.require_resident_founders(
-            arguments["founders"], form.cleaned_data["name"]
-        )  # before she is asked who is meant
+        # Checked first, so that a refusal comes before the question of which resident is the leader.
+        associations.require_resident_founders(arguments["founders"], form.cleaned_data["name"])
         association = actions.found_association(
             about=form.to_association_profile(),
             leader=resolve_person_field(form, "leader", by),

@@ -138,10 +138,9 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
     arguments: dict[str, Any] = {"number": association.number, "by": by, "now": timezone.now()}
     is_open = association.state != associations.CLOSED
     build_action = partial(Action, group=_("资料和成员"))
-    profile = {name: getattr(association, name) for name in PROFILE_FIELDS} | {
-        "name": association.group.name,
-        "phone": association.group.phone,
-    }
+    profile = {name: getattr(association, name) for name in PROFILE_FIELDS}
+    profile |= {"name": association.group.name, "phone": association.group.phone}
+
     member_actions = {
         "describe": build_action(
             _("编辑资料"),
@@ -248,22 +247,36 @@ def _build_account_year_context(request: Request, association: Association) -> d
     """Return the context for the requested year's account; by default last year if still owed, else this year."""
     today = timezone.localdate()
     years = list(range(today.year, to_local_date(association.thread.opened_at).year - 1, -1))
-    accounts = {one.year: one for one in association.accounts.all()}
-    last = accounts.get(today.year - 1)
-    owed = queries.owes_annual_account(association, today.year - 1) and not (last and last.whole)
-    chosen = next((one for one in years if str(one) == request.GET.get("year")), today.year - owed)
-    counted = queries.compute_annual_figures(association, chosen, today)
-    account = accounts.get(chosen)
-    stands = account and queries.parse_posted_figures(account) == counted and (account.whole or chosen == today.year)
-    shown = {"years": years, "chosen": chosen, "year": counted, "account": account, "stands": stands}
-    return shown | {"owed": owed and chosen == today.year - 1}
+    accounts = {account.year: account for account in association.accounts.all()}
+
+    last_year = today.year - 1
+    last_account = accounts.get(last_year)
+    owes_last_year = queries.owes_annual_account(association, last_year) and not (last_account and last_account.whole)
+    default_year = last_year if owes_last_year else today.year
+    chosen_year = next((year for year in years if str(year) == request.GET.get("year")), default_year)
+
+    figures = queries.compute_annual_figures(association, chosen_year, today)
+    account = accounts.get(chosen_year)
+    is_up_to_date = (
+        account and queries.parse_posted_figures(account) == figures and (account.whole or chosen_year == today.year)
+    )
+    return {
+        "years": years,
+        "chosen": chosen_year,
+        "year": figures,
+        "account": account,
+        "stands": is_up_to_date,
+        "owed": owes_last_year and chosen_year == last_year,
+    }
 
 
 def _suggest_next_association_step(
     association: Association, *, lacking: int, owed: bool, files: bool
 ) -> tuple[Text, str | Link]:
     if association.applied_at:
-        return (_("请核对材料，通过备案或退回申请。"), "file") if files else (_("请将材料报送街道办，等待审核。"), "")
+        if files:
+            return _("请核对材料，通过备案或退回申请。"), "file"
+        return _("请将材料报送街道办，等待审核。"), ""
 
     if association.state == associations.IDEA:
         if lacking > 0:
@@ -274,7 +287,8 @@ def _suggest_next_association_step(
     if owed:
         return _("上年度账目尚未公示。"), "post"
 
-    return "", _build_new_activity_link(association) if association.state in associations.ACTIVE else "wake"
+    is_active = association.state in associations.ACTIVE
+    return "", _build_new_activity_link(association) if is_active else "wake"
 
 
 def _build_new_activity_link(association: Association) -> Link:
@@ -288,10 +302,8 @@ def manage_association(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     today = timezone.localdate()
     association = gate.get_visible_or_404(queries.get_association_queryset(), viewer, KEEP, thread__number=number)
-    members = [
-        one.person
-        for one in queries.list_current_memberships(association).select_related("person").order_by("starts_on", "pk")
-    ]
+    memberships = queries.list_current_memberships(association).select_related("person").order_by("starts_on", "pk")
+    members = [membership.person for membership in memberships]
     rules = FilingRule.objects.all()
     lines = list(money.list_money_lines(association.thread))
     year_context = _build_account_year_context(request, association)
@@ -301,10 +313,8 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         | _build_money_actions(association, viewer, lines, year_context)
         | _build_filing_actions(association, viewer, rules)
     )
-    page_actions |= {
-        name: add_dependency_check(request, page_actions[name], association.group)
-        for name in {"lead", "close"} & page_actions.keys()
-    }
+    for name in {"lead", "close"} & page_actions.keys():
+        page_actions[name] = add_dependency_check(request, page_actions[name], association.group)
 
     terms = queries.get_filing_requirements(associations.FILED, today, rules)
     hint, next_step = _suggest_next_association_step(

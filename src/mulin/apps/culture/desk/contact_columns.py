@@ -30,14 +30,14 @@ def build_contact_columns(activity: Activity, viewer: Viewer, now: datetime) -> 
             and has_withdrawn_consent(consent.person, Purpose.CONTACT, now=now, subject=consent.subject)
         }
 
-    def get_address(row: SignUp) -> str:
-        if not (row.person and viewer.can("people.edit", row.person.place_path)):
+    def get_address(sign_up: SignUp) -> str:
+        if not (sign_up.person and viewer.can("people.edit", sign_up.person.place_path)):
             return ""
-        return row.door if row.person.guest else load_doors().format_address(row.person.place)
+        return sign_up.door if sign_up.person.guest else load_doors().format_address(sign_up.person.place)
 
-    def get_phone_number(row: SignUp) -> str:
-        if not (row.person and viewer.can("people.edit", row.person.place_path)):
+    def get_phone_number(sign_up: SignUp) -> str:
+        if not (sign_up.person and viewer.can("people.edit", sign_up.person.place_path)):
             return ""
-        return "" if row.person.pk in list_opted_out_people() else row.person.phone
+        return "" if sign_up.person.pk in list_opted_out_people() else sign_up.person.phone
 
     return [Column(_("门牌"), get_address, shown=False), Column(_("电话"), get_phone_number, shown=False)]

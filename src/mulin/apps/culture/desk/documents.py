@@ -33,10 +33,14 @@ PURPOSES = {
 
 
 def _serve_pdf_with_personal_names(
-    name: str, activity: Activity, kind: DocumentKind, made: Piece | Sequence[Piece], people: Iterable[Person | None]
+    name: str,
+    activity: Activity,
+    kind: DocumentKind,
+    document: Piece | Sequence[Piece],
+    people: Iterable[Person | None],
 ) -> HttpResponse:
     discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
-    return render_pdf_response(kind, made, file=name, place_path=activity.place_path, discloses=discloses)
+    return render_pdf_response(kind, document, file=name, place_path=activity.place_path, discloses=discloses)
 
 
 @declare_page_access(signed_in=True)
@@ -52,40 +56,31 @@ def download_activity_document(request: Request, number: str, name: str) -> Http
         code = parse_sign_up_code(request.GET.get("code", ""))
         for party in sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code):
             if party.head.code == code and party.head.activity_id == activity.pk and party.shown:
-                return to_pdf(
-                    "poster",
-                    personal_documents.build_sign_up_receipt(print_context, party),
-                    [one.person for one in party.shown],
-                )
+                receipt = personal_documents.build_sign_up_receipt(print_context, party)
+                return to_pdf("poster", receipt, [sign_up.person for sign_up in party.shown])
     elif name == "certificate":
         proofs = (
             Proof.objects.filter(thread=activity.thread, person__merged_into=None)
             .select_related("person")
             .order_by("pk")
         )
-        latest_proofs = {
-            one.person_id: one for one in (proofs if is_organiser else gate.filter_visible(proofs, viewer, "print"))
-        }
-        if latest_proofs:
+        visible_proofs = proofs if is_organiser else gate.filter_visible(proofs, viewer, "print")
+        latest_by_person = {proof.person_id: proof for proof in visible_proofs}
+        if latest_proofs := list(latest_by_person.values()):
             check_url = request.build_absolute_uri(reverse("timebank:proof"))
             certificates = [
-                personal_documents.build_course_certificate(print_context, one, check_url)
-                for one in latest_proofs.values()
+                personal_documents.build_course_certificate(print_context, proof, check_url) for proof in latest_proofs
             ]
-            return to_pdf("record", certificates, [one.person for one in latest_proofs.values()])
+            return to_pdf("record", certificates, [proof.person for proof in latest_proofs])
     elif name == "roll" and is_organiser:
         for slot in print_context.file.slots:
             if slot.activity == activity and str(slot.row.order) == request.GET.get("order"):
-                return to_pdf(
-                    "list",
-                    personal_documents.build_attendance_sheet(print_context, slot.row),
-                    [one.person for one in attendance.list_attendance_rows(activity, slot.row)],
-                )
+                sheet = personal_documents.build_attendance_sheet(print_context, slot.row)
+                attendees = attendance.list_attendance_rows(activity, slot.row)
+                return to_pdf("list", sheet, [attendee.person for attendee in attendees])
     elif name == "tasks" and is_organiser:
-        return to_pdf(
-            "list",
-            personal_documents.build_duty_roster(print_context),
-            [one.person for one in personal_documents.list_rostered_helpers(print_context)],
-        )
+        roster = personal_documents.build_duty_roster(print_context)
+        helpers = personal_documents.list_rostered_helpers(print_context)
+        return to_pdf("list", roster, [helper.person for helper in helpers])
 
     raise Http404

@@ -69,20 +69,24 @@ ENTRIES = {
 
 
 def _list_selectable_courses(viewer: Viewer, chosen: int | None = None) -> QuerySet[Activity]:
-    near = viewer.build_scope_filter(WRITE) | Q(place__kind=Kind.STREET) | Q(pk=chosen)
-    rows = Activity.objects.filter(kind__in=list_kinds_with_trait("learning"))
-    return (rows.filter(near) if viewer.build_scope_filter(WRITE) else rows).select_related("thread").order_by("-pk")
+    courses = Activity.objects.filter(kind__in=list_kinds_with_trait("learning"))
+    if in_scope := viewer.build_scope_filter(WRITE):  # empty for a viewer who may write everywhere
+        courses = courses.filter(in_scope | Q(place__kind=Kind.STREET) | Q(pk=chosen))
+    return courses.select_related("thread").order_by("-pk")
 
 
 def _build_lesson_state_cell(lesson: Lesson) -> Cell:
     label, style = STATES[lesson.state]
-    return Cell(
-        label, style=style, tags=((_("退回修改"), "gold"),) if lesson.state == State.DRAFT and lesson.note else ()
-    )
+    was_returned = lesson.state == State.DRAFT and lesson.note
+    return Cell(label, style=style, tags=((_("退回修改"), "gold"),) if was_returned else ())
 
 
 def _describe_lesson_media_type(lesson: Lesson) -> str:
-    return str(_("录像") if lesson.film else _("录音") if lesson.sound else _("仅讲义"))
+    if lesson.film:
+        return str(_("录像"))
+    if lesson.sound:
+        return str(_("录音"))
+    return str(_("仅讲义"))
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -146,9 +150,8 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
     timed_arguments = arguments | {"now": timezone.now()}
     is_draft = lesson.state == State.DRAFT
     has_recording = bool(lesson.film or lesson.sound)
-    initial = {name: getattr(lesson, name) for name in lesson_forms.LessonContentForm.base_fields} | {
-        "based_on": actions.compute_lesson_version(lesson)
-    }
+    initial = {name: getattr(lesson, name) for name in lesson_forms.LessonContentForm.base_fields}
+    initial["based_on"] = actions.compute_lesson_version(lesson)
 
     def upload_whole_recording(form: forms.Form) -> None:
         file = form.cleaned_data["recording"]
@@ -237,7 +240,9 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, waits: bool) -> dict[st
 
 def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, reviews: bool) -> tuple[Text, str]:
     if lesson.state == State.REVIEW:
-        return (_("请查看讲义和录像，然后发布或退回修改。"), "publish") if reviews else (_("等待他人审核。"), "")
+        if reviews:
+            return _("请查看讲义和录像，然后发布或退回修改。"), "publish"
+        return _("等待他人审核。"), ""
 
     if lesson.state != State.DRAFT:
         return "", ""
@@ -246,7 +251,8 @@ def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, reviews:
     if upload or lesson.problem:
         return _("请重新上传录像或录音。"), "upload"
 
-    return (_("请按审核意见修改后重新提交。") if lesson.note else _("讲义和录像备齐后，请提交审核。")), "send"
+    hint = _("请按审核意见修改后重新提交。") if lesson.note else _("讲义和录像备齐后，请提交审核。")
+    return hint, "send"
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -272,9 +278,10 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     }
     if upload:
         received_bytes = upload_parts.count_received_bytes(upload.uuid)
-        context["percent"] = (
-            100 * upload.done // (upload.steps or 1) if upload.whole else 100 * received_bytes // upload.size
-        )
+        if upload.whole:
+            context["percent"] = 100 * upload.done // (upload.steps or 1)
+        else:
+            context["percent"] = 100 * received_bytes // upload.size
 
     record = Record(
         title=lesson.title,
@@ -301,7 +308,8 @@ def upload_recording_chunk(request: Request, number: str) -> HttpResponse:
         return JsonResponse({"refused": _("文件上传失败，请重新选择。")}, status=422)
 
     cleaned = form.cleaned_data
-    data = file.chunks() if (file := cleaned.pop("piece")) else ()
+    piece = cleaned.pop("piece")
+    data = piece.chunks() if piece else ()
     try:
         received_bytes = recording_uploads.receive_upload_chunk(
             number=number, data=data, by=request.viewer, now=timezone.now(), **cleaned

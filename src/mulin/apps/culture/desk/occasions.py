@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 from django.http import HttpResponse
 from django.shortcuts import redirect
@@ -107,33 +108,39 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             for name in ("move", "cancel")
         }
 
-    turns = {
-        "roll": actions["roll"].offered and not occasion.rolled_at and _("请按纸质点名册录入到场情况。"),
-        "confirm": unconfirmed_shifts and _("志愿者的服务时长须由点名人以外的人员确认。"),
-        "help": missing_helpers
-        and ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers},
-    }
-    next_step, hint = next(((name, text) for name, text in turns.items() if text), ("", ""))
+    next_step = ""
+    hint = ""
+    if actions["roll"].offered and not occasion.rolled_at:
+        next_step = "roll"
+        hint = _("请按纸质点名册录入到场情况。")
+    elif unconfirmed_shifts:
+        next_step = "confirm"
+        hint = _("志愿者的服务时长须由点名人以外的人员确认。")
+    elif missing_helpers:
+        next_step = "help"
+        hint = ngettext("还缺 %(n)s 名志愿者。", "还缺 %(n)s 名志愿者。", missing_helpers) % {"n": missing_helpers}
 
     parent = details.row.parent
     parent_activity = (
         parent if parent and policies.may_run_activity(viewer, parent, to_local_date(now)) else details.row
     )
     context = {"occasion": occasion, "lines": lines, "helpers": helpers, "waiting": unconfirmed_shifts, "turn": hint}
+
+    def build_context() -> dict[str, Any]:
+        return {
+            **desk.build_context(),
+            **context,
+            "stamp": attendance_queries.compute_attendance_checksum(lines),
+            "history": list_activity_history(details.row, occasion.order),
+        }
+
     record = Record(
         title=_("%(title)s · 第 %(n)s 场") % {"title": details.row.title, "n": occasion.order},
         url=request.path,
         parent=Link(parent_activity.title, reverse("culture:keep", args=[parent_activity.number])),
         template="culture/occasion.html",
         facts="culture/occasion_facts.html",
-        context=lambda: (
-            desk.build_context()
-            | context
-            | {
-                "stamp": attendance_queries.compute_attendance_checksum(lines),
-                "history": list_activity_history(details.row, occasion.order),
-            }
-        ),
+        context=build_context,
         layout=choose_base_template(request.viewer),
     )
 
@@ -142,10 +149,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         label = _("照片和台账") if occasion.rolled_at else _("补记")
         links.append(Link(label, request.path + "?do=log", "camera", frequent=True))
         if request.GET.get("do") == "log":
-            return redirect(
-                reverse(
-                    "worklog:event", args=[number, occasion.order], query={"do": "files"} if occasion.rolled_at else {}
-                )
-            )
+            query = {"do": "files"} if occasion.rolled_at else {}
+            return redirect(reverse("worklog:event", args=[number, occasion.order], query=query))
 
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -100,14 +100,15 @@ def paste_sign_ups(request: Request, number: str, order: int | None = None) -> H
     if order is not None and occasion is None:
         raise Http404
 
-    subject = ActionSubject(
-        title=_("第 %(n)s 场") % {"n": order} if occasion else _("报名名单"),
-        url=reverse("culture:occasion", args=[number, order])
-        if occasion
-        else reverse("culture:sign_ups", args=[number]),
-        number=number,
-        parent=Link(activity.title, reverse("culture:keep", args=[number])),
-    )
+    if occasion:
+        title = _("第 %(n)s 场") % {"n": order}
+        url = reverse("culture:occasion", args=[number, order])
+    else:
+        title = _("报名名单")
+        url = reverse("culture:sign_ups", args=[number])
+    parent = Link(activity.title, reverse("culture:keep", args=[number]))
+    subject = ActionSubject(title=title, url=url, number=number, parent=parent)
+
     note = _("按接龙顺序报名，姓名不公开。来宾可在之后与居民档案合并。")
     target = SignUpTarget(activity, occasion, request.viewer)
     return serve_signup_paste_page(request, subject, target, note=note, record_lines=target.record_lines)

@@ -134,20 +134,19 @@ def _build_sign_up_export(viewer: Viewer) -> Export | None:
 
 
 def _build_sign_up_columns(desk: ActivityDesk, own_column: Column) -> list[Column]:
-    """Build the columns shared by the attendee and helper lists, plus `own`: the lottery rank or the shift."""
+    """Build the columns shared by the attendee and helper lists, plus `own_column`: the lottery rank or the shift."""
     viewer = desk.request.viewer
     url = desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else ""
 
-    def build_name_cell(one: SignUp) -> Cell:
-        is_guest = one.person and one.person.guest and not one.unchecked
+    def build_name_cell(sign_up: SignUp) -> Cell:
+        is_guest = sign_up.person and sign_up.person.guest and not sign_up.unchecked
         tag_conditions = (
-            (not one.first, _("同行")),
+            (not sign_up.first, _("同行")),
             (is_guest, pgettext_lazy("one person", "来宾")),
-            (one.unchecked, _("未核对")),
+            (sign_up.unchecked, _("未核对")),
         )
-        return Cell(
-            one.who, f"{url}?code={one.code}", tags=tuple((label, "") for applies, label in tag_conditions if applies)
-        )
+        tags = tuple((label, "") for applies, label in tag_conditions if applies)
+        return Cell(sign_up.who, f"{url}?code={sign_up.code}", tags=tags)
 
     columns = [
         Column(_("姓名"), build_name_cell),
@@ -215,10 +214,10 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     attendees = gate.filter_visible(activity.sign_ups.filter(occasion=None), viewer, "list").select_related(
         "person__place"
     )
+    totals = sign_up_lists.compute_sign_up_totals(activity)
     listing = Listing(
         title=TITLE,
-        subtitle=_("报名 %(all)s 人，录取 %(placed)s 人，候补 %(waiting)s 人。")
-        % sign_up_lists.compute_sign_up_totals(activity)._asdict(),
+        subtitle=_("报名 %(all)s 人，录取 %(placed)s 人，候补 %(waiting)s 人。") % totals._asdict(),
         parent=desk.parent,
         rows=attendees.order_by(F("rank").asc(nulls_last=True), "pk"),
         columns=_build_sign_up_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),

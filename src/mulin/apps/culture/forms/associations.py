@@ -155,10 +155,11 @@ class FilingForm(forms.Form):
 
     def __init__(self, *args: Any, step: str, rules: Iterable[FilingRule], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        day = self["on"].value()
-        self.terms = terms = queries.get_filing_requirements(
-            step, day if isinstance(day, date) else timezone.localdate(), rules
-        )
+        typed_day = self["on"].value()
+        day = typed_day if isinstance(typed_day, date) else timezone.localdate()
+        self.terms = terms = queries.get_filing_requirements(step, day, rules)
+
+        # The blank form offered today's documents, so a submitted form accepts those too.
         offered_papers = (
             queries.get_filing_requirements(step, timezone.localdate(), rules).papers if self.is_bound else ()
         )
@@ -186,7 +187,8 @@ class FilingRequirementsForm(forms.Form):
     def to_filing_requirements(self) -> associations.FilingRequirements:
         """Return the cleaned data as filing requirements."""
         cleaned = self.cleaned_data
-        papers = tuple(dict.fromkeys(" ".join(line.split()) for line in cleaned["papers"].splitlines() if line.strip()))
+        lines = [" ".join(line.split()) for line in cleaned["papers"].splitlines() if line.strip()]
+        papers = tuple(dict.fromkeys(lines))
         require(len(papers) <= MOST_PAPERS, _("材料最多 %(n)s 项。") % {"n": MOST_PAPERS})
         return associations.FilingRequirements(
             cleaned["starts_on"], cleaned["members"], cleaned["fen"] or 0, papers, cleaned["source"]

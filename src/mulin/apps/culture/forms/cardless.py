@@ -83,11 +83,8 @@ class ReceiptForm(forms.Form):
 def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]:
     yield "", _("暂不确定")
     for person in proposal.candidates:
-        yield (
-            str(person.uuid),
-            _("居民：%(who)s")
-            % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
-        )
+        description = disambiguation.describe_person_among_namesakes(build_namesake_details(person))
+        yield str(person.uuid), _("居民：%(who)s") % {"who": description}
 
     if not proposal.row.is_resident:
         yield "guest", _("来宾（无居民档案）")
@@ -132,9 +129,10 @@ class CheckSignUpsForm(forms.Form):
         answers: dict[UUID, CheckDecision] = {}
         default_answer = self.cleaned_data["rest"]
         for proposal, field in self.list_rows():
-            answer = self.cleaned_data[field.name] or (
-                "" if default_answer == "guest" and proposal.candidates else default_answer
-            )
+            answer = self.cleaned_data[field.name]
+            # Somebody who may be a resident is never made a guest by default.
+            if not answer:
+                answer = "" if default_answer == "guest" and proposal.candidates else default_answer
             if answer and field.name in self.data:
                 people: dict[str, CheckDecision] = {str(person.uuid): person for person in proposal.candidates}
                 answers[proposal.row.uuid] = people.get(answer) or cast("CheckDecision", answer)

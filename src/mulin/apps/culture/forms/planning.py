@@ -149,9 +149,9 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         self.viewer = viewer
         self.parent = parent
         self.works = viewer.can_somewhere(RUN_PERMISSION)
-        may_organise = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(
-            viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING
-        )
+
+        may_organise = Q(pk__in=list_groups_managed_by(viewer, today))
+        may_organise |= Q(viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING)
         if parent:  # any group may have a stall
             may_organise |= Q(kind__in=(GroupKind.ASSOCIATION, GroupKind.TEAM))
 
@@ -165,7 +165,9 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 
         fields: dict[str, Any] = self.fields
         fields["kind"].choices = [
-            one for one in kinds.list_activity_kind_choices() if not (parent and kinds.KINDS[one[0]].whole)
+            (code, label)
+            for code, label in kinds.list_activity_kind_choices()
+            if not (parent and kinds.KINDS[code].whole)
         ]
         if place_choices and is_community_alone():
             place_choices = place_choices[-1:]  # the last entry is the community; the street comes first
@@ -180,7 +182,8 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         if parent or not place_choices:
             del fields["place"]
 
-        home = parent.place_path if parent else place_choices[0][0] if place_choices else ""
+        first_place_path = place_choices[0][0] if place_choices else ""
+        home = parent.place_path if parent else first_place_path
         self.set_room_choices(list(bookings.list_bookable_rooms(today)), home)
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
@@ -228,17 +231,24 @@ class AddOccasionsForm(ActivityActionForm, _ScheduleForm):
         """Set the room choices and prefill hours, location and helpers from this or the last occasion."""
         self.order_fields(self.WHEN)
         self.set_room_choices(self.file.rooms, self.file.row.place_path)
-        own = [self.occasion] if self.occasion else [s.row for s in self.file.slots if s.activity == self.file.row]
-        for row in own[-1:]:
-            self.initial.update(
-                {
-                    "starts": row.starts_at.astimezone(ZONE).time(),
-                    "ends": row.ends_at.astimezone(ZONE).time(),
-                    "room": str(row.room.uuid) if row.room else "",
-                    "spot": row.spot,
-                    "helpers": row.helpers_wanted,
-                }
-            )
+
+        if self.occasion:
+            occasions = [self.occasion]
+        else:
+            occasions = [slot.row for slot in self.file.slots if slot.activity == self.file.row]
+        if not occasions:
+            return
+
+        occasion = occasions[-1]
+        self.initial.update(
+            {
+                "starts": occasion.starts_at.astimezone(ZONE).time(),
+                "ends": occasion.ends_at.astimezone(ZONE).time(),
+                "room": str(occasion.room.uuid) if occasion.room else "",
+                "spot": occasion.spot,
+                "helpers": occasion.helpers_wanted,
+            }
+        )
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the planned occasions and the form token."""
@@ -296,10 +306,8 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         days = dict.fromkeys(
             to_local_date(slot.row.starts_at) for slot in self.file.coming if slot.open and not slot.row.came
         )
-        self.set_choices(
-            "day",
-            [*((str(day), formatting.format_day_with_weekday(day)) for day in days), (self.ALL, _("全部未举办的场次"))],
-        )
+        day_choices = [(str(day), formatting.format_day_with_weekday(day)) for day in days]
+        self.set_choices("day", [*day_choices, (self.ALL, _("全部未举办的场次"))])
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""

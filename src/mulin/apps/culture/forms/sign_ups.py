@@ -100,9 +100,8 @@ class SignUpForm(_ParticipantForm):
         """Return the party, beginning with the person who signs up, and the chosen options."""
         cleaned = self.cleaned_data
         party = [self.resolve_participant(), *self.names.resolve_names(cleaned["others"], strangers=False)]
-        return {"party": party} | {
-            name: cleaned[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in cleaned
-        }
+        options = {name: cleaned[name] for name in ("kept", "namesake", "same", "on_paper", "key") if name in cleaned}
+        return {"party": party} | options
 
 
 class CounterSignUpForm(SignUpForm):
@@ -164,15 +163,17 @@ class ShiftSignUpForm(_ParticipantForm):
             for slot in self.file.slots
             if posted_shift and str(slot.row.uuid) == posted_shift and slot not in shown_slots
         ]
-        gap = _("还缺 %(n)s 人")
-        days = [
-            (
-                formatting.format_day_with_weekday(day),
-                [(str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap % {'n': slot.gap}}") for slot in some],
-            )
-            for day, some in group_programme_by_day(shown_slots)
-        ]
-        self.set_choices("shift", days)
+
+        gap_template = _("还缺 %(n)s 人")
+        choices_by_day = []
+        for day, day_slots in group_programme_by_day(shown_slots):
+            choices = [
+                (str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap_template % {'n': slot.gap}}")
+                for slot in day_slots
+            ]
+            choices_by_day.append((formatting.format_day_with_weekday(day), choices))
+        self.set_choices("shift", choices_by_day)
+
         if len(shown_slots) == 1:
             self.initial["shift"] = str(shown_slots[0].row.uuid)
 
@@ -203,7 +204,7 @@ class AttendanceForm(ActivityActionForm):
 
     def adapt_fields(self) -> None:
         """Prefill the recorded attendance and remove the fields that do not apply."""
-        assert self.occasion is not None  # noqa: S101 - a roll is of one occasion
+        assert self.occasion is not None  # noqa: S101 - attendance is always taken for one occasion
         activity = self.file.row
         self.initial["guests"] = self.occasion.guests or None
         # Set on the field, so that a refused form that is shown again keeps the version it was based on.
@@ -215,9 +216,8 @@ class AttendanceForm(ActivityActionForm):
             and self.occasion.helpers_wanted
             and str(activity.leader.uuid) != self.viewer.person
         ):
-            self.fields["signed"].label = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场") % {
-                "name": activity.leader.name
-            }
+            template = _("%(name)s已在纸质点名册上签名，证明志愿者均已到场")
+            self.fields["signed"].label = template % {"name": activity.leader.name}
         else:
             del self.fields["signed"]
 
@@ -260,16 +260,20 @@ class AttendanceForm(ActivityActionForm):
         came: list[Attendee] = [line.who for line, mark in marked_lines if mark in present_marks]
         listed_names = {build_name_key(line.name) for line in self.lines}
         for typed in self.names.resolve_names(cleaned["others"], strangers=True):
-            who = (
-                typed.name if isinstance(typed, GuestDetails) and not typed.phone else typed
-            )  # nobody to tell, so no record
-            twice = isinstance(who, str) and build_name_key(who) in listed_names
-            require(not twice, _("点名册中已有%(name)s。如为同名的另一人，请计入未留名的人数。") % {"name": who})
-            came.append(who)
+            attendee: Attendee = typed
+            if isinstance(typed, GuestDetails) and not typed.phone:
+                attendee = typed.name  # without a telephone the guest cannot be notified, so no record is made
+            is_duplicate = isinstance(attendee, str) and build_name_key(attendee) in listed_names
+            require(
+                not is_duplicate, _("点名册中已有%(name)s。如为同名的另一人，请计入未留名的人数。") % {"name": attendee}
+            )
+            came.append(attendee)
 
+        optional_arguments = {name: cleaned[name] for name in ("signed", "based_on", "key") if name in cleaned}
         return {
             "order": self.occasion.order if self.occasion else 0,
             "came": came,
             "excused": [line.sign_up for line, mark in marked_lines if line.sign_up and mark == attendance.EXCUSED],
             "guests": cleaned["guests"] or 0,
-        } | {name: cleaned[name] for name in ("signed", "based_on", "key") if name in cleaned}
+            **optional_arguments,
+        }

@@ -31,10 +31,10 @@ BEFORE_PHONE = re.compile(r"(?<=[\u3400-\u9fff])[，,]\s*(?=1\d{2}[ -]?\d{4}[ -]
 MOST_NAMES = 200
 
 
-def build_textarea_field(label: Any, most: int, rows: int = 2, **options: Any) -> forms.CharField:
+def build_textarea_field(label: Any, max_length: int, rows: int = 2, **options: Any) -> forms.CharField:
     """Build a multi-line text field, optional by default."""
     options.setdefault("required", False)
-    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **options)
+    return forms.CharField(label=label, max_length=max_length, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
 class NameResolver:
@@ -55,13 +55,15 @@ class NameResolver:
     def _people_viewer_may_find(self) -> list[Person]:
         is_findable = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
         if self.runs and (activity := self.activity):
-            both = [one for one in (activity, activity.parent) if one]
-            members = Membership.objects.filter(group__in=[one.group_id for one in both if one.group_id], ends_on=None)
-            is_findable |= Q(pk__in=SignUp.objects.filter(activity=activity).values("person")) | Q(
-                pk__in=members.values("person")
-            )
+            family = [activity, activity.parent] if activity.parent else [activity]
+            group_ids = [relative.group_id for relative in family if relative.group_id]
+            leader_ids = [relative.leader_id for relative in family if relative.leader_id]
+            memberships = Membership.objects.filter(group__in=group_ids, ends_on=None)
+
+            is_findable |= Q(pk__in=SignUp.objects.filter(activity=activity).values("person"))
+            is_findable |= Q(pk__in=memberships.values("person"))
             is_findable |= Q(pk__in=Presence.objects.filter(occasion__activity=activity).values("person"))
-            is_findable |= Q(pk__in=[one.leader_id for one in both if one.leader_id])
+            is_findable |= Q(pk__in=leader_ids)
 
         return list(people.list_current_residents().filter(is_findable).distinct())
 
@@ -90,10 +92,10 @@ class NameResolver:
         if namesakes:
             return namesakes[0]
 
-        with_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
-        if (any(sign.isdigit() for sign in typed) and not with_door) or (
-            self.searches and (typed.isascii() or not strangers)
-        ):
+        may_include_door = not (self.searches or self.runs or strangers or typed[:1].isascii())
+        has_stray_digits = any(character.isdigit() for character in typed) and not may_include_door
+        should_have_been_found = self.searches and (typed.isascii() or not strangers)
+        if has_stray_digits or should_have_been_found:
             message = _("未找到“%(text)s”。请核对姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”。")
             raise Refusal(message % {"text": typed[:60]})
 
@@ -102,14 +104,18 @@ class NameResolver:
     def resolve_names(self, text: str, *, strangers: bool) -> list[Person | GuestDetails | str]:
         """Resolve several names separated by line breaks, commas or spaces."""
         text = BEFORE_PHONE.sub(" ", text)
-        pieces = [
-            piece.strip() for piece in NAME_SEPARATORS.split(re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text))
-        ]
-        pieces = [
-            name for piece in pieces for name in (piece.split() if SPACED_NAMES.fullmatch(piece) else [piece]) if name
-        ]
-        require(len(pieces) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
-        return [self.resolve_name(piece, strangers=strangers) for piece in pieces]
+        text = re.sub(f"[，,（( ]*{UNREGISTERED}", UNREGISTERED, text)
+
+        names: list[str] = []
+        for raw_piece in NAME_SEPARATORS.split(text):
+            piece = raw_piece.strip()
+            if SPACED_NAMES.fullmatch(piece):
+                names += piece.split()
+            elif piece:
+                names.append(piece)
+
+        require(len(names) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
+        return [self.resolve_name(name, strangers=strangers) for name in names]
 
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
         """Resolve the one name in a form field; a worker is asked to choose if several residents match.
@@ -118,13 +124,18 @@ class NameResolver:
         """
         typed: str = form.cleaned_data[name]
         if self.searches and parse_unregistered_name(typed) is None:
-            if person_lookup.find_people_by_typed_text(typed, self.viewer)[0]:
+            residents, _is_certain = person_lookup.find_people_by_typed_text(typed, self.viewer)
+            if residents:
                 return person_lookup.resolve_person_field(form, name, self.viewer)
-            known = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
-            if not phone and len(found := gate.filter_visible(known, self.viewer, "search")[:2]) == 1:
-                return found[0]
 
-        bare_name = guests.split_name_and_phone(typed)[0].partition(UNREGISTERED)[0].rstrip("，,")
+            known_guests = guests.list_guests().filter(name_key=build_name_key(typed)).exclude(phone="")
+            if not phone:
+                visible_guests = gate.filter_visible(known_guests, self.viewer, "search")[:2]
+                if len(visible_guests) == 1:
+                    return visible_guests[0]
+
+        typed_name, _typed_phone = guests.split_name_and_phone(typed)
+        bare_name = typed_name.partition(UNREGISTERED)[0].rstrip("，,")
         require(not NAME_SEPARATORS.search(bare_name), _("此处只能填写一人。"))
         if phone and not person_lookup.find_scanned_or_typed_card(typed):
             return GuestDetails(parse_unregistered_name(bare_name) or bare_name.rstrip(" （("), phone)

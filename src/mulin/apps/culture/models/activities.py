@@ -163,9 +163,8 @@ class SignUp(models.Model):
     # Not yet told of the offer, so the time to answer has not begun.
     untold = models.BooleanField(default=False, db_default=False)
     excused = models.TextField(blank=True)
-    line_key = models.CharField(
-        max_length=32, blank=True, default=""
-    )  # of the line of a pasted 接龙 that she came from
+    # The key of the line in a pasted 接龙 from which this sign-up came.
+    line_key = models.CharField(max_length=32, blank=True, default="")
     line_number = models.PositiveSmallIntegerField(null=True, blank=True)  # that line's number at the latest paste
     line_name = models.CharField(max_length=60, blank=True, default="", db_default="")  # the name as written there
     door = models.CharField(max_length=60, blank=True, default="", db_default="")
@@ -180,7 +179,9 @@ class SignUp(models.Model):
     @property
     def who(self) -> str:
         """Return the person's name, or a placeholder if it was erased."""
-        return self.person.name if self.person else self.name or str(_("已删除"))
+        if self.person:
+            return self.person.name
+        return self.name or str(_("已删除"))
 
     @property
     def has_ended(self) -> bool:
@@ -211,4 +212,6 @@ class Presence(models.Model):
     @property
     def who(self) -> str:
         """Return the attendee's name, or a placeholder if it was erased."""
-        return self.person.name if self.person else self.name or str(_("已删除"))
+        if self.person:
+            return self.person.name
+        return self.name or str(_("已删除"))

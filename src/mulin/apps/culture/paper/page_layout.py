@@ -76,11 +76,9 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
         }
         return Facts([(_("时间"), summary), (_("地点"), live_occasions[0].where), (_("日期"), days)])
 
-    rows = [
-        [
-            formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at),
-            f"{_('已取消')} {occasion.why}" if occasion.cancelled else occasion.where,
-        ]
-        for occasion, *_rest in slots
-    ]
+    rows = []
+    for slot in slots:
+        occasion = slot.row
+        location = f"{_('已取消')} {occasion.why}" if occasion.cancelled else occasion.where
+        rows.append([formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at), location])
     return Table([Column(_("时间"), 3), Column(_("地点"), 2)], rows)

@@ -20,9 +20,9 @@ State = SignUp.State
 ROWS_PER_PAGE = 23  # of an attendance sheet
 
 
-def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Poster:
+def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpParty) -> Poster:
     """Build a party's printed receipt, with the sign-up code in the largest type and what happens next."""
-    details = frame.file
+    details = print_context.file
     head = party.head
     activity = details.row
     status = str(head.get_state_display())
@@ -48,18 +48,21 @@ def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Po
         Framed(status, note, "warm"),
     ]
     title = _("报名号 %(code)s") % {"code": head.code}
-    link = f"{frame.link}?code={head.code}"
-    return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫码查看报名结果"))
+    link = f"{print_context.link}?code={head.code}"
+    return print_context.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫码查看报名结果"))
 
 
-def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> ListSheet:
+def build_attendance_sheet(print_context: ActivityPrintContext, occasion: Occasion) -> ListSheet:
     """Build an occasion's attendance sheet for ticking by hand, in the same order as the entry form."""
-    activity = frame.file.row
+    activity = print_context.file.row
     lines = attendance.list_attendance_rows(activity, occasion)
-    rows = [
-        [line.name, (_("志愿者") if line.sign_up.occasion_id else line.sign_up.code) if line.sign_up else "", *"□□□"]
-        for line in lines
-    ]
+    rows = []
+    for line in lines:
+        reference = ""
+        if line.sign_up:
+            reference = _("志愿者") if line.sign_up.occasion_id else line.sign_up.code
+        rows.append([line.name, reference, *"□□□"])
+
     mark_columns = [Column(title, 2, "center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
     when = formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)
     return ListSheet(
@@ -75,7 +78,7 @@ def build_attendance_sheet(frame: ActivityPrintContext, occasion: Occasion) -> L
         rows=rows,
         blank_rows=max(ROWS_PER_PAGE - len(rows), 3),
         row_mm=9,
-        **frame.head,
+        **print_context.head,
     )
 
 
@@ -83,31 +86,29 @@ def _list_planned_occasions(print_context: ActivityPrintContext) -> list[Program
     return [slot for slot in (print_context.file.coming or print_context.file.slots) if not slot.row.cancelled]
 
 
-def list_rostered_helpers(frame: ActivityPrintContext) -> QuerySet[SignUp]:
+def list_rostered_helpers(print_context: ActivityPrintContext) -> QuerySet[SignUp]:
     """Return the helpers' sign-ups that appear on an activity's duty roster."""
-    helpers = SignUp.objects.filter(occasion__in=[slot.row for slot in _list_planned_occasions(frame)], state=State.IN)
+    helpers = SignUp.objects.filter(
+        occasion__in=[slot.row for slot in _list_planned_occasions(print_context)], state=State.IN
+    )
     return helpers.select_related("person").order_by("pk")
 
 
-def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
+def build_duty_roster(print_context: ActivityPrintContext) -> ListSheet:
     """Build the duty roster of an activity: each item's time, place, equipment and helpers."""
-    details = frame.file
+    details = print_context.file
     helper_names: dict[int | None, list[str]] = {}
-    for sign_up in list_rostered_helpers(frame):
+    for sign_up in list_rostered_helpers(print_context):
         helper_names.setdefault(sign_up.occasion_id, []).append(sign_up.who)
 
-    rows = [
-        [
-            f"{format_short_date(to_local_date(slot.row.starts_at))} {slot.row.hours}",
-            slot.activity.title,
-            slot.row.where,
-            slot.activity.needs,
-            _("、").join(
-                [*helper_names.get(slot.row.pk, ()), *([_("还缺 %(n)s 人") % {"n": slot.gap}] if slot.gap else ())]
-            )[:2000],
-        ]
-        for slot in _list_planned_occasions(frame)
-    ]
+    rows = []
+    for slot in _list_planned_occasions(print_context):
+        when = f"{format_short_date(to_local_date(slot.row.starts_at))} {slot.row.hours}"
+        helpers = list(helper_names.get(slot.row.pk, ()))
+        if slot.gap:
+            helpers.append(_("还缺 %(n)s 人") % {"n": slot.gap})
+        rows.append([when, slot.activity.title, slot.row.where, slot.activity.needs, _("、").join(helpers)[:2000]])
+
     headings = ((_("时间"), 6), (_("项目"), 5), (_("地点"), 5), (_("所需物资"), 6), (_("志愿者"), 6))
     return ListSheet(
         title=_("分工表：%(title)s") % {"title": details.row.title},
@@ -116,16 +117,16 @@ def build_duty_roster(frame: ActivityPrintContext) -> ListSheet:
         rows=rows,
         blank_rows=0 if rows else 1,
         lying=True,
-        **frame.head,
+        **print_context.head,
     )
 
 
-def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: str) -> Record:
+def build_course_certificate(print_context: ActivityPrintContext, proof: Proof, check_url: str) -> Record:
     """Build a certificate of sessions attended out of sessions held, with a link to verify its number."""
-    session_count = sum(not slot.row.cancelled for slot in frame.file.slots)
+    session_count = sum(not slot.row.cancelled for slot in print_context.file.slots)
     facts = [
         (_("姓名"), proof.person.name),
-        (_("学习内容"), frame.file.row.title),
+        (_("学习内容"), print_context.file.row.title),
         (
             _("起止日期"),
             f"{formatting.format_date_with_year(proof.first_on)} — {formatting.format_date_with_year(proof.last_on)}",
@@ -136,11 +137,11 @@ def build_course_certificate(frame: ActivityPrintContext, proof: Proof, check: s
     ]
     return Record(
         title=_("学习证明"),
-        number=frame.file.row.number,
+        number=print_context.file.row.number,
         standing=_("本证明依据各次课程的点名册出具。"),
         blocks=[Facts(facts, large=True), Signing([_("出具单位（盖章）"), _("日期")])],
         proof=_("可扫码或在网站输入编号，查验本证明的真伪。"),
-        link=f"{check}?number={proof.number}",
+        link=f"{check_url}?number={proof.number}",
         scan=_("扫码查验"),
-        **frame.head | {"day": to_local_date(proof.issued_at)},
+        **print_context.head | {"day": to_local_date(proof.issued_at)},
     )

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from django.utils.translation import gettext as _
 
+from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.paper.page_layout import ActivityPrintContext, build_dates_block
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_programme_by_day
@@ -24,7 +25,17 @@ def _arrange_table_rows_side_by_side(cells: Sequence[Sequence[str]], times: int)
     """Lay short table rows side by side, the given number (`times`) to a line."""
     flat_cells = [cell for row in cells for cell in row]
     width = len(cells[0]) * times
-    return [(flat_cells[start : start + width] + [""] * width)[:width] for start in range(0, len(flat_cells), width)]
+    lines = [flat_cells[start : start + width] for start in range(0, len(flat_cells), width)]
+    return [line + [""] * (width - len(line)) for line in lines]
+
+
+def _describe_part_location(occasion: Occasion, festival_room_ids: Collection[int | None]) -> str:
+    """Return where a part of a festival takes place; in the festival's own rooms, the spot is enough."""
+    if occasion.cancelled:
+        return _("已取消")
+    if occasion.room_id in festival_room_ids and occasion.spot:
+        return occasion.spot
+    return occasion.where
 
 
 def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
@@ -40,9 +51,7 @@ def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
             [
                 formatting.format_time_range(slot.row.starts_at, slot.row.ends_at),
                 slot.activity.title,
-                _("已取消")
-                if slot.row.cancelled
-                else (slot.row.room_id in festival_room_ids and slot.row.spot) or slot.row.where,
+                _describe_part_location(slot.row, festival_room_ids),
                 _("还缺 %(n)s 人") % {"n": slot.gap} if slot.gap else "",
             ]
             for slot in slots
@@ -62,9 +71,9 @@ def _build_sign_up_blocks(details: ActivityDetails) -> Iterator[Block]:
             "until": formatting.format_weekday_and_time(activity.closes_at),
             "words": activity.words,
         }
-        note = _describe_ways_to_sign_up() + (
-            _("其中 %(kept)s 个预留给无法自行报名的居民。") % values if activity.kept else ""
-        )
+        note = _describe_ways_to_sign_up()
+        if activity.kept:
+            note += _("其中 %(kept)s 个预留给无法自行报名的居民。") % values
         yield Framed(_("共 %(n)s 个名额，%(until)s 截止报名") % values, note, "warm")
         yield Paragraph(
             "".join(formatting.describe_lottery_rules())
@@ -95,9 +104,9 @@ def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
         extra_facts.append((_("志愿者"), _("还缺 %(n)s 人次，请扫码或到窗口报名。") % {"n": gap} + timebank_note))
 
     scan = _("扫码报名") if gap or (details.open and activity.traits.signs_up) else _("扫码查看最新安排")
-    return [
-        frame.build_poster(activity.traits.title, [*blocks, *([Facts(extra_facts)] if extra_facts else [])], scan=scan)
-    ]
+    if extra_facts:
+        blocks.append(Facts(extra_facts))
+    return [frame.build_poster(activity.traits.title, blocks, scan=scan)]
 
 
 def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
@@ -127,6 +136,7 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
     pending_text = _("今晚生成，明早公布")
     day_code_label = _("%(day)s的校验码") % {"day": format_short_date(activity.closed_on) if activity.closed_on else ""}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
+    ticket_rows = [[ticket.code, str(ticket.people), str(ticket.slips)] for ticket in tickets]
     list_blocks = [
         Facts(
             [
@@ -135,12 +145,7 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
                 (_("名额总数"), str(activity.drawn_for)),
             ]
         ),
-        Table(
-            columns * 3,
-            _arrange_table_rows_side_by_side(
-                [[ticket.code, str(ticket.people), str(ticket.slips)] for ticket in tickets], 3
-            ),
-        ),
+        Table(columns * 3, _arrange_table_rows_side_by_side(ticket_rows, 3)),
         Paragraph(_("名单的 SHA-256 值（截止时已记入公开台账）：")),
         Code(digest),
     ]

@@ -98,16 +98,12 @@ class ActivityDetails:
         occasions = Occasion.objects.filter(activity__in=list(activities_by_id)).annotate(
             helping=_HELPING, helped=_HELPED
         )
-        return [
-            ProgrammeSlot(
-                row,
-                activities_by_id[row.activity_id],
-                row.helping,
-                row.helped,
-                not row.cancelled and row.ends_at > self.now,
-            )
-            for row in sorted(occasions.select_related("room"), key=lambda row: (row.starts_at, row.pk))
-        ]
+        slots = []
+        for occasion in sorted(occasions.select_related("room"), key=lambda row: (row.starts_at, row.pk)):
+            is_open = not occasion.cancelled and occasion.ends_at > self.now
+            activity = activities_by_id[occasion.activity_id]
+            slots.append(ProgrammeSlot(occasion, activity, occasion.helping, occasion.helped, is_open))
+        return slots
 
     @cached_property
     def coming(self) -> list[ProgrammeSlot]:
@@ -225,17 +221,14 @@ def list_understaffed_occasions(now: datetime) -> QuerySet[Occasion]:
 
 def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: datetime) -> Iterator[Booking]:
     """Yield activities' room bookings for core's booking check; a sub-activity books under its parent's name."""
-    rows = Occasion.objects.filter(room__in=rooms, cancelled=False, starts_at__lt=last, ends_at__gt=first)
-    for room, starts, ends, number, title in rows.filter(
-        activity__kind__in=kinds.list_kinds_with_trait("takes_room")
-    ).values_list(
-        "room",
-        "starts_at",
-        "ends_at",
-        Coalesce("activity__parent__thread__number", "activity__thread__number"),
-        Coalesce("activity__parent__title", "activity__title"),
-    ):
-        yield Booking(room, starts, ends, number, title)
+    occasions = Occasion.objects.filter(room__in=rooms, cancelled=False, starts_at__lt=last, ends_at__gt=first)
+    occasions = occasions.filter(activity__kind__in=kinds.list_kinds_with_trait("takes_room"))
+    holder_number = Coalesce("activity__parent__thread__number", "activity__thread__number")
+    holder_title = Coalesce("activity__parent__title", "activity__title")
+
+    rows = occasions.values_list("room", "starts_at", "ends_at", holder_number, holder_title)
+    for room_id, starts, ends, number, title in rows:
+        yield Booking(room_id, starts, ends, number, title)
 
 
 def list_helper_shift_periods(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:

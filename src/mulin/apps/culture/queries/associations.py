@@ -44,9 +44,11 @@ def get_filing_requirements(
     step: str, day: date, rules: Iterable[FilingRule] | None = None
 ) -> associations.FilingRequirements:
     """Return the requirements for filing or registration on a day; pass all `rules` to avoid repeated queries."""
-    begun = [one for one in (FilingRule.objects.all() if rules is None else rules) if one.starts_on <= day]
-    row = max((one for one in begun if one.step == step), key=lambda one: (one.starts_on, one.pk), default=None)
-    return row.terms if row else associations.DEFAULT_REQUIREMENTS[step]
+    if rules is None:
+        rules = FilingRule.objects.all()
+    started_rules = [rule for rule in rules if rule.starts_on <= day and rule.step == step]
+    latest_rule = max(started_rules, key=lambda rule: (rule.starts_on, rule.pk), default=None)
+    return latest_rule.terms if latest_rule else associations.DEFAULT_REQUIREMENTS[step]
 
 
 def list_current_memberships(association: Association) -> QuerySet[Membership]:
@@ -97,7 +99,8 @@ class AnnualFigures:
 
 
 def _format_hours(minutes: int) -> str:
-    return amounts.format_hundredths((minutes * 10 + 30) // 60 * 10)
+    tenths_of_hour = (minutes * 10 + 30) // 60  # rounded to the nearest
+    return amounts.format_hundredths(tenths_of_hour * 10)
 
 
 def _format_signed_yuan(fen: int) -> str:

@@ -37,11 +37,15 @@ def get_attendance_version(occasion: Occasion) -> str:
 
 def list_expected_sign_ups(occasion: Occasion, *, names: bool = True) -> list[SignUp]:
     """Return an activity date's helpers, then the people with a seat, in sign-up order; `names` loads persons."""
-    here = Q(occasion=occasion.pk) | Q(occasion=None)
-    rows = SignUp.objects.filter(here, activity=occasion.activity_id, state=SignUp.State.IN)
-    found = rows.select_related("person") if names else rows
-    there = [row for row in found if row.signed_at <= occasion.ends_at and (row.person_id or row.name)]
-    return sorted(there, key=lambda row: (row.occasion_id is None, row.pk))
+    is_for_occasion = Q(occasion=occasion.pk) | Q(occasion=None)
+    sign_ups = SignUp.objects.filter(is_for_occasion, activity=occasion.activity_id, state=SignUp.State.IN)
+    if names:
+        sign_ups = sign_ups.select_related("person")
+
+    expected = [
+        sign_up for sign_up in sign_ups if sign_up.signed_at <= occasion.ends_at and (sign_up.person_id or sign_up.name)
+    ]
+    return sorted(expected, key=lambda sign_up: (sign_up.occasion_id is None, sign_up.pk))
 
 
 @dataclass
@@ -89,27 +93,27 @@ def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[Attenda
     default_mark = AWAY if occasion.rolled_at else ""
     for sign_up in list_expected_sign_ups(occasion):
         mark = EXCUSED if str(occasion.order) in sign_up.excused.split() else default_mark
-        rows_by_key.setdefault(
-            get_attendee_key(sign_up), AttendanceRow(get_attendee_key(sign_up), sign_up.who, sign_up, mark)
-        )
+        key = get_attendee_key(sign_up)
+        rows_by_key.setdefault(key, AttendanceRow(key, sign_up.who, sign_up, mark))
 
     for person in _list_regular_attendees(activity, occasion):
         rows_by_key.setdefault(person.uuid.hex, AttendanceRow(person.uuid.hex, person.name, person, default_mark))
 
-    there = occasion.presences.exclude(person=None, name="").select_related("person", "sign_up").order_by("pk")
-    for one in there if occasion.rolled_at else ():
-        line = rows_by_key.setdefault(
-            get_attendee_key(one), AttendanceRow(get_attendee_key(one), one.who, one.person or one.sign_up or one.name)
-        )
-        line.mark = THERE
-        line.confirmed = bool(one.confirmer)
+    if occasion.rolled_at:
+        presences = occasion.presences.exclude(person=None, name="").select_related("person", "sign_up").order_by("pk")
+        for presence in presences:
+            key = get_attendee_key(presence)
+            attendee = presence.person or presence.sign_up or presence.name
+            line = rows_by_key.setdefault(key, AttendanceRow(key, presence.who, attendee))
+            line.mark = THERE
+            line.confirmed = bool(presence.confirmer)
 
     return list(rows_by_key.values())
 
 
-def compute_attendance_checksum(found: list[AttendanceRow]) -> str:
+def compute_attendance_checksum(lines: list[AttendanceRow]) -> str:
     """Compute a short checksum of an attendance list, to detect rows that shifted since it was printed."""
-    return canon.compute_check_code(" ".join(line.key for line in found), 4)
+    return canon.compute_check_code(" ".join(line.key for line in lines), 4)
 
 
 def list_unconfirmed_shifts() -> QuerySet[Presence]:
@@ -125,12 +129,18 @@ def list_occasion_unconfirmed_shifts(occasion: Occasion) -> QuerySet[Presence]:
 
 def list_attended_occasions(activity: Activity | int, person: Person | int | None = None) -> dict[int, list[Occasion]]:
     """Return the occasions that each person attended, in order of time; shifts as a helper do not count."""
-    rows = Presence.objects.filter(occasion__activity=activity, person__isnull=False, helped=False)
-    rows = rows.filter(person__merged_into=None)  # where two records were both marked present, one of them counts
-    found: dict[int, list[Occasion]] = {}
-    for row in (rows.filter(person=person) if person else rows).select_related("occasion").order_by("pk"):
-        found.setdefault(row.person_id or 0, []).append(row.occasion)
-    return {who: sorted(some, key=lambda one: one.starts_at) for who, some in found.items()}
+    presences = Presence.objects.filter(occasion__activity=activity, person__isnull=False, helped=False)
+    presences = presences.filter(person__merged_into=None)  # if both merged records were marked present, one counts
+    if person:
+        presences = presences.filter(person=person)
+
+    occasions_by_person: dict[int, list[Occasion]] = {}
+    for presence in presences.select_related("occasion").order_by("pk"):
+        occasions_by_person.setdefault(presence.person_id or 0, []).append(presence.occasion)
+    return {
+        person_id: sorted(occasions, key=lambda occasion: occasion.starts_at)
+        for person_id, occasions in occasions_by_person.items()
+    }
 
 
 def recompute_certificate_minutes(proof: Proof) -> int | None:
@@ -140,7 +150,8 @@ def recompute_certificate_minutes(proof: Proof) -> int | None:
         return sum(occasion.minutes for occasion in attended_occasions)
 
     presences = Presence.objects.filter(occasion__activity=activity)
-    return None if presences.exists() and not presences.filter(person__isnull=False).exists() else 0
+    names_were_erased = presences.exists() and not presences.filter(person__isnull=False).exists()
+    return None if names_were_erased else 0
 
 
 class AttendedActivity(NamedTuple):

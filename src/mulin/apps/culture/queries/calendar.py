@@ -50,13 +50,14 @@ def _build_community_filter(within: str) -> Q:
 
 def _load_calendar_occasions(condition: Q, limit: int | None = None) -> list[CalendarOccasion]:
     occasions = Occasion.objects.filter(condition, activity__thread__public=True).order_by("starts_at", "pk")
-    columns = ("activity__thread__number", "activity__title", "activity__kind", "starts_at", "ends_at")
-    more = ("room__name", "room__name_en", "spot", "cancelled", "room__uuid", "activity__parent", "activity")
+    columns = ("uuid", "activity__thread__number", "activity__title", "activity__kind", "starts_at", "ends_at")
+    room_columns = ("room__name", "room__name_en")
+    # In the order of the remaining fields of `CalendarOccasion`.
+    other_columns = ("spot", "cancelled", "room__uuid", "activity__parent", "activity")
+    rows = occasions.values_list(*columns, *room_columns, *other_columns)[:limit]
     return [
-        CalendarOccasion(str(uuid), number, name, kinds.KINDS[kind], starts, ends, (room or "", english or ""), *rest)
-        for uuid, number, name, kind, starts, ends, room, english, *rest in occasions.values_list(
-            "uuid", *columns, *more
-        )[:limit]
+        CalendarOccasion(str(uuid), number, title, kinds.KINDS[kind], starts, ends, (room or "", room_en or ""), *rest)
+        for uuid, number, title, kind, starts, ends, room, room_en, *rest in rows
     ]
 
 
@@ -66,9 +67,8 @@ def list_occasions_between(
     """Return the occasions in a period; a regular activity appears once a month, on its next or last date."""
     occasions = []
     regular_by_month = dict[str, list[CalendarOccasion]]()
-    for occasion in _load_calendar_occasions(
-        _build_community_filter(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)
-    ):
+    condition = _build_community_filter(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)
+    for occasion in _load_calendar_occasions(condition):
         if occasion.kind.regular:
             day = to_local_date(occasion.starts)
             regular_by_month.setdefault(f"{occasion.number}-{day.year}-{day.month}", []).append(occasion)
@@ -77,9 +77,8 @@ def list_occasions_between(
 
     for month_occasions in regular_by_month.values():
         live_occasions = [occasion for occasion in month_occasions if not occasion.cancelled]
-        shown_occasion = next(
-            (occasion for occasion in live_occasions if occasion.ends > now), (live_occasions or month_occasions)[-1]
-        )
+        last_occasion = (live_occasions or month_occasions)[-1]
+        shown_occasion = next((occasion for occasion in live_occasions if occasion.ends > now), last_occasion)
         occasions.append(shown_occasion._replace(times=len(live_occasions)))
 
     return occasions
@@ -90,10 +89,10 @@ def list_next_occasions(now: datetime, until: datetime, *, within: str, most: in
     condition = _build_community_filter(within) & Q(
         activity__parent=None, cancelled=False, ends_at__gt=now, starts_at__lt=until
     )
+    condition &= ~Q(activity__kind__in=kinds.list_kinds_with_trait("regular"))
+
     next_by_number: dict[str, CalendarOccasion] = {}
-    for occasion in _load_calendar_occasions(
-        condition & ~Q(activity__kind__in=kinds.list_kinds_with_trait("regular")), most * 10
-    ):
+    for occasion in _load_calendar_occasions(condition, most * 10):
         next_by_number.setdefault(occasion.number, occasion)
 
     return list(next_by_number.values())[:most]

@@ -43,17 +43,16 @@ def _build_upcoming_dates_subquery(now: datetime) -> QuerySet[Occasion]:
 
 
 def _build_upcoming_sign_ups_filter(now: datetime) -> Q:
-    return Q(occasion__cancelled=False, occasion__ends_at__gt=now) | Q(
-        Exists(_build_upcoming_dates_subquery(now)), occasion=None
-    )
+    is_upcoming_shift = Q(occasion__cancelled=False, occasion__ends_at__gt=now)
+    is_for_upcoming_activity = Q(Exists(_build_upcoming_dates_subquery(now)), occasion=None)
+    return is_upcoming_shift | is_for_upcoming_activity
 
 
 def list_unverified_sign_ups(now: datetime) -> QuerySet[SignUp]:
     """Return the sign-ups whose identity a worker can still verify, the earliest first."""
-    rows = SignUp.objects.filter(unchecked=True, person__isnull=False, person__left_on=None)
-    return rows.filter(Q(state__in=ACTIVE) | Q(_build_upcoming_sign_ups_filter(now), state=State.PENDING)).order_by(
-        "pk"
-    )
+    sign_ups = SignUp.objects.filter(unchecked=True, person__isnull=False, person__left_on=None)
+    is_still_pending = Q(_build_upcoming_sign_ups_filter(now), state=State.PENDING)
+    return sign_ups.filter(Q(state__in=ACTIVE) | is_still_pending).order_by("pk")
 
 
 def list_sign_ups_needing_verification(now: datetime) -> QuerySet[SignUp]:
@@ -81,7 +80,7 @@ class ResidentMatch(NamedTuple):
     remark: str
 
 
-def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Viewer) -> list[ResidentMatch]:
+def match_sign_ups_to_residents(sign_ups: Sequence[SignUp], within: str, viewer: Viewer) -> list[ResidentMatch]:
     """Propose matching residents for each sign-up whose identity is not yet verified.
 
     Name and address alone are not a clear match, because any neighbour knows both.
@@ -90,13 +89,13 @@ def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Vie
         SignUpParty(
             (sign_up.who,), sign_up.door, phone.extract_phone_digits(sign_up.person.phone if sign_up.person else "")
         )
-        for sign_up in rows
+        for sign_up in sign_ups
     ]
 
     proposals = []
     seen_phones = set()
     for sign_up, party, match in zip(
-        rows, typed_parties, match_signups_to_residents(typed_parties, within, viewer), strict=True
+        sign_ups, typed_parties, match_signups_to_residents(typed_parties, within, viewer), strict=True
     ):
         clear_match = match.resident
         remark = match.question

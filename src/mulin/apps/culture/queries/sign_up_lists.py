@@ -20,29 +20,39 @@ from mulin.engines import sample
 State = SignUp.State
 
 
-def group_sign_ups_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
+def group_sign_ups_into_parties(sign_ups: Iterable[SignUp]) -> list[list[SignUp]]:
     """Group sign-ups by activity and code, keeping their order."""
     parties: dict[tuple[int, str], list[SignUp]] = {}
-    for sign_up in rows:
+    for sign_up in sign_ups:
         parties.setdefault((sign_up.activity_id, sign_up.code), []).append(sign_up)
     return list(parties.values())
 
 
 def count_lost_seat_lotteries(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
     """Count each person's lost seat lotteries since last winning a seat and missing every date unexcused."""
-    lost = SignUp.objects.filter(person__in=people, lost=True)
-    dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
-    came = Presence.objects.filter(person=OuterRef("person"), occasion__activity=OuterRef("activity"))
-    away = SignUp.objects.filter(person__in=lost.values("person"), occasion=None, state=State.IN, excused="")
-    away = away.filter(~Exists(came), ~Exists(dates.filter(rolled_at=None)), Exists(dates.filter(came__gt=0)))
-    last = Subquery(dates.order_by("-ends_at").values("ends_at")[:1])
-    since = {person: to_local_date(at) for person, at in away.values_list("person").annotate(at=Max(last))}
-    days = lost.values_list("person", "activity__closed_on").distinct().annotate(n=Count("activity", distinct=True))
-    found = Counter[int]()
-    for person, day, times in days:
-        found[person] += times if person not in since or day > since[person] else 0
+    lost_sign_ups = SignUp.objects.filter(person__in=people, lost=True)
 
-    return found
+    # A no-show won a seat, was never excused and came to none of the dates, all of which have been rolled.
+    occasions = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
+    presences = Presence.objects.filter(person=OuterRef("person"), occasion__activity=OuterRef("activity"))
+    no_shows = SignUp.objects.filter(
+        person__in=lost_sign_ups.values("person"), occasion=None, state=State.IN, excused=""
+    )
+    no_shows = no_shows.filter(
+        ~Exists(presences), ~Exists(occasions.filter(rolled_at=None)), Exists(occasions.filter(came__gt=0))
+    )
+    last_end = Subquery(occasions.order_by("-ends_at").values("ends_at")[:1])
+    last_no_show_on = {
+        person_id: to_local_date(at) for person_id, at in no_shows.values_list("person").annotate(at=Max(last_end))
+    }
+
+    losses_by_day = lost_sign_ups.values_list("person", "activity__closed_on").distinct()
+    loss_counts = Counter[int]()
+    for person_id, day, times in losses_by_day.annotate(n=Count("activity", distinct=True)):
+        still_counts = person_id not in last_no_show_on or day > last_no_show_on[person_id]
+        loss_counts[person_id] += times if still_counts else 0
+
+    return loss_counts
 
 
 def list_lottery_tickets(activity: Activity) -> list[sample.Ticket]:
@@ -56,9 +66,9 @@ def find_sealed_sign_up_closing_day(activity: Activity) -> Day | None:
     return Day.objects.filter(date=activity.closed_on).first() if activity.closed_on else None
 
 
-def compute_lottery_result(activity: Activity, listed: Iterable[sample.Ticket]) -> list[sample.Lot]:
+def compute_lottery_result(activity: Activity, tickets: Iterable[sample.Ticket]) -> list[sample.Lot]:
     """Compute an activity's seat lottery from its published tickets, seed phrase and the register's day code."""
-    return sample.draw_lots(listed, activity.drawn_for, f"{activity.words}\n{activity.day_code}")
+    return sample.draw_lots(tickets, activity.drawn_for, f"{activity.words}\n{activity.day_code}")
 
 
 def count_free_seats(activity: Activity) -> int:
@@ -101,7 +111,8 @@ class SignUpParty(NamedTuple):
     @property
     def head(self) -> SignUp:
         """Return the sign-up whose state stands for all the people who signed up together."""
-        return ([sign_up for sign_up in self.rows if sign_up.state == State.OFFERED] or self.active or self.rows)[0]
+        offered = [sign_up for sign_up in self.rows if sign_up.state == State.OFFERED]
+        return (offered or self.active or self.rows)[0]
 
 
 def _group_sign_ups_for_viewer(sign_ups: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
@@ -113,17 +124,17 @@ def _group_sign_ups_for_viewer(sign_ups: QuerySet[SignUp], viewer: Viewer) -> li
     annotated_sign_ups = (
         sign_ups.select_related("person", "occasion", "activity__thread").annotate(seen=Exists(readable)).order_by("pk")
     )
-    return [
-        SignUpParty(
-            some,
-            [
-                sign_up
-                for sign_up in some
-                if vars(sign_up)["seen"] or (vars(some[0])["seen"] and (sign_up.name or not sign_up.person))
-            ],
-        )
-        for some in group_sign_ups_into_parties(annotated_sign_ups)
-    ]
+
+    parties = []
+    for members in group_sign_ups_into_parties(annotated_sign_ups):
+        may_read_first = vars(members[0])["seen"]
+        shown = [
+            member
+            for member in members
+            if vars(member)["seen"] or (may_read_first and (member.name or not member.person))
+        ]
+        parties.append(SignUpParty(members, shown))
+    return parties
 
 
 def find_sign_up_parties_for_viewer(activity: Activity, viewer: Viewer, code: str) -> list[SignUpParty]:
@@ -132,7 +143,8 @@ def find_sign_up_parties_for_viewer(activity: Activity, viewer: Viewer, code: st
     if viewer.person:
         own_sign_ups = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)
         for activity_id, parent_id, own_code in own_sign_ups.values_list("activity", "activity__parent", "code"):
-            condition |= Q(activity=activity_id, code=own_code) if activity.pk in (activity_id, parent_id) else Q()
+            if activity.pk in (activity_id, parent_id):
+                condition |= Q(activity=activity_id, code=own_code)
     return _group_sign_ups_for_viewer(SignUp.objects.filter(condition), viewer) if condition else []
 
 

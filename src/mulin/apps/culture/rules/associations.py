@@ -40,11 +40,14 @@ def compute_association_state(verbs: Iterable[str]) -> str:
     >>> compute_association_state(entries)
     'registered'
     """
-    state = before = ""
+    state = ""
+    previous_state = ""
     for verb in verbs:
         if verb in STEPS:
             require(state in STEPS[verb], _("社团状态已变化，无法执行此操作，请刷新页面。"))
-            state, before = STEPS[verb][state] or before, state
+            next_state = STEPS[verb][state] or previous_state  # an empty target means going back
+            previous_state = state
+            state = next_state
     return state
 
 
@@ -153,7 +156,5 @@ def compute_credit_check_character(first: str) -> str:
     >>> compute_credit_check_character("91350100M000100Y4")
     '3'
     """
-    return _CREDIT_CODE_ALPHABET[
-        -sum(_CREDIT_CODE_ALPHABET.index(sign) * 3**place for place, sign in enumerate(first))
-        % len(_CREDIT_CODE_ALPHABET)
-    ]
+    weighted_sum = sum(_CREDIT_CODE_ALPHABET.index(character) * 3**position for position, character in enumerate(first))
+    return _CREDIT_CODE_ALPHABET[-weighted_sum % len(_CREDIT_CODE_ALPHABET)]

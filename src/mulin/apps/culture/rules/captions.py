@@ -30,6 +30,16 @@ def _format_cue_time(hours: str | None, minutes: str, seconds: str, thousandths:
     return f"{int(hours or 0):02}:{int(minutes):02}:{seconds}.{thousandths:0<3}"
 
 
+def _parse_cue_times(line: str, number: int) -> str:
+    """Return a cue's timing line in WebVTT form; refuse an unreadable one, or one that does not end after its start."""
+    if match := _TIMES.fullmatch(line):
+        start = _format_cue_time(*match.groups()[:4])
+        end = _format_cue_time(*match.groups()[4:])
+        if start < end:  # zero-padded times compare correctly as text
+            return f"{start} --> {end}"
+    raise Refusal(_("字幕第 %(n)s 行的时间有误：%(line)s") % {"n": number, "line": line[:60]})
+
+
 def convert_to_webvtt(data: bytes) -> str:
     """Convert an uploaded caption file to WebVTT, keeping only each cue's times and plain text.
 
@@ -43,18 +53,11 @@ def convert_to_webvtt(data: bytes) -> str:
     inside_cue = False
     for number, line in enumerate(lines, 1):
         if "-->" in line:
-            found = _TIMES.fullmatch(line)
-            times = (
-                (_format_cue_time(*found.groups()[:4]), _format_cue_time(*found.groups()[4:])) if found else ("", "")
-            )
-            # Zero-padded times compare correctly as text; an unreadable line gives two empty strings and fails
-            # too.
-            if times[0] >= times[1]:
-                raise Refusal(_("字幕第 %(n)s 行的时间有误：%(line)s") % {"n": number, "line": line[:60]})
+            timing = _parse_cue_times(line, number)
             if inside_cue and cues[-1][-1].isdecimal():  # the number of this cue, with no empty line before it
                 cues[-1].pop()
 
-            cues.append([" --> ".join(times)])
+            cues.append([timing])
             inside_cue = True
         elif not line:
             inside_cue = False

@@ -48,11 +48,12 @@ def format_date_with_year(day: date) -> str:
 
 def format_duration(minutes: int) -> str:
     """Format minutes as hours and minutes, such as 2 小时 30 分钟."""
-    whole, rest = divmod(minutes, 60)
-    if rest and not whole:
-        return _("%(n)s 分钟") % {"n": rest}
-    said = {"h": whole, "m": rest}
-    return _("%(h)s 小时 %(m)s 分钟") % said if rest else _("%(h)s 小时") % said
+    hours, extra_minutes = divmod(minutes, 60)
+    if extra_minutes and not hours:
+        return _("%(n)s 分钟") % {"n": extra_minutes}
+
+    template = _("%(h)s 小时 %(m)s 分钟") if extra_minutes else _("%(h)s 小时")
+    return template % {"h": hours, "m": extra_minutes}
 
 
 def describe_lottery_rules() -> list[str]:

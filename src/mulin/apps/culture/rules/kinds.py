@@ -15,7 +15,7 @@ class ActivityKind:
     Attributes
     ----------
     signs_up
-        Who wants to come signs up first. To every other kind one simply comes.
+        Attendees must sign up first.
     earns
         Helping earns time on the savings card.
     learning

@@ -183,10 +183,10 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         return redirect(f"{reverse('culture:activity', args=[shift_activity_number])}?code={page_forms.result[0]}")
 
     may_sign_up = may_sign_up_others or viewer.person
-    typed_code = (
-        "" if page_forms.bound else request.GET.get("code", "").strip()
-    )  # not the last one's slip above this refusal
-    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code := parse_sign_up_code(typed_code))
+    # After a refused form, the previous sign-up's receipt must not be shown above the error.
+    typed_code = "" if page_forms.bound else request.GET.get("code", "").strip()
+    code = parse_sign_up_code(typed_code)
+    parties = sign_up_lists.find_sign_up_parties_for_viewer(activity, viewer, code)
     is_signed_up = any(
         sign_up.occasion is None and sign_up.person and str(sign_up.person.uuid) == viewer.person
         for party in parties
@@ -199,6 +199,8 @@ def show_activity(request: Request, number: str) -> HttpResponse:
             partial(_render_activity_sidebar, details),
         )
 
+    may_join = may_sign_up and activity.traits.signs_up and details.open and (may_sign_up_others or not is_signed_up)
+    may_help = may_sign_up and details.gaps
     context = {
         "file": details,
         "row": activity,
@@ -210,10 +212,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         "parties": parties,
         "asked": typed_code[:40],
         "unknown": typed_code and not any(party.head.code == code for party in parties),
-        "steps": page_forms.build_displayed_forms(
-            come=may_sign_up and activity.traits.signs_up and details.open and (may_sign_up_others or not is_signed_up),
-            help=may_sign_up and details.gaps,
-        ),
+        "steps": page_forms.build_displayed_forms(come=may_join, help=may_help),
         "sums": sign_up_lists.compute_sign_up_totals(activity) if activity.traits.signs_up and details.open else None,
         "draw": _build_lottery_context(activity),
         "rule": formatting.describe_lottery_rules(),
@@ -236,12 +235,11 @@ def download_lottery_data_or_script(request: Request, number: str, what: str) ->
     if activity.stage != Activity.Stage.DRAWN or what not in ("txt", "py"):
         raise Http404
 
-    text = (
-        SCRIPT
-        if what == "py"
-        else f"{activity.words}\n{activity.day_code}\n{activity.drawn_for}\n"
-        f"{sample.list_text(sign_up_lists.list_lottery_tickets(activity))}\n"
-    )
-    return mark_as_download(
-        HttpResponse(text, content_type="text/plain; charset=utf-8"), f"draw.{what}", discloses=NOBODY
-    )
+    if what == "py":
+        text = SCRIPT
+    else:
+        ticket_list = sample.list_text(sign_up_lists.list_lottery_tickets(activity))
+        text = f"{activity.words}\n{activity.day_code}\n{activity.drawn_for}\n{ticket_list}\n"
+
+    response = HttpResponse(text, content_type="text/plain; charset=utf-8")
+    return mark_as_download(response, f"draw.{what}", discloses=NOBODY)

@@ -43,9 +43,8 @@ def parse_association_filters(request: Request) -> dict[str, str]:
 def list_associations(request: Request) -> HttpResponse:
     """List the associations that residents can join."""
     filters = parse_association_filters(request)
-    page = Paginator(queries.list_visible_associations(request.viewer, "list", **filters), ROWS).get_page(
-        request.GET.get("page")
-    )
+    matches = queries.list_visible_associations(request.viewer, "list", **filters)
+    page = Paginator(matches, ROWS).get_page(request.GET.get("page"))
     context = {**filters, "page": page, "kinds": Association.Kind.choices, "communities": list_communities()}
     return render(request, "culture/associations.html", context)
 
@@ -63,7 +62,9 @@ def show_association(request: Request, number: str) -> HttpResponse:
     )
     now = timezone.now()
     accounts = list(association.accounts.order_by("-year"))
-    account = next((one for one in accounts if str(one.year) == request.GET.get("year")), next(iter(accounts), None))
+    latest_account = accounts[0] if accounts else None
+    account = next((posted for posted in accounts if str(posted.year) == request.GET.get("year")), latest_account)
+
     upcoming_occasions = Occasion.objects.filter(activity__group=association.group, ends_at__gt=now, cancelled=False)
     money_lines = queries.list_association_money(association).select_related("receipt").order_by("-day", "-pk")
     context: dict[str, Any] = {

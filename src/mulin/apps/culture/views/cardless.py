@@ -48,7 +48,9 @@ def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Se
     name = f"{COOKIE}_{number}"
     # Covers all activities, because a part's shift is taken on its festival's page.
     path = reverse("culture:activities")
-    if value := "_".join(".".join(one) for one in list(dict.fromkeys(receipts))[:MAX_RECEIPTS]):
+
+    latest_receipts = list(dict.fromkeys(receipts))[:MAX_RECEIPTS]
+    if value := "_".join(".".join(receipt) for receipt in latest_receipts):
         flags: dict[str, Any] = {"httponly": True, "samesite": "Lax", "secure": request.is_secure()}
         response.set_signed_cookie(name, value, max_age=COOKIE_LIFETIME, path=path, **flags)
     else:
@@ -57,17 +59,22 @@ def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Se
     return response
 
 
-def build_cardless_form_context(request: Request, file: ActivityDetails, *data: Any, helping: bool) -> dict[str, Any]:
+def build_cardless_form_context(
+    request: Request, details: ActivityDetails, *data: Any, helping: bool
+) -> dict[str, Any]:
     """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
     form_class, prefix = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
-    limit = None if helping else cardless_review.find_unverified_sign_up_limit(file.row, None, file.now)
+    if helping:
+        limit_text = formatting.describe_unverified_helper_limit()
+    else:
+        limit = cardless_review.find_unverified_sign_up_limit(details.row, None, details.now)
+        limit_text = formatting.describe_unverified_sign_up_limit(limit)
+
     return {
-        "form": form_class(*data, auto_id=f"{prefix}-%s", file=file, viewer=request.viewer, runs=False),
-        "url": reverse("culture:join_shift" if helping else "culture:join", args=[file.row.number]),
+        "form": form_class(*data, auto_id=f"{prefix}-%s", file=details, viewer=request.viewer, runs=False),
+        "url": reverse("culture:join_shift" if helping else "culture:join", args=[details.row.number]),
         "label": _("志愿者报名") if helping else _("报名参加"),
-        "limit": formatting.describe_unverified_helper_limit()
-        if helping
-        else formatting.describe_unverified_sign_up_limit(limit),
+        "limit": limit_text,
         "consent": formatting.describe_sign_up_consent(),
     }
 
@@ -75,10 +82,13 @@ def build_cardless_form_context(request: Request, file: ActivityDetails, *data: 
 def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
     details = activities.get_activity_or_404(number, request.viewer, timezone.now())
     is_posted = request.method == "POST"
-    if not is_posted and not (details.gaps if helping else details.row.traits.signs_up and details.open):
-        return redirect("culture:activity", number)
+    if not is_posted:
+        is_open = details.gaps if helping else details.row.traits.signs_up and details.open
+        if not is_open:
+            return redirect("culture:activity", number)
 
-    offer = build_cardless_form_context(request, details, *([request.POST] if is_posted else []), helping=helping)
+    form_args = [request.POST] if is_posted else []
+    offer = build_cardless_form_context(request, details, *form_args, helping=helping)
     if (form := offer["form"]).is_valid():
         with refusal_as_form_error(form):
             allowed = rate_limits.consume_rate_limit_attempt(
@@ -88,9 +98,8 @@ def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> Htt
 
             arguments = {"number": number} | form.build_action_arguments()
             receipt = cardless.sign_up_without_card(by=request.viewer, now=details.now, **arguments)
-            return _redirect_setting_receipt_cookie(
-                request, arguments["number"], [receipt, *read_receipt_cookie(request, arguments["number"])]
-            )
+            receipts = [receipt, *read_receipt_cookie(request, arguments["number"])]
+            return _redirect_setting_receipt_cookie(request, arguments["number"], receipts)
 
     return render(
         request, "culture/join.html", {"row": details.row, "offer": offer}, status=get_form_status_code(request)
@@ -166,9 +175,8 @@ def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            return _redirect_setting_receipt_cookie(
-                request, number, [_authenticate_receipt(request, details, form.cleaned_data), *kept_receipts]
-            )
+            receipt = _authenticate_receipt(request, details, form.cleaned_data)
+            return _redirect_setting_receipt_cookie(request, number, [receipt, *kept_receipts])
 
     receipts = []
     for kept_receipt in kept_receipts:

@@ -47,11 +47,11 @@ def list_lessons(request: Request) -> HttpResponse:
         Lesson.objects.select_related("thread", "course").defer("captions"), request.viewer, "list"
     )
     course_number = request.GET.get("course", "").replace("\x00", "")[:24]
-    lessons = (
-        lessons.filter(course__thread__number=course_number).order_by("pk")
-        if course_number
-        else lessons.order_by("-published_at", "-pk")
-    )
+    if course_number:
+        lessons = lessons.filter(course__thread__number=course_number).order_by("pk")
+    else:
+        lessons = lessons.order_by("-published_at", "-pk")
+
     context = {
         "page": Paginator(lessons, ROWS).get_page(request.GET.get("page")),
         "proxy": recording_storage.get_proxy_recordings_folder(),
@@ -59,18 +59,18 @@ def list_lessons(request: Request) -> HttpResponse:
     return render(request, "culture/lessons.html", context)
 
 
-def build_player_context(row: Lesson, *, desk: bool = False) -> dict[str, Any]:
+def build_player_context(lesson: Lesson, *, desk: bool = False) -> dict[str, Any]:
     """Return the URLs of a lesson's video and audio; without a proxy only staff get the video, for review."""
 
     def get_direct_file_url(name: str) -> str:
-        size = recording_storage.get_recording_size(getattr(row, name))
-        return reverse("culture:lesson_file", args=[row.number, name]) if size else ""
+        size = recording_storage.get_recording_size(getattr(lesson, name))
+        return reverse("culture:lesson_file", args=[lesson.number, name]) if size else ""
 
     return {
-        "lesson": row,
-        "film": recording_storage.get_recording_url(row.film) or (get_direct_file_url("film") if desk else ""),
-        "sound": recording_storage.get_recording_url(row.sound) or get_direct_file_url("sound"),
-        "sound_size": recording_storage.get_recording_size(row.sound),
+        "lesson": lesson,
+        "film": recording_storage.get_recording_url(lesson.film) or (get_direct_file_url("film") if desk else ""),
+        "sound": recording_storage.get_recording_url(lesson.sound) or get_direct_file_url("sound"),
+        "sound_size": recording_storage.get_recording_size(lesson.sound),
     }
 
 
@@ -85,9 +85,8 @@ class _LimitedDownload:
 
     def __init__(self, stream: IO[bytes]) -> None:
         self.read = stream.read
-        self.close = weakref.finalize(
-            self, _close_stream_and_release_semaphore, stream
-        )  # Django calls it when the answer ends
+        # Django calls `close` when the response ends.
+        self.close = weakref.finalize(self, _close_stream_and_release_semaphore, stream)
 
 
 def _close_stream_and_release_semaphore(stream: IO[bytes]) -> None:
@@ -139,9 +138,10 @@ def download_lesson_file(request: Request, number: str, name: str) -> HttpRespon
     lesson = get_lesson_or_404(request, number)
     if name == "print":
         blocks = [Heading(words[:120]) if is_heading else Paragraph(words) for is_heading, words in lesson.parts]
+        teacher_line = [Paragraph(f"主讲：{lesson.teacher}")] if lesson.teacher else []
         sheet = LargePrint(
             title=lesson.title,
-            blocks=[*([Paragraph(f"主讲：{lesson.teacher}")] if lesson.teacher else []), *blocks],
+            blocks=[*teacher_line, *blocks],
             community=lesson.place.title,
             phone=choose_duty_phone(lesson.place, find_subdistrict()),
             printed=timezone.localdate(),
@@ -153,11 +153,9 @@ def download_lesson_file(request: Request, number: str, name: str) -> HttpRespon
     if name == "captions" and lesson.captions:
         return HttpResponse(lesson.captions, "text/vtt; charset=utf-8")
 
-    if (
-        name not in TYPES
-        or not getattr(lesson, name)
-        or (name == "film" and not gate.has_permission(request.viewer, WRITE, lesson))
-    ):
+    if name not in TYPES or not getattr(lesson, name):
+        raise Http404
+    if name == "film" and not gate.has_permission(request.viewer, WRITE, lesson):
         raise Http404
 
     return _serve_recording(request, getattr(lesson, name), TYPES[name])

@@ -14,9 +14,8 @@ from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.core.web.pages import Request
 from mulin.core.web.submit import refusal_as_form_error
 
-FormSpec = tuple[
-    str | Promise, type[ActivityActionForm], Callable[..., Any]
-]  # what its button says, the form, the action
+# The button's label, the form and the action.
+FormSpec = tuple[str | Promise, type[ActivityActionForm], Callable[..., Any]]
 
 
 class DisplayedForm(NamedTuple):
@@ -57,7 +56,8 @@ class ActivityPageForms:
         if form.is_valid():
             with refusal_as_form_error(form):
                 arguments = {"number": self.file.row.number, "by": request.viewer, "now": self.file.now}
-                self.result = self.offers[do][2](**arguments | form.build_action_arguments())
+                _label, _form_class, action = self.offers[do]
+                self.result = action(**arguments | form.build_action_arguments())
                 return True
 
         return False

@@ -25,13 +25,14 @@ def download_activity_poster(request: Request, number: str, name: str) -> HttpRe
     """Download an activity's public poster: the notice, the sign-up list with its lottery, or the final report."""
     print_context = build_print_context(request, number)
     activity = print_context.file.row
-    closed = activity.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)
-    sheets = {"notice": posters.build_activity_notice_posters, "account": posters.build_activity_report_posters} | (
-        {"list": posters.build_lottery_result_posters} if closed else {}
-    )
-    if name not in sheets:
+
+    builders = {"notice": posters.build_activity_notice_posters, "account": posters.build_activity_report_posters}
+    if activity.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
+        builders["list"] = posters.build_lottery_result_posters
+    if name not in builders:
         raise Http404
 
+    sheets = builders[name](print_context)
     return render_pdf_response(
-        "poster", sheets[name](print_context), file=f"{name}-{number}", place_path=activity.place_path, discloses=NOBODY
+        "poster", sheets, file=f"{name}-{number}", place_path=activity.place_path, discloses=NOBODY
     )

@@ -44,12 +44,13 @@ def _record_matter_event_on_resolutions(number: str, verb: str, at: datetime, **
 def on_commitment_delivered(event: CommitmentDelivered) -> None:
     """Mark a resolution's duty as done when the commitment made from it is delivered."""
     duty = Duty.objects.filter(uuid=event.commitment, done_at=None, resolution__state__in=_ACTIVE_STATES).first()
-    if duty is not None:
-        with resolution_transaction(
-            duty.resolution.thread.number, by=SYSTEM, now=event.at, check_permission=False
-        ) as locked:
-            locked.apply_entry("duty_kept", {"duty": event.commitment})
-            notifying.notify_duty_done(locked, event.commitment)
+    if duty is None:
+        return
+
+    number = duty.resolution.thread.number
+    with resolution_transaction(number, by=SYSTEM, now=event.at, check_permission=False) as locked:
+        locked.apply_entry("duty_kept", {"duty": event.commitment})
+        notifying.notify_duty_done(locked, event.commitment)
 
 
 def on_matter_delivered(event: MatterDelivered) -> None:
@@ -84,9 +85,8 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
 
 def on_matter_closed(event: MatterClosed) -> None:
     """Record on a matter's resolutions that it is closed, whether or not those who raised it evaluated it."""
-    _record_matter_event_on_resolutions(
-        event.number, "matter_closed", event.at, **({"explained": True} if event.outcome == "explained" else {})
-    )
+    facts = {"explained": True} if event.outcome == "explained" else {}
+    _record_matter_event_on_resolutions(event.number, "matter_closed", event.at, **facts)
 
 
 def on_matter_reopened(event: MatterReopened) -> None:
@@ -111,7 +111,8 @@ def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
 def on_meeting_closing(event: MeetingClosing) -> None:
     """Refuse to close a meeting while a motion is neither voted on nor withdrawn."""
     open_motions = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
-    for text in open_motions.values_list("text", flat=True)[:1]:
+    text = open_motions.values_list("text", flat=True).first()
+    if text is not None:
         raise Refusal(_("以下动议尚未表决或撤回：%(text)s") % {"text": text[:60]})
 
 

@@ -51,13 +51,16 @@ def _list_recipients_for_attendee(seat: Attendance, place_path: str) -> Iterator
     """Yield the notification recipient for a meeting attendee: the person, else the organisation represented."""
     if seat.person:
         yield Recipient(direct_recipients.build_person_addressee(seat.person))
-    elif unit := seat.office.group if seat.office else seat.unit:
+        return
+
+    unit = seat.office.group if seat.office else seat.unit
+    if unit:
         yield Recipient(direct_recipients.build_unit_addressee(unit, place_path))
 
 
-def format_objection_number(row: ResolutionObjection) -> str:
+def format_objection_number(objection: ResolutionObjection) -> str:
     """Return the number under which an objector who is not a known resident appears in the call list."""
-    return f"{row.resolution.thread.number}.{row.order}"
+    return f"{objection.resolution.thread.number}.{objection.order}"
 
 
 def _build_objector_recipient(objection: ResolutionObjection) -> Recipient:
@@ -73,10 +76,11 @@ def _build_objector_recipient(objection: ResolutionObjection) -> Recipient:
 
 def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return each objector's name and phone number, keyed by objection number."""
-    rows = ResolutionObjection.objects.filter(resolution__thread__number__in={one.partition(".")[0] for one in numbers})
+    resolution_numbers = {number.partition(".")[0] for number in numbers}
+    objections = ResolutionObjection.objects.filter(resolution__thread__number__in=resolution_numbers)
     return {
         format_objection_number(objection): Contact(objection.name or _("匿名"), "", objection.phone, objection.uuid)
-        for objection in rows.select_related("resolution__thread")
+        for objection in objections.select_related("resolution__thread")
     }
 
 
@@ -84,19 +88,18 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
     items = _list_attended_agenda_items(topics)
     motions = _list_agenda_item_column_values(items, Motion, "pk", "mover", "seconder")
-    seat_ids = {seat for _pk, *seats in motions for seat in seats}
-    seat_ids.update(
-        seat for model in (Speech, Opinion, Remark) for (seat,) in _list_agenda_item_column_values(items, model, "seat")
-    )
+    seat_ids = {seat_id for _pk, *mover_and_seconder in motions for seat_id in mover_and_seconder}
+    for model in (Speech, Opinion, Remark):
+        seat_ids.update(seat_id for (seat_id,) in _list_agenda_item_column_values(items, model, "seat"))
+
     if seat_ids:
         for seat in Attendance.objects.filter(pk__in=seat_ids - {None}).select_related("person").order_by("pk"):
             yield from _list_recipients_for_attendee(seat, topics.place_path)
 
     is_on_motions = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
     if motions or topics.numbers:
-        for duty in (
-            Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers)).prefetch_related("owner").order_by("pk")
-        ):
+        duties = Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers))
+        for duty in duties.prefetch_related("owner").order_by("pk"):
             yield Recipient(direct_recipients.build_unit_addressee(duty.owner, topics.place_path))
 
     if motions:
@@ -107,9 +110,16 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
 def _list_attended_agenda_items(topics: AgendaTopics) -> set[tuple[int, int]]:
     """Return (meeting, order) of the given agenda items and others on the same matters, if anybody attended."""
     rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
-    if rest := set(topics.items) - {row[:2] for row in rows}:
-        rows += [row for row in _ITEMS.filter(meeting__thread__number__in={one[0] for one in rest}) if row[:2] in rest]
-    return {(meeting, order) for _number, order, meeting, sat in rows if sat}
+
+    loaded_items = {(number, order) for number, order, _meeting_id, _was_attended in rows}
+    if missing_items := set(topics.items) - loaded_items:
+        meeting_numbers = {number for number, _order in missing_items}
+        for row in _ITEMS.filter(meeting__thread__number__in=meeting_numbers):
+            number, order, _meeting_id, _was_attended = row
+            if (number, order) in missing_items:
+                rows.append(row)
+
+    return {(meeting_id, order) for _number, order, meeting_id, was_attended in rows if was_attended}
 
 
 def _list_agenda_item_column_values(
@@ -118,8 +128,13 @@ def _list_agenda_item_column_values(
     """Return the given columns of a model's rows that belong to these agenda items."""
     if not items:
         return []
-    rows = model.objects.filter(meeting__in={meeting for meeting, _order in items})
-    return [row[2:] for row in rows.values_list("meeting", "order", *columns) if row[:2] in items]
+
+    rows = model.objects.filter(meeting__in={meeting_id for meeting_id, _order in items})
+    return [
+        tuple(values)
+        for meeting_id, order, *values in rows.values_list("meeting", "order", *columns)
+        if (meeting_id, order) in items
+    ]
 
 
 def _notify_resolution_audience(
@@ -137,26 +152,20 @@ def _notify_resolution_audience(
     """
     resolution = locked.row
     state = rules.replay_meeting_entries(locked.writer.list_thread_entries(resolution.meeting.thread))
-    assert state is not None  # noqa: S101  the row exists only behind its first entry
+    assert state is not None  # noqa: S101  a meeting always has its first entry
 
     numbers = [number for number in on_matters if number]
-    already_told = (
-        {
-            recipient.key
-            for recipient in audience.list_meeting_recipients(resolution.meeting, state, (), numbers)
-            if recipient.follows_matter
-        }
-        if numbers
-        else set()
-    )
+    already_told = set()
+    if numbers:
+        matter_recipients = audience.list_meeting_recipients(resolution.meeting, state, (), numbers)
+        already_told = {recipient.key for recipient in matter_recipients if recipient.follows_matter}
 
     everybody = audience.list_meeting_recipients(
         resolution.meeting, state, [resolution.motion.order], locked.state.matters
     )
     text = f"决议“{shorten_title(resolution.text, 40)}”{news}"
-    details = replace(
-        details, short=replace(short, title=short.title or shorten_title(resolution.text, MAX_TITLE_LENGTH))
-    )
+    short_title = short.title or shorten_title(resolution.text, MAX_TITLE_LENGTH)
+    details = replace(details, short=replace(short, title=short_title))
     recipients = [recipient for recipient in everybody if recipient.key not in already_told]
     audience.notify_recipients(
         recipients, about=resolution.thread.number, text=text, now=locked.writer.now, details=details
@@ -174,31 +183,31 @@ def _cancel_pending_resolution_notices(locked: ResolutionTransaction, *kinds: st
         private_notices.cancel_pending_private_notices([locked.row.thread.number], now=locked.writer.now, kind=kind)
 
 
-def notify_corrected_objection_period(held: ResolutionTransaction, last: date) -> None:
+def notify_corrected_objection_period(locked: ResolutionTransaction, last_day: date) -> None:
     """Tell the people concerned the last day for objections after the day of posting was corrected."""
-    _cancel_pending_resolution_notices(held, POSTED)
-    where = format_for_quoting(held.state.posted_where)
-    ends_at = end_of_day(last)
-    if ends_at <= held.writer.now:
-        news = f"公示已于{format_chinese_date(last)}结束。"
-        short = ShortMessage(f"决议公示已于{format_chinese_date(last)}结束")
+    _cancel_pending_resolution_notices(locked, POSTED)
+    where = format_for_quoting(locked.state.posted_where)
+    ends_at = end_of_day(last_day)
+    if ends_at <= locked.writer.now:
+        news = f"公示已于{format_chinese_date(last_day)}结束。"
+        short = ShortMessage(f"决议公示已于{format_chinese_date(last_day)}结束")
     else:
-        news = f"张贴在{where}，公示至{format_chinese_date(last)}。如有异议，您可到服务窗口或在网上提出。"
+        news = f"张贴在{where}，公示至{format_chinese_date(last_day)}。如有异议，您可到服务窗口或在网上提出。"
         short = ShortMessage(
-            f"决议公示改至{format_chinese_date(last)}，可提异议",
+            f"决议公示改至{format_chinese_date(last_day)}，可提异议",
             TemplateKind.ANSWER,
             event="可提异议",
-            when=last,
+            when=last_day,
             place=where,
         )
 
-    details = MessageDetails(kind=POSTED, until=ends_at if ends_at > held.writer.now else None)
-    _notify_resolution_audience(held, f"的张贴日期已更正：{news}", short, details=details)
+    details = MessageDetails(kind=POSTED, until=ends_at if ends_at > locked.writer.now else None)
+    _notify_resolution_audience(locked, f"的张贴日期已更正：{news}", short, details=details)
 
 
-def notify_resolution_posted(held: ResolutionTransaction) -> None:
+def notify_resolution_posted(locked: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is posted and open to objections."""
-    state = held.state
+    state = locked.state
     assert state.posted_until is not None  # noqa: S101  it was just posted
     news = f"决议公示至{format_chinese_date(state.posted_until)}，可提异议"
     short = ShortMessage(
@@ -212,58 +221,58 @@ def notify_resolution_posted(held: ResolutionTransaction) -> None:
         f"已张贴在{format_for_quoting(state.posted_where)}，公示至{format_chinese_date(state.posted_until)}。"
     )
     details = MessageDetails(kind=POSTED, until=end_of_day(state.posted_until))
-    _notify_resolution_audience(held, f"{posting_text}如有异议，您可到服务窗口或在网上提出。", short, details=details)
+    _notify_resolution_audience(locked, f"{posting_text}如有异议，您可到服务窗口或在网上提出。", short, details=details)
 
 
-def notify_resolution_in_force(held: ResolutionTransaction) -> None:
+def notify_resolution_in_force(locked: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
-    _cancel_pending_resolution_notices(held, POSTED)
-    numbers = {duty.number for duty in held.state.duties.values()}
-    duties = _describe_duties_with_deadlines(held.row.duties.select_related("owner").order_by("due_on", "pk"))
+    _cancel_pending_resolution_notices(locked, POSTED)
+    numbers = {duty.number for duty in locked.state.duties.values()}
+    duties = _describe_duties_with_deadlines(locked.row.duties.select_related("owner").order_by("due_on", "pk"))
     _notify_resolution_audience(
-        held,
+        locked,
         f"已生效：{duties}。",
         ShortMessage("决议已生效", note=duties),
         on_matters=numbers if len(numbers) == 1 else (),
     )
 
 
-def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> None:
+def notify_duty_done(locked: ResolutionTransaction, name: str, how: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
-    duty = held.state.duties[name]
-    today = to_local_date(held.writer.now)
-    if not any(open_duty.due <= today for open_duty in held.state.left):
-        _cancel_pending_resolution_notices(held, DUE)
+    duty = locked.state.duties[name]
+    today = to_local_date(locked.writer.now)
+    if not any(open_duty.due <= today for open_duty in locked.state.left):
+        _cancel_pending_resolution_notices(locked, DUE)
 
     short = ShortMessage(
         "决议中的这一项已办结", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(how)
     )
     _notify_resolution_audience(
-        held, f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(how)}", short, on_matters=[duty.number]
+        locked, f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(how)}", short, on_matters=[duty.number]
     )
 
 
-def notify_duties_unfeasible(held: ResolutionTransaction, number: str) -> None:
+def notify_duties_unfeasible(locked: ResolutionTransaction, number: str) -> None:
     """Notify that a matter's open duties end undone: the responsible unit explained why, and nobody objected."""
     undone_duties = "；".join(
-        shorten_title(duty.what, 30) for duty in held.state.duties.values() if duty.number == number and not duty.done
+        shorten_title(duty.what, 30) for duty in locked.state.duties.values() if duty.number == number and not duty.done
     )
     if undone_duties:
         short = ShortMessage(
             "决议中的这一项无法办理", title=shorten_title(undone_duties, MAX_TITLE_LENGTH), note=f"原因见{number}"
         )
         _notify_resolution_audience(
-            held, f"中的“{undone_duties}”无法办理，原因详见 {number}。", short, on_matters=[number]
+            locked, f"中的“{undone_duties}”无法办理，原因详见 {number}。", short, on_matters=[number]
         )
 
 
-def notify_resolution_revoked(held: ResolutionTransaction, on_matters: Iterable[str]) -> None:
+def notify_resolution_revoked(locked: ResolutionTransaction, on_matters: Iterable[str]) -> None:
     """Notify the people concerned that a resolution was revoked, and why."""
-    _cancel_pending_resolution_notices(held, POSTED, DUE)
+    _cancel_pending_resolution_notices(locked, POSTED, DUE)
     _notify_resolution_audience(
-        held,
-        f"已撤销：{format_for_quoting(held.state.why)}。",
-        ShortMessage("决议已撤销", note=format_for_quoting(held.state.why)),
+        locked,
+        f"已撤销：{format_for_quoting(locked.state.why)}。",
+        ShortMessage("决议已撤销", note=format_for_quoting(locked.state.why)),
         on_matters=on_matters,
     )
 
@@ -288,24 +297,26 @@ def send_due_duty_reminders(*, now: datetime) -> None:
                 )
 
 
-def notify_opinion_answered(row: Opinion, now: datetime) -> None:
+def notify_opinion_answered(opinion: Opinion, now: datetime) -> None:
     """Notify the author of an opinion whether it was adopted, and why."""
     with override("zh-hans"):
-        title = shorten_title(row.meeting.title)
-        reason = format_for_quoting(row.reason)
-        text = f"您在“{title}”上提出的意见已答复，{row.get_answer_display()}：{reason}。"
+        title = shorten_title(opinion.meeting.title)
+        reason = format_for_quoting(opinion.reason)
+        text = f"您在“{title}”上提出的意见已答复，{opinion.get_answer_display()}：{reason}。"
 
     audience.notify_recipients(
-        _list_recipients_for_attendee(row.seat, row.meeting.place_path),
-        about=row.meeting.thread.number,
+        _list_recipients_for_attendee(opinion.seat, opinion.meeting.place_path),
+        about=opinion.meeting.thread.number,
         text=text,
         now=now,
     )
 
 
-def notify_objection_answered(row: ResolutionObjection, now: datetime) -> None:
+def notify_objection_answered(objection: ResolutionObjection, now: datetime) -> None:
     """Notify an objector of the answer to the objection."""
     with override("zh-hans"):
-        answer = f"{row.get_answer_display()}：{format_for_quoting(row.reason)}。"
-    text = f"您对决议“{shorten_title(row.resolution.text, 40)}”的异议已答复。{answer}"
-    audience.notify_recipients([_build_objector_recipient(row)], about=row.resolution.thread.number, text=text, now=now)
+        answer = f"{objection.get_answer_display()}：{format_for_quoting(objection.reason)}。"
+    text = f"您对决议“{shorten_title(objection.resolution.text, 40)}”的异议已答复。{answer}"
+    audience.notify_recipients(
+        [_build_objector_recipient(objection)], about=objection.resolution.thread.number, text=text, now=now
+    )

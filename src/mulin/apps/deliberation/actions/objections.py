@@ -90,9 +90,8 @@ def answer_objections(
     if not orders:
         raise Refusal(_("请选择要答复的异议。"))
 
-    with meeting_transaction(
-        resolution.meeting.thread.number, by=by, now=now, key=key
-    ) as locked_meeting:  # always locked before its resolution
+    # A meeting is always locked before its resolution.
+    with meeting_transaction(resolution.meeting.thread.number, by=by, now=now, key=key) as locked_meeting:
         if locked_meeting.is_replay:
             return
 

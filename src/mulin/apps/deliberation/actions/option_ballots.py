@@ -47,19 +47,18 @@ def _apply_ballot_event(
     """Record one ballot unless already submitted; refuse if the recorder is recused from the agenda item."""
     with transaction as room:
         if not room.is_replay:
-            aside = {name for name, seat in room.meeting_transaction.state.seats.items() if item in seat.conflicts}
-            hers = aside and aside & list_meeting_sign_ins_of_logins(
-                room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]
-            )
-            require(not hers, _("您须回避该议题，请由其他工作人员登录后登记。"))
+            locked_meeting = room.meeting_transaction
+            recused_seats = {name for name, seat in locked_meeting.state.seats.items() if item in seat.conflicts}
+            if recused_seats:
+                own_seats = list_meeting_sign_ins_of_logins(locked_meeting.meeting, [locked_meeting.writer.by.ref])
+                require(not recused_seats & own_seats, _("您须回避该议题，请由其他工作人员登录后登记。"))
             room.apply_entry(verb, {"item": item, **build_facts(room)})
         return option_ballots.get_spending_option_poll(room.state, item)
 
 
 def _parse_ballot_line(room: RoomTransaction, item: int, line: str) -> list[int] | str:
-    slip = option_ballots.parse_option_ballot(
-        line, len(option_ballots.get_spending_option_poll(room.state, item).options)
-    )
+    option_count = len(option_ballots.get_spending_option_poll(room.state, item).options)
+    slip = option_ballots.parse_option_ballot(line, option_count)
     return slip if isinstance(slip, str) else list(slip)
 
 

@@ -55,9 +55,9 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, arguments:
 
     state = _read_meeting_state(arguments)
     seats = {UUID(seat.listed): UUID(name) for name, seat in state.sitting_seats.items() if seat.listed}
-    require(
-        {vote.mover, vote.seconder, vote.aside or vote.mover} <= seats.keys(), _("动议人、附议人和回避人员均须到会。")
-    )
+    named_people = {vote.mover, vote.seconder, vote.aside or vote.mover}
+    require(named_people <= seats.keys(), _("动议人、附议人和回避人员均须到会。"))
+
     if state.phase is not rules.MeetingPhase.OPEN:
         meetings.open_meeting_sitting(at=at, **arguments)
     if vote.aside:
@@ -104,9 +104,9 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
         resolution = None
         motion = _enter_paper_vote_steps(vote, text, at, arguments)
         passed = motion.state == Motion.State.PASSED
-        meetings.record_agenda_item_result(
-            order=vote.item, text=f"{'通过' if passed else '未通过'}：{text}", at=at, **arguments
-        )
+        verdict = "通过" if passed else "未通过"
+        meetings.record_agenda_item_result(order=vote.item, text=f"{verdict}：{text}", at=at, **arguments)
+
         if passed:
             resolution = resolutions.create_resolution(motion=motion.uuid, **arguments)
         if resolution and vote.owner:

@@ -62,7 +62,9 @@ def record_meeting_remark(
         attendee = (
             Attendance.objects.filter(meeting=meeting, uuid=seat).select_related("person").first() if seat else None
         )
-        about = room.meeting_transaction.state.items[item].about if item in room.meeting_transaction.state.items else ""
+        agenda_items = room.meeting_transaction.state.items
+        about = agenda_items[item].about if item in agenda_items else ""
+
         event = RemarkNoted(
             meeting=number,
             act=room.act,

@@ -47,11 +47,11 @@ def resolution_transaction(
     def lock_resolution(writer: RegisterWriter) -> ResolutionTransaction:
         resolution = lock_row_or_404(Resolution, "thread", "meeting__thread", thread__number=number)
         state = rules.compute_resolution_state(writer.list_thread_entries(resolution.thread))
-        assert state is not None  # noqa: S101  the row exists only behind its first entry
+        assert state is not None  # noqa: S101  a resolution always has its first entry
         return ResolutionTransaction(writer, state, resolution)
 
-    def require_resolution_permission(held: ResolutionTransaction) -> None:
-        require_permission_at(by, "meeting.call", held.row.place_path)
+    def require_resolution_permission(locked: ResolutionTransaction) -> None:
+        require_permission_at(by, "meeting.call", locked.row.place_path)
 
     check = require_resolution_permission if check_permission else None
     with action_transaction(lock_resolution, check, by=by, now=now, key=key, default_result=number) as locked:
@@ -63,11 +63,11 @@ def resolution_transaction(
 COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_force_at")
 
 
-def save_resolution_rows(held: ResolutionTransaction) -> None:
+def save_resolution_rows(locked: ResolutionTransaction) -> None:
     """Write a resolution's state to its rows and to the summary columns of its thread."""
-    resolution = held.row
-    state = held.state
-    writer = held.writer
+    resolution = locked.row
+    state = locked.state
+    writer = locked.writer
     for duty_uuid in COLUMNS:
         setattr(resolution, duty_uuid, getattr(state, duty_uuid))
 
@@ -76,9 +76,8 @@ def save_resolution_rows(held: ResolutionTransaction) -> None:
     for number, matter_state in state.matters.items():
         ResolvedMatter.objects.update_or_create(resolution=resolution, number=number, defaults={"state": matter_state})
 
-    owners = {
-        str(group.uuid): group for group in Group.objects.filter(uuid__in={d.owner for d in state.duties.values()})
-    }
+    owner_uuids = {duty.owner for duty in state.duties.values()}
+    owners = {str(group.uuid): group for group in Group.objects.filter(uuid__in=owner_uuids)}
     # Duties can be struck only until the resolution is posted.
     if state.state == Resolution.State.PASSED:
         resolution.duties.exclude(uuid__in=state.duties).delete()
@@ -99,9 +98,8 @@ def save_resolution_rows(held: ResolutionTransaction) -> None:
             stored_duty.done_at = writer.now if duty.done else None
             stored_duty.save(update_fields=["done_at"])
 
-    for order in (
-        resolution.objections.filter(answer="").exclude(order__in=state.unanswered).values_list("order", flat=True)
-    ):
+    newly_answered = resolution.objections.filter(answer="").exclude(order__in=state.unanswered)
+    for order in newly_answered.values_list("order", flat=True):
         objection = state.objections[order]
         resolution.objections.filter(order=order).update(
             answer=objection.answer, reason=objection.reason, answered_at=objection.answered_at
@@ -118,21 +116,21 @@ def save_resolution_rows(held: ResolutionTransaction) -> None:
     )
 
 
-def list_resolution_mismatches(row: Resolution, state: rules.Resolution) -> Iterator[str]:
+def list_resolution_mismatches(resolution: Resolution, state: rules.Resolution) -> Iterator[str]:
     """Yield the Chinese name of each part of a resolution whose rows differ from its entries."""
     labels = dict(zip(COLUMNS, ("状态", "原文", "张贴时间", "张贴地点", "公示期", "生效时间"), strict=True))
     for column in COLUMNS:
-        if getattr(row, column) != getattr(state, column):
+        if getattr(resolution, column) != getattr(state, column):
             yield labels[column]
 
-    if {matter.number: matter.state for matter in row.matters.all()} != dict(state.matters):
+    if {matter.number: matter.state for matter in resolution.matters.all()} != dict(state.matters):
         yield "决议的事项"
 
     duties = {
         str(duty.uuid): rules.Duty(
             str(duty.owner.uuid), duty.number, duty.what, duty.due_on, duty.budget, duty.done_at is not None
         )
-        for duty in row.duties.all()
+        for duty in resolution.duties.all()
     }
     if duties != dict(state.duties):
         yield "决议的责任"
@@ -147,7 +145,7 @@ def list_resolution_mismatches(row: Resolution, state: rules.Resolution) -> Iter
             objection.reason,
             objection.answered_at,
         )
-        for objection in row.objections.all()
+        for objection in resolution.objections.all()
     }
     if objections != dict(state.objections):
         yield "对决议的异议"

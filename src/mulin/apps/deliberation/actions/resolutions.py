@@ -77,14 +77,14 @@ def create_resolution(
         if invalidity := vote_counts.find_reason_vote_is_invalid(meeting, motion_state):
             raise Refusal(_("本次表决须重新进行：%(why)s") % {"why": invalidity})
 
-        require_no_blocking_violations(
-            list_meeting_action_violations(
-                vote_counts.get_meeting_procedure(meeting), meeting, "resolve", now, motion_state.item
-            )
-        )
+        procedure = vote_counts.get_meeting_procedure(meeting)
+        violations = list_meeting_action_violations(procedure, meeting, "resolve", now, motion_state.item)
+        require_no_blocking_violations(violations)
+
         about = meeting.items[motion_state.item].about
-        numbers = _parse_thread_numbers([*([about] if about else []), *(matters or [])])
-        assert motion_state.vote is not None  # noqa: S101  it passed
+        typed_numbers = [about] if about else []
+        numbers = _parse_thread_numbers([*typed_numbers, *(matters or [])])
+        assert motion_state.vote is not None  # noqa: S101  a passed motion has a vote
         payload = {
             "text": motion_state.text,
             "meeting": number,
@@ -155,13 +155,11 @@ def add_resolution_duty(
             )
 
             meeting, _room = room_rules.compute_meeting_and_room_states(load_thread_entries(locked.row.meeting.thread))
-            if due < (
-                until := compute_resolution_posting_end(
-                    vote_counts.get_meeting_procedure(meeting), locked.state.passed_at
-                )
-            ):
+            procedure = vote_counts.get_meeting_procedure(meeting)
+            posting_end = compute_resolution_posting_end(procedure, locked.state.passed_at)
+            if due < posting_end:
                 message = _("公示最早于%(day)s期满，期满后才开始办理。办理时限不能早于该日。")
-                raise Refusal(message % {"day": format_short_date(until)})
+                raise Refusal(message % {"day": format_short_date(posting_end)})
 
     return locked.row
 
@@ -229,12 +227,13 @@ def _store_posting_photo(locked: ResolutionTransaction, photo: bytes, now: datet
     return create_attachment(locked.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
 
 
-def postpone_duties_due_too_early(held: ResolutionTransaction, first: date) -> None:
+def postpone_duties_due_too_early(locked: ResolutionTransaction, first_day: date) -> None:
     """Postpone duties due before a resolution takes effect, keeping the days each had after the notice period."""
-    for duty_uuid, duty in held.state.duties.items():
-        if duty.due < first:
-            due = first + max(duty.due - (held.state.posted_until or first), timedelta())
-            held.apply_entry(
+    for duty_uuid, duty in locked.state.duties.items():
+        if duty.due < first_day:
+            days_allowed = max(duty.due - (locked.state.posted_until or first_day), timedelta())
+            due = first_day + days_allowed
+            locked.apply_entry(
                 "duty_put_off",
                 {"duty": duty_uuid, "what": duty.what, "was": duty.due.isoformat(), "due": due.isoformat()},
             )

@@ -26,9 +26,8 @@ def request_floor(
     """Add an attendee to the speaking queue of an agenda item."""
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
-            require_agenda_item(
-                room.meeting_transaction.state, item
-            )  # not in the rules: entries stored without this check must still fold
+            # Checked here and not in the rules, because entries stored without this check must still replay.
+            require_agenda_item(room.meeting_transaction.state, item)
             room.apply_entry("speech_asked", {"item": item, "seat": str(seat), "side": side})
         return room.get_row(Speech, room.act)
 

@@ -28,19 +28,15 @@ VOID_VOTE_REASON = "表决时在场人数不符，本次表决作废，下次会
 
 def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) -> None:
     """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
-    recused_seats = {
-        name for name, seat in room.meeting_transaction.state.seats.items() if motion.item in seat.conflicts
-    }
-    if list_meeting_sign_ins_of_logins(room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]) & {
-        motion.mover,
-        *recused_seats,
-    }:
+    locked = room.meeting_transaction
+    recused_seats = {name for name, seat in locked.state.seats.items() if motion.item in seat.conflicts}
+    own_seats = list_meeting_sign_ins_of_logins(locked.meeting, [locked.writer.by.ref])
+    if own_seats & {motion.mover, *recused_seats}:
         raise Refusal(_("您是动议人或须回避，请由其他工作人员登录后登记票数。"))
 
-    subject = f"{room.meeting_transaction.state.items[motion.item].title} {motion.text}"
-    if any(word in subject for word in ELECTION_KEYWORDS) and any(
-        name in subject for name in list_viewer_names(room.meeting_transaction.writer.by)
-    ):
+    subject = f"{locked.state.items[motion.item].title} {motion.text}"
+    is_election = any(word in subject for word in ELECTION_KEYWORDS)
+    if is_election and any(name in subject for name in list_viewer_names(locked.writer.by)):
         raise Refusal(_("您是本次表决的人选，请由其他工作人员登录后登记票数。"))
 
 

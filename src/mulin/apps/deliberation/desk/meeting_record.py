@@ -136,9 +136,11 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
 def _propose_follow_up(meeting: Meeting) -> dict[str, str]:
     """Return the next step of the three meetings, for residents or for a branch, on the same subject and room."""
     procedure = NEXT_MEETING_KIND.get(meeting.kind, "talk")
-    is_party_work = meeting.procedure.startswith("party_") or (
-        not meeting.procedure and meeting.convenor is not None and meeting.convenor.kind == GroupKind.BRANCH
-    )
+    if meeting.procedure:
+        is_party_work = meeting.procedure.startswith("party_")
+    else:
+        is_party_work = meeting.convenor is not None and meeting.convenor.kind == GroupKind.BRANCH
+
     title = MEETING_NAME.sub(NEXT_MEETING_NAME[procedure], meeting.title)
     return {"procedure": f"party_{procedure}" if is_party_work else procedure, "title": title, "room": meeting.room}
 

@@ -62,15 +62,14 @@ def _build_opinion_cell(opinion: Opinion) -> Cell:
 def list_opinions(request: Request, number: str) -> HttpResponse:
     """List a hearing's opinions, unanswered ones first."""
     meeting = get_managed_meeting_or_404(request, number)
-    rows = gate.filter_visible(Opinion.objects.filter(meeting=meeting), request.viewer, "read").select_related(
-        "text", "seat"
-    )
+    opinions = gate.filter_visible(Opinion.objects.filter(meeting=meeting), request.viewer, "read")
+    rows = opinions.select_related("text", "seat")
     titles = dict(meeting.agenda.values_list("order", "title"))
 
-    def build_answer_cell(row: Opinion) -> Cell:
-        if row.answer:
-            return Cell(row.get_answer_display(), note=row.reason[:24] + ("…" if row.reason[24:] else ""))
-        return Cell(_("答复"), href=_build_opinion_answer_url(request, row), style="button", value="")
+    def build_answer_cell(opinion: Opinion) -> Cell:
+        if opinion.answer:
+            return Cell(opinion.get_answer_display(), note=opinion.reason[:24] + ("…" if opinion.reason[24:] else ""))
+        return Cell(_("答复"), href=_build_opinion_answer_url(request, opinion), style="button", value="")
 
     listing = Listing(
         title=_("会上意见"),

@@ -58,12 +58,10 @@ def build_paper_vote_action(
             number=meeting.thread.number, vote=form.build_vote(), by=by, now=now, key=key
         )
         # Go on to the new resolution only if no other agenda item is still waiting for a result.
-        is_last_item = resolution and not any(order != form.cleaned_data["item"] for order in open_items)
-        return (
-            reverse("deliberation:resolution_desk", args=[resolution.thread.number])
-            if resolution and is_last_item
-            else ""
-        )
+        is_last_item = all(order == form.cleaned_data["item"] for order in open_items)
+        if resolution and is_last_item:
+            return reverse("deliberation:resolution_desk", args=[resolution.thread.number])
+        return ""
 
     action = Action(
         _("登记表决结果"),

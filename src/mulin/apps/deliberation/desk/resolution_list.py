@@ -47,15 +47,15 @@ STATUS: dict[str, tuple[Text, str]] = {
 }
 
 
-def build_resolution_status_cell(row: Resolution) -> Cell:
+def build_resolution_status_cell(resolution: Resolution) -> Cell:
     """Build the table cell that shows a resolution's state."""
-    text, style = STATUS[row.state]
+    text, style = STATUS[resolution.state]
     return Cell(text, style=style)
 
 
-def find_next_duty_deadline(row: Resolution) -> date | None:
+def find_next_duty_deadline(resolution: Resolution) -> date | None:
     """Return the last day of a resolution's next duty, or None; the thread stores the midnight after that day."""
-    return to_local_date(row.thread.due - timedelta(seconds=1)) if row.thread.due else None
+    return to_local_date(resolution.thread.due - timedelta(seconds=1)) if resolution.thread.due else None
 
 
 def _build_title_cell(resolution: Resolution) -> Cell:
@@ -69,7 +69,8 @@ def _build_title_cell(resolution: Resolution) -> Cell:
 
 def _build_responsible_units_cell(resolution: Resolution) -> Cell:
     owners = list(dict.fromkeys(duty.owner.title for duty in resolution.duties.all()))
-    return Cell(owners[0] if owners else "", note=_("另有 %(n)s 家") % {"n": len(owners) - 1} if owners[1:] else "")
+    note = _("另有 %(n)s 家") % {"n": len(owners) - 1} if len(owners) > 1 else ""
+    return Cell(owners[0] if owners else "", note=note)
 
 
 @declare_page_access(verb="meeting.call")
@@ -80,11 +81,14 @@ def list_resolutions(request: Request) -> HttpResponse:
     resolutions = queries.list_visible_resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
     late_ids = queries.list_visible_resolutions(viewer, now=now, state=queries.LATE).values("pk")
 
-    def filter_by_states(found: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:
-        return found.filter(Q(state__in=states) | Q(pk__in=late_ids) if queries.LATE in states else Q(state__in=states))
+    def filter_by_states(rows: QuerySet[Resolution], states: list[str]) -> QuerySet[Resolution]:
+        condition = Q(state__in=states)
+        if queries.LATE in states:
+            condition |= Q(pk__in=late_ids)
+        return rows.filter(condition)
 
-    def filter_by_units(found: QuerySet[Resolution], units: list[str]) -> QuerySet[Resolution]:
-        return found.filter(pk__in=Duty.objects.filter(owner__uuid__in=units).values("resolution"))
+    def filter_by_units(rows: QuerySet[Resolution], units: list[str]) -> QuerySet[Resolution]:
+        return rows.filter(pk__in=Duty.objects.filter(owner__uuid__in=units).values("resolution"))
 
     running_tabs = [
         (STATUS[state][0], [state]) for state in (State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED)

@@ -60,102 +60,109 @@ HEADINGS: dict[str, Heading] = {
 }
 
 
-def _list_open_duties_without_matter(held: ResolutionPage) -> list[Duty]:
+def _list_open_duties_without_matter(page: ResolutionPage) -> list[Duty]:
     """Return the open duties that belong to no matter; the others are reported on their matter."""
-    return [one.duty for one in held.duties if not one.duty.number and not one.duty.done_at]
+    return [progress.duty for progress in page.duties if not progress.duty.number and not progress.duty.done_at]
 
 
-def _list_unanswered_objections(held: ResolutionPage) -> list[tuple[str, str]]:
+def _list_unanswered_objections(page: ResolutionPage) -> list[tuple[str, str]]:
     """Return unanswered objections as form choices, each with its text and its author."""
-    return [
-        (str(one.order), f"{one.order}. {one.text.text} — {one.person.name if one.person else one.name or _('匿名')}")
-        for one in held.objectors
-        if not one.answer
-    ]
+    choices = []
+    for objection in page.objectors:
+        if not objection.answer:
+            author = objection.person.name if objection.person else objection.name or _("匿名")
+            choices.append((str(objection.order), f"{objection.order}. {objection.text.text} — {author}"))
+    return choices
 
 
-def _is_posting_period_over(row: Resolution) -> bool:
-    return row.state == State.POSTED and row.posted_until is not None and row.posted_until <= timezone.localdate()
+def _is_posting_period_over(resolution: Resolution) -> bool:
+    return (
+        resolution.state == State.POSTED
+        and resolution.posted_until is not None
+        and resolution.posted_until <= timezone.localdate()
+    )
 
 
-def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Action]:
-    row = held.resolution
-    waiting = _list_unanswered_objections(held)
-    reportable = _list_open_duties_without_matter(held)
-    how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
-    duties = [one.duty for one in held.duties]
-    unposted = row.state == State.PASSED
-    written = [
+def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Action]:
+    resolution = page.resolution
+    objection_choices = _list_unanswered_objections(page)
+    reportable_duties = _list_open_duties_without_matter(page)
+    arguments: dict[str, Any] = {"number": resolution.thread.number, "by": by, "now": timezone.now()}
+    duties = [progress.duty for progress in page.duties]
+    is_unposted = resolution.state == State.PASSED
+    duty_choices = [
         (str(duty.uuid), f"{duty.what} · {duty.owner.title} · {format_short_date(duty.due_on)}") for duty in duties
     ]
-    matters = [(thread.number, f"{thread.number} {thread.title}"[:80]) for thread in held.matters]
-    action = partial(Action, group=_("办理"))
+    matter_choices = [(thread.number, f"{thread.number} {thread.title}"[:80]) for thread in page.matters]
+    build_action = partial(Action, group=_("办理"))
 
     def save_posting(form: PostResolutionForm) -> None:
         photo = form.cleaned_data.pop("photo")
-        actions.post_resolution(photo=photo.read() if photo else None, **how, **form.cleaned_data)
+        actions.post_resolution(photo=photo.read() if photo else None, **arguments, **form.cleaned_data)
 
     return {
-        "duty": action(
+        "duty": build_action(
             _("新增分工"),
-            lambda form: actions.add_resolution_duty(**how, **form.cleaned_data),
-            lambda *sent: DutyForm(*sent, units=list_units_for_place(row.place_path), matters=matters),
-            offered=unposted,
+            lambda form: actions.add_resolution_duty(**arguments, **form.cleaned_data),
+            lambda *form_args: DutyForm(
+                *form_args, units=list_units_for_place(resolution.place_path), matters=matter_choices
+            ),
+            offered=is_unposted,
             note=_("分工会公开。张贴公示以后不能再修改。"),
             icon="plus",
         ),
-        "strike": action(
+        "strike": build_action(
             _("删除分工"),
-            lambda form: actions.delete_resolution_duty(**how, **form.cleaned_data),
-            partial(DeleteDutyForm, duties=written),
-            offered=unposted and bool(duties),
+            lambda form: actions.delete_resolution_duty(**arguments, **form.cleaned_data),
+            partial(DeleteDutyForm, duties=duty_choices),
+            offered=is_unposted and bool(duties),
             note=_("删除会留在公开台账。需要修改的，删除后重新添加。"),
             icon="trash-2",
         ),
-        "post": action(
+        "post": build_action(
             _("张贴公示"),
             save_posting,
             PostResolutionForm,
-            offered=unposted and bool(duties),
+            offered=is_unposted and bool(duties),
             note=_("公示期从张贴当天算起，张贴后不能修改分工。张贴位置和照片会公开。"),
             success=_("已登记公示。"),
             button=_("登记张贴"),
             icon="megaphone",
         ),
-        "answer": action(
+        "answer": build_action(
             _("答复异议"),
-            lambda form: actions.answer_objections(**how, **form.cleaned_data),
-            partial(ObjectionAnswerForm, waiting=waiting),
-            offered=bool(waiting),
+            lambda form: actions.answer_objections(**arguments, **form.cleaned_data),
+            partial(ObjectionAnswerForm, waiting=objection_choices),
+            offered=bool(objection_choices),
             note=_("答复会公开，并通知提出人。异议成立的，决议随即撤销。"),
             success=_("答复已公开。"),
             icon="send",
         ),
-        "force": action(
+        "force": build_action(
             _("确认生效"),
-            lambda form: actions.put_resolution_in_force(**how, **form.cleaned_data),
+            lambda form: actions.put_resolution_in_force(**arguments, **form.cleaned_data),
             TokenOnlyForm,
-            offered=_is_posting_period_over(row) and not waiting,
+            offered=_is_posting_period_over(resolution) and not objection_choices,
             note=_("生效后不再接受异议，各项分工进入承办单位的待办。"),
             paper=_("公示期间交来的异议条"),
             success=_("决议已生效。"),
             icon="flag",
         ),
-        "done": action(
+        "done": build_action(
             _("登记办结"),
             lambda form: actions.record_duty_done(
-                **how, **form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
+                **arguments, **form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
             ),
-            partial(DutyDoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable]),
-            offered=row.state == State.IN_FORCE and bool(reportable),
+            partial(DutyDoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable_duties]),
+            offered=resolution.state == State.IN_FORCE and bool(reportable_duties),
             note=_("办理情况会公开。关联了事项的分工，请在该事项里办结。"),
             icon="check",
         ),
         "revoke": Action(
             _("撤销决议"),
-            lambda form: actions.revoke_resolution(**how, **form.cleaned_data),
+            lambda form: actions.revoke_resolution(**arguments, **form.cleaned_data),
             RevokeResolutionForm,
-            offered=row.state in {State.PASSED, State.POSTED, State.IN_FORCE},
+            offered=resolution.state in {State.PASSED, State.POSTED, State.IN_FORCE},
             note=_("原因会公开，撤销后不能恢复。"),
             success=_("决议已撤销。"),
             icon="circle-x",
@@ -164,59 +171,69 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
     }
 
 
-def _list_resolution_links(row: Resolution) -> dict[str, Link]:
-    number = row.thread.number
-    meeting = row.meeting.thread.number
+def _list_resolution_links(resolution: Resolution) -> dict[str, Link]:
+    number = resolution.thread.number
+    meeting_number = resolution.meeting.thread.number
     links = {
-        "print": Link(_("打印结果"), reverse("deliberation:paper_pdf", args=[meeting, "result"]), "printer", _("其他")),
+        "print": Link(
+            _("打印结果"), reverse("deliberation:paper_pdf", args=[meeting_number, "result"]), "printer", _("其他")
+        ),
         "public": Link(_("预览公开页面"), reverse("deliberation:resolution", args=[number]), "eye", _("其他")),
     }
-    if row.state == State.POSTED:
-        slips = reverse("deliberation:paper", args=[meeting, "objections"])
+    if resolution.state == State.POSTED:
+        slips_url = reverse("deliberation:paper", args=[meeting_number, "objections"])
         links["object"] = Link(_("登记异议"), reverse("deliberation:object", args=[number]), "inbox", _("办理"))
-        links["slips"] = Link(_("打印异议条"), slips, "printer", _("其他"))
+        links["slips"] = Link(_("打印异议条"), slips_url, "printer", _("其他"))
+
     return links
 
 
 def _find_next_resolution_step(
-    held: ResolutionPage, offered: set[str], links: dict[str, Link]
+    page: ResolutionPage, offered: set[str], links: dict[str, Link]
 ) -> MeetingNextStep | None:
-    row = held.resolution
-    own = {
+    resolution = page.resolution
+    hints = {
         "answer": _("答复公示期间收到的异议，全部答复后决议才能生效。"),
         "post": _("核对分工后打印张贴，并登记公示。"),
         "duty": _("明确承办单位、办理内容和时限。"),
         "force": _("公示期已满，请确认生效。"),
     }
-    if name := next((name for name in own if name in offered), ""):
-        return MeetingNextStep(name, own[name])
-    if row.state == State.POSTED and row.posted_until:
-        text = _("公示至%(day)s，收到异议请及时登记。") % {"day": format_short_date(row.posted_until)}
+    for name, hint in hints.items():
+        if name in offered:
+            return MeetingNextStep(name, hint)
+
+    if resolution.state == State.POSTED and resolution.posted_until:
+        text = _("公示至%(day)s，收到异议请及时登记。") % {"day": format_short_date(resolution.posted_until)}
         return MeetingNextStep(links["object"], text, waits=True)
-    if row.state == State.IN_FORCE and (step := drafts.find_draft_next_step(row.meeting.kind, row.thread.number)):
+    if resolution.state == State.IN_FORCE and (
+        step := drafts.find_draft_next_step(resolution.meeting.kind, resolution.thread.number)
+    ):
         return MeetingNextStep(Link(step.label, step.href, "check"), step.text)
-    if row.state == State.IN_FORCE:
-        owing = dict.fromkeys(one.duty.owner.title for one in held.duties if one.standing in {"now", "late", "again"})
-        return MeetingNextStep("done", _("等待承办单位办结：%(units)s。") % {"units": _("、").join(owing)}, waits=True)
-    return (
-        MeetingNextStep("", _("各项分工都已有结果，等待居民评议。"), waits=True)
-        if row.state == State.DELIVERED
-        else None
-    )
+    if resolution.state == State.IN_FORCE:
+        owing_units = dict.fromkeys(
+            progress.duty.owner.title for progress in page.duties if progress.standing in {"now", "late", "again"}
+        )
+        return MeetingNextStep(
+            "done", _("等待承办单位办结：%(units)s。") % {"units": _("、").join(owing_units)}, waits=True
+        )
+
+    if resolution.state == State.DELIVERED:
+        return MeetingNextStep("", _("各项分工都已有结果，等待居民评议。"), waits=True)
+    return None
 
 
-def _build_resolution_context(held: ResolutionPage, turn: MeetingNextStep | None) -> dict[str, Any]:
-    row = held.resolution
+def _build_resolution_context(page: ResolutionPage, turn: MeetingNextStep | None) -> dict[str, Any]:
+    resolution = page.resolution
     today = timezone.localdate()
-    names = (_("通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
+    step_names = (_("通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
     return {
-        "page": held,
+        "page": page,
         "turn": turn,
-        "status": build_resolution_status_cell(row),
-        "steps": [step._replace(name=name) for step, name in zip(held.steps, names, strict=False)],
-        "due": build_due_cell(find_next_duty_deadline(row), today),
-        "duties": [(one, build_due_cell(one.duty.due_on, today)) for one in held.duties],
-        "history": build_thread_timeline(row.thread, HEADINGS),
+        "status": build_resolution_status_cell(resolution),
+        "steps": [step._replace(name=name) for step, name in zip(page.steps, step_names, strict=False)],
+        "due": build_due_cell(find_next_duty_deadline(resolution), today),
+        "duties": [(progress, build_due_cell(progress.duty.due_on, today)) for progress in page.duties],
+        "history": build_thread_timeline(resolution.thread, HEADINGS),
     }
 
 
@@ -224,26 +241,31 @@ def _build_resolution_context(held: ResolutionPage, turn: MeetingNextStep | None
 def manage_resolution(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a resolution's staff page and run its actions; `what` names an action in the page's former URL."""
     viewer = request.viewer
-    row = get_resolution_or_404(request, number)
-    gate.require_permission(viewer, "keep", row)
-    held = queries.build_resolution_page(row, viewer, now=timezone.now())
+    resolution = get_resolution_or_404(request, number)
+    gate.require_permission(viewer, "keep", resolution)
+    page = queries.build_resolution_page(resolution, viewer, now=timezone.now())
     url = reverse("deliberation:resolution_desk", args=[number])
-    found = _build_resolution_actions(held, viewer)
-    links = _list_resolution_links(row)
+    page_actions = _build_resolution_actions(page, viewer)
+    links = _list_resolution_links(resolution)
     # Links to an action's former URL lead to the record; forms posted there are still accepted.
     if what and request.method != "POST":
-        return redirect(f"{url}?do={what}" if what in found else url)
-    turn = _find_next_resolution_step(held, {name for name, action in found.items() if action.offered}, links)
+        return redirect(f"{url}?do={what}" if what in page_actions else url)
+
+    next_step = _find_next_resolution_step(
+        page, {name for name, action in page_actions.items() if action.offered}, links
+    )
     record = Record(
-        title=Truncator(row.text).chars(40),
+        title=Truncator(resolution.text).chars(40),
         url=url,
         number=number,
         parent=Link(TITLE, reverse("deliberation:resolutions_desk")),
         template="deliberation/resolution_record.html",
         facts="deliberation/resolution_facts.html",
-        context=partial(_build_resolution_context, held, turn),
+        context=partial(_build_resolution_context, page, next_step),
         default_post=what,
-        dated=row,
+        dated=resolution,
         group_post=number,
     )
-    return serve_record(request, record, found, next_step=turn.step if turn else "", links=links.values())
+    return serve_record(
+        request, record, page_actions, next_step=next_step.step if next_step else "", links=links.values()
+    )

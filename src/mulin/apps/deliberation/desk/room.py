@@ -69,17 +69,17 @@ def _get_default_speaking_kind(room: RoomPage) -> str:
 
 def _list_ballot_fields(typed_values: dict[str, str]) -> list[tuple[str, list[tuple[str, Any, str]]]]:
     """Return the count fields for paper and secret ballots, with the values typed so far."""
-    ballot_channels = [choice for choice in Count.Channel.choices if choice[0] != Count.Channel.HAND]
-    return [
-        (
-            str(channel_label),
-            [
-                (f"{channel}_{part}", label, typed_values.get(f"{channel}_{part}", ""))
-                for part, label in COUNT_FIELD_LABELS.items()
-            ],
-        )
-        for channel, channel_label in ballot_channels
-    ]
+    ballots = []
+    for channel, channel_label in Count.Channel.choices:
+        if channel == Count.Channel.HAND:
+            continue
+
+        fields: list[tuple[str, Any, str]] = []
+        for part, label in COUNT_FIELD_LABELS.items():
+            name = f"{channel}_{part}"
+            fields.append((name, label, typed_values.get(name, "")))
+        ballots.append((str(channel_label), fields))
+    return ballots
 
 
 def _parse_agenda_item_number(text: str | None) -> int:
@@ -123,9 +123,9 @@ def _render_meeting_room_page(
 @declare_page_access(verb="meeting.call")
 def show_meeting_room(request: Request, number: str) -> HttpResponse:
     """Show the meeting room page in its current state."""
-    return _render_meeting_room_page(
-        request, *_get_managed_meeting_and_viewer(request, number), _parse_agenda_item_number(request.GET.get("item"))
-    )
+    meeting, viewer = _get_managed_meeting_and_viewer(request, number)
+    item = _parse_agenda_item_number(request.GET.get("item"))
+    return _render_meeting_room_page(request, meeting, viewer, item)
 
 
 def _cap_device_time_at_now(device_time: datetime | None, now: datetime) -> datetime:
@@ -172,11 +172,8 @@ def _run_meeting_room_form_handler(
     now = timezone.now()
     data = form.cleaned_data
     try:
-        return handler(
-            RoomSubmission(
-                meeting, data, viewer, now, _get_action_time(meeting, data["at"], now), data["act"] or uuid4()
-            )
-        )
+        at = _get_action_time(meeting, data["at"], now)
+        return handler(RoomSubmission(meeting, data, viewer, now, at, data["act"] or uuid4()))
     except AlreadyThere as duplicate:
         # Two recorders signed in the same person. The device is told the existing seat, and uses it from now on.
         if _is_json_request(request):
@@ -202,8 +199,9 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
 
     result = _run_meeting_room_form_handler(request, meeting, viewer, what)
     if _is_json_request(request):
-        body = {"said": result.message, "seat": result.seat} if isinstance(result, RoomActionResult) else result
-        return JsonResponse(body, status=200 if isinstance(result, RoomActionResult) else INVALID_FORM_STATUS)
+        if isinstance(result, RoomActionResult):
+            return JsonResponse({"said": result.message, "seat": result.seat}, status=200)
+        return JsonResponse(result, status=INVALID_FORM_STATUS)
 
     item = _parse_agenda_item_number(request.POST.get("item"))
     if isinstance(result, RoomActionResult):

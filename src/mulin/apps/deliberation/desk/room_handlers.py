@@ -58,7 +58,13 @@ def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionRe
     """Record an attendee's words as a speech, opinion or remark; without text, as a request to speak."""
     data = submission.data
     item = submission.item
-    kind = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
+    if data["how"]:
+        kind = data["how"]
+    elif data["words"]:
+        kind = data["usual"] or "speech"
+    else:
+        kind = "hand"
+
     side = data["side"] or Side.ASK
     if kind == "remark":
         speaker_seat = submission.resolve_seat_id() if data["seat"] or data["who"] else None
@@ -110,7 +116,9 @@ def _get_target_motion_id(submission: RoomSubmission) -> UUID:
     main_motion = room.find_pending_motion(submission.item)
     if not main_motion:
         raise Refusal(_("该议题暂无动议。"))
-    return UUID((room.list_pending_amendments(main_motion) or [main_motion])[0])
+
+    amendments = room.list_pending_amendments(main_motion)
+    return UUID(amendments[0] if amendments else main_motion)
 
 
 def _handle_propose_motion(submission: RoomSubmission) -> RoomActionResult:
@@ -175,11 +183,10 @@ def _handle_set_spending_options(submission: RoomSubmission) -> RoomActionResult
 
 
 def _handle_spending_option_ballots(submission: RoomSubmission) -> RoomActionResult:
-    ballots = actions.record_option_ballots(
-        item=submission.item, text=submission.data["text"], **submission.action_kwargs
-    ).slips
+    poll = actions.record_option_ballots(item=submission.item, text=submission.data["text"], **submission.action_kwargs)
+    last_ballot = poll.slips[-1] if poll.slips else ()
     return RoomActionResult(
-        _("第 %(n)s 张：%(ticks)s") % {"n": len(ballots), "ticks": format_option_ballot(ballots[-1] if ballots else ())}
+        _("第 %(n)s 张：%(ticks)s") % {"n": len(poll.slips), "ticks": format_option_ballot(last_ballot)}
     )
 
 
@@ -203,7 +210,10 @@ def _handle_agenda_item_result(submission: RoomSubmission) -> RoomActionResult:
     # A settled item takes no vote, so its pending motion would keep the meeting from ever closing.
     if load_meeting_room_state(submission.meeting).find_pending_motion(submission.item):
         raise Refusal(_("该议题还有动议未表决。请先表决，或在“修正、撤回”中撤回。"))
-    text = submission.data["text"] or (_("本次未审议，留待下次会议。") if submission.data["postponed"] else "")
+
+    text = submission.data["text"]
+    if not text and submission.data["postponed"]:
+        text = _("本次未审议，留待下次会议。")
     meetings.record_agenda_item_result(
         order=submission.item, text=text, postponed=submission.data["postponed"], **submission.action_kwargs
     )

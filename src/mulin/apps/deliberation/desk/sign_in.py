@@ -58,14 +58,13 @@ def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str
     entitled_capacities = ELIGIBLE[procedure.eligible] if procedure else frozenset()
     if not entitled_capacities:
         return Capacity.RESIDENT
-    if submission.meeting.roll.filter(person=None, name=match.person.name if match.person else match.name).count() == 1:
+
+    name = match.person.name if match.person else match.name
+    if submission.meeting.roll.filter(person=None, name=name).count() == 1:
         return ""  # listed by name alone
 
-    return (
-        Capacity.GUEST
-        if submission.state.roll
-        else next(one for one in CAPACITY_PRIORITY if one in entitled_capacities)
-    )
+    entitled_in_order = (capacity for capacity in CAPACITY_PRIORITY if capacity in entitled_capacities)
+    return Capacity.GUEST if submission.state.roll else next(entitled_in_order)
 
 
 def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> SignInMatch:
@@ -82,19 +81,15 @@ def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> 
         return SignInMatch(typed, "", office=Office.objects.select_related("person", "group").get(uuid=uuid))
 
     if kind in {"person", ADULT, GUEST} and uuid:
-        return SignInMatch(
-            typed,
-            "",
-            person=gate.get_visible_or_404(Person.objects.select_related("place"), submission.by, "read", uuid=uuid),
-        )
+        person = gate.get_visible_or_404(Person.objects.select_related("place"), submission.by, "read", uuid=uuid)
+        return SignInMatch(typed, "", person=person)
 
     return SignInMatch(typed, "")
 
 
 def _identify_attendee(submission: RoomSubmission, typed: str) -> SignInMatch:
-    return _require_single_matching_attendee(
-        find_people_to_sign_in(typed, submission.meeting, submission.by, submission.now), typed
-    )
+    matches = find_people_to_sign_in(typed, submission.meeting, submission.by, submission.now)
+    return _require_single_matching_attendee(matches, typed)
 
 
 def _require_single_matching_attendee(matches: list[SignInMatch], typed: str) -> SignInMatch:
@@ -142,15 +137,14 @@ def _build_same_name_attendee_question(refusal: Namesake, key: str) -> Choices:
 def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
     """Sign an attendee in to a meeting; somebody already present keeps one record, whose id the device is told."""
     typed = submission.data["who"]
-    match = (
-        _parse_picked_attendee(submission, submission.data["pick"], typed)
-        if submission.data["pick"]
-        else _identify_attendee(submission, typed)
-    )
+    if submission.data["pick"]:
+        match = _parse_picked_attendee(submission, submission.data["pick"], typed)
+    else:
+        match = _identify_attendee(submission, typed)
+
     try:
-        return _build_signed_in_result(
-            actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
-        )
+        attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
+        return _build_signed_in_result(attendee)
     except Namesake as refusal:
         raise _build_same_name_attendee_question(refusal, submission.data["pick"] or match.key) from refusal
     except (NoVote, AgeUnclear) as refusal:
@@ -171,11 +165,10 @@ def handle_card_sign_in(submission: RoomSubmission) -> RoomActionResult:
     codes = read_qr_codes(submission.data["photo"].read())
     if not codes:
         raise Refusal(_("无法识别照片中的二维码，请靠近重拍或输入卡号。"))
-    return _build_signed_in_result(
-        actions.sign_in_attendee(
-            **_build_sign_in_arguments(submission, _identify_attendee(submission, codes[0])), **submission.action_kwargs
-        )
-    )
+
+    match = _identify_attendee(submission, codes[0])
+    attendee = actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
+    return _build_signed_in_result(attendee)
 
 
 def handle_unit_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -206,10 +199,11 @@ def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
     housemates = [
         line for line in namesakes if line.person and seat.person and line.person.place_id == seat.person.place_id
     ]
-    if len(namesakes := housemates or namesakes) != 1:
+    candidates = housemates or namesakes
+    if len(candidates) != 1:
         raise Refusal(_("名单中没有“%(who)s”，或有多人同名。") % {"who": submission.data["absent"]})
 
-    absentee = actions.sign_in_attendee(listed=namesakes[0].uuid, proxy=seat.uuid, **submission.action_kwargs)
+    absentee = actions.sign_in_attendee(listed=candidates[0].uuid, proxy=seat.uuid, **submission.action_kwargs)
     return RoomActionResult(
         _("%(name)s 由 %(other)s 代为参加。") % {"name": absentee.name, "other": seat.name}, seat=str(absentee.uuid)
     )
@@ -241,8 +235,8 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
 
     message = ngettext("已签到 %(n)s 人。", "已签到 %(n)s 人。", signed_in_count) % {"n": signed_in_count}
     if failures:
-        why = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in failures)
-        raise Rest(f"{message}\n{why}", {"sheet": "\n".join(line for line, _why in failures)})
+        reasons = "\n".join(_("%(line)s：%(why)s") % {"line": line, "why": why} for line, why in failures)
+        raise Rest(f"{message}\n{reasons}", {"sheet": "\n".join(line for line, _why in failures)})
 
     return RoomActionResult(message)
 

@@ -24,9 +24,9 @@ def _build_initial_values(ballot_summary: OptionBallotSummary | None) -> dict[st
     )
 
 
-def build_options_snapshot(listed: OptionBallotSummary | None) -> str:
+def build_options_snapshot(ballot_summary: OptionBallotSummary | None) -> str:
     """Return the snapshot of the form that shows these options."""
-    return get_form_snapshot(SpendingOptionsForm(initial=_build_initial_values(listed)))
+    return get_form_snapshot(SpendingOptionsForm(initial=_build_initial_values(ballot_summary)))
 
 
 def bind_options_form(request: HttpRequest, meeting: Meeting, item: int) -> forms.Form:

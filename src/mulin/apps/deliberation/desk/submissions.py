@@ -80,6 +80,5 @@ class RoomSubmission:
         """Return the uuid of the attendance record that the form names, directly or by attendee name or number."""
         if self.data.get("seat"):
             return UUID(str(self.data["seat"]))
-        return get_attendee_by_name(
-            list_current_sitting_attendees(self.meeting, self.state, self.by, self.now), self.data["who"]
-        ).uuid
+        attendees = list_current_sitting_attendees(self.meeting, self.state, self.by, self.now)
+        return get_attendee_by_name(attendees, self.data["who"]).uuid

@@ -40,11 +40,10 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
         require(request.POST.get("when", start_time) == start_time, _("会议时间已变更，请确认新的时间后再答复。"))
         answer_invitation(number=number, invited=uuid, by=by, now=now, **form.cleaned_data)
 
+    page_name = "meetings:keep" if gate.has_permission(by, "keep", meeting) else "deliberation:meeting"
     subject = ActionSubject(
         title=translate_stored_text(meeting.title),
-        url=reverse(
-            "meetings:keep" if gate.has_permission(by, "keep", meeting) else "deliberation:meeting", args=[number]
-        ),
+        url=reverse(page_name, args=[number]),
         number=number,
         facts="deliberation/invitation_facts.html",
         context=lambda: {"invitation": invitation, "meeting": meeting, "when": start_time},

@@ -37,9 +37,10 @@ def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
         Votes are missing.
     """
     votes = sum(count.yes + count.no + count.abstain + count.invalid for count in motion.counts.all())
-    params = {"present": motion.counted, "votes": votes, "n": motion.counted - votes}
-    confirmation_key = f"missing:{params['n']}"
-    if params["n"] and answer != confirmation_key:
+    missing_votes = motion.counted - votes
+    params = {"present": motion.counted, "votes": votes, "n": missing_votes}
+    confirmation_key = f"missing:{missing_votes}"
+    if missing_votes and answer != confirmation_key:
         question = _(
             "在场有表决权的 %(present)s 人，票数合计 %(votes)s 票，相差 %(n)s 票。请重新清点；"
             "如有人离场，请先登记“离场”。"
@@ -118,6 +119,5 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
         success=_("本次表决已作废，动议将重新审议。"),
         intro="deliberation/count_intro.html",
     )
-    return serve_action(
-        request, subject, reopen_action if is_reopening else _build_count_correction_action(request, record, motion)
-    )
+    action = reopen_action if is_reopening else _build_count_correction_action(request, record, motion)
+    return serve_action(request, subject, action)

@@ -61,9 +61,14 @@ class PaperVoteForm(TokenForm):
         self.units = {str(unit.uuid): unit for unit in units}
         self.expected = [line_uuid for line_uuid, _label in roll if line_uuid not in signed_in]
         set_field_choices(self, "item", [(str(order), text) for order, text in motions.items()])
-        set_field_choices(self, "people", [one for one in roll if self.is_bound or one[0] not in signed_in])
+
+        people_choices = [
+            (line_uuid, label) for line_uuid, label in roll if self.is_bound or line_uuid not in signed_in
+        ]
+        set_field_choices(self, "people", people_choices)
         for field_name in ("mover", "seconder", "aside"):
-            set_field_choices(self, field_name, [("", str(_("无") if field_name == "aside" else CHOOSE[1])), *roll])
+            empty_label = _("无") if field_name == "aside" else CHOOSE[1]
+            set_field_choices(self, field_name, [("", str(empty_label)), *roll])
 
         set_field_choices(self, "channel", [(code, str(CHANNEL[code])) for code in procedure.channels])
         set_field_choices(
@@ -72,13 +77,13 @@ class PaperVoteForm(TokenForm):
             [*((unit_uuid, unit.title) for unit_uuid, unit in self.units.items()), ("", str(_("暂不确定")))],
         )
         self.fields["owner"].initial = next(iter(self.units), "")
-        unasked = [
-            *(("text", "due") if all_drafted else ()),
-            *(() if procedure.by_area else ("area", "area_yes")),
-            *(() if self.expected else ("ticks", "people")),
-        ]
-        for field_name in unasked:
-            del self.fields[field_name]
+
+        if all_drafted:
+            del self.fields["text"], self.fields["due"]
+        if not procedure.by_area:
+            del self.fields["area"], self.fields["area_yes"]
+        if not self.expected:
+            del self.fields["ticks"], self.fields["people"]
 
     def build_vote(self) -> PaperVote:
         """Build a `PaperVote` from the validated form."""

@@ -181,16 +181,12 @@ class CountCorrectionForm(VoteCountForm):
 
     def list_channels(self) -> list[tuple[str, list[forms.BoundField]]]:
         """Return each voting method with its fields; a show of hands has only yes, no and abstain."""
-        return [
-            (
-                str(StoredCount.Channel(channel).label),
-                [
-                    self[f"{channel}_{name}"]
-                    for name in (("yes", "no", "abstain") if channel == "hand" else COUNT_FIELD_LABELS)
-                ],
-            )
-            for channel in self.channels
-        ]
+        channels = []
+        for channel in self.channels:
+            names = ("yes", "no", "abstain") if channel == "hand" else tuple(COUNT_FIELD_LABELS)
+            fields = [self[f"{channel}_{name}"] for name in names]
+            channels.append((str(StoredCount.Channel(channel).label), fields))
+        return channels
 
 
 class OptionBallotsForm(ActForm):

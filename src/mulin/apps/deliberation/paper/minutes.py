@@ -18,7 +18,7 @@ LONGEST_FACT = 2000
 
 
 def build_minutes_printout(
-    meeting: Meeting, state: rules.MeetingState, text: str, frame: MeetingLetterhead
+    meeting: Meeting, state: rules.MeetingState, text: str, letterhead: MeetingLetterhead
 ) -> typeset.Record:
     """Build the printout of one version of a meeting's minutes."""
     minutes = parse_minutes(text)
@@ -36,7 +36,8 @@ def build_minutes_printout(
             blocks += [typeset.Heading(name), typeset.Paragraph(value)]
 
     for part in minutes.parts:
-        blocks += [typeset.Heading(part.heading)] if part.heading else []
+        if part.heading:
+            blocks.append(typeset.Heading(part.heading))
         blocks += [typeset.Paragraph(paragraph) for paragraph in part.paragraphs]
 
     for annotation in state.annotations:
@@ -47,14 +48,14 @@ def build_minutes_printout(
 
     blocks.append(typeset.Signing([_("主持人"), _("记录人"), _("到会人员"), _("到会人员")]))
     return typeset.Record(
-        community=frame.community,
+        community=letterhead.community,
         title=title or meeting.title,
         number=meeting.thread.number,
         standing=describe_minutes_status(state),
         blocks=blocks,
-        phone=frame.phone,
-        day=frame.day,
-        link=frame.link,
+        phone=letterhead.phone,
+        day=letterhead.day,
+        link=letterhead.link,
         scan=_("扫码查看会议详情"),
         proof=_("本纪要校验值：%(sha256)s") % {"sha256": state.minutes.sha256[:24]} if state.minutes else "",
         english=is_english_active(),

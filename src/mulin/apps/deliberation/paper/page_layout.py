@@ -35,10 +35,10 @@ def build_meeting_letterhead(meeting: Meeting, *, link: str, day: date, day_code
 MAX_POSTER_TEXT = 600
 
 
-def truncate_for_poster(text: str, most: int = MAX_POSTER_TEXT) -> str:
+def truncate_for_poster(text: str, max_length: int = MAX_POSTER_TEXT) -> str:
     """Truncate a text to fit a poster, ending with a pointer to the full text online."""
     pointer = _("……（扫码查看全文）")
-    return text if len(text) <= most else text[: most - len(pointer)] + pointer
+    return text if len(text) <= max_length else text[: max_length - len(pointer)] + pointer
 
 
 def format_meeting_time(at: datetime | None, until: datetime | None = None) -> str:

@@ -43,13 +43,12 @@ def _build_objection_or_revocation_blocks(resolution: Resolution) -> Iterator[ty
         yield typeset.Framed(
             heading, _("如有异议，您可到服务窗口当面或书面提出，也可在网上提出。异议全部答复后，决议才生效。")
         )
-        for reason in dict.fromkeys(
-            resolution.objections.exclude(answer="").order_by("order").values_list("reason", flat=True)
-        ):
+        answered = resolution.objections.exclude(answer="").order_by("order")
+        for reason in dict.fromkeys(answered.values_list("reason", flat=True)):
             yield typeset.Paragraph(_("答复异议") + _("：") + truncate_for_poster(reason))
 
 
-def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count: int) -> list[typeset.SmallForm]:
+def build_objection_forms(page: MeetingPage, letterhead: MeetingLetterhead, *, count: int) -> list[typeset.SmallForm]:
     """Build the blank objection forms that are laid out beside a posted result."""
     fields = [
         typeset.Blank(_("姓名、门牌")),
@@ -59,12 +58,12 @@ def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count
     ]
     slip = typeset.SmallForm(
         title=_("异议条"),
-        community=frame.community,
-        meeting=shown.meeting.title,
-        number=shown.meeting.thread.number,
+        community=letterhead.community,
+        meeting=page.meeting.title,
+        number=page.meeting.thread.number,
         fields=fields,
         rule=_("请在公示期内交到服务窗口。我们逐条答复，不公开姓名。"),
-        phone=frame.phone,
+        phone=letterhead.phone,
     )
     return [slip] * count
 
@@ -102,25 +101,25 @@ def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) ->
         yield from _build_objection_or_revocation_blocks(resolution)
 
 
-def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
+def build_meeting_result_poster(page: MeetingPage, letterhead: MeetingLetterhead) -> typeset.Poster:
     """Build the wall poster of a meeting's results."""
-    meeting = shown.meeting
-    when_and_count = _("%(when)s，到会 %(n)s 人") % {"when": format_meeting_time(meeting.starts_at), "n": shown.total}
+    meeting = page.meeting
+    when_and_count = _("%(when)s，到会 %(n)s 人") % {"when": format_meeting_time(meeting.starts_at), "n": page.total}
     facts = [(_("时间"), when_and_count)]
-    absent_names = [official.name for official in shown.powers if official.asked and not official.came]
+    absent_names = [official.name for official in page.powers if official.asked and not official.came]
     if absent_names:
         facts.append((_("受邀未到会"), "\n".join(absent_names)))
-    if meeting.kind in ON_THE_BOARD and not any(topic.resolutions for topic in shown.topics):
+    if meeting.kind in ON_THE_BOARD and not any(topic.resolutions for topic in page.topics):
         facts.append((_("张贴期限"), _("至少 %(days)s 天") % {"days": POSTING_DAYS}))
 
     blocks: list[typeset.Block] = [typeset.Facts(facts)]
-    for topic in shown.topics:
-        blocks += _build_agenda_item_result_blocks(topic, several=len(shown.topics) > 1)
+    for topic in page.topics:
+        blocks += _build_agenda_item_result_blocks(topic, several=len(page.topics) > 1)
 
-    return _build_meeting_poster(shown, frame, _("会议结果"), meeting.title, blocks)
+    return _build_meeting_poster(page, letterhead, _("会议结果"), meeting.title, blocks)
 
 
-def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
+def build_commitments_poster(page: MeetingPage, letterhead: MeetingLetterhead) -> typeset.Poster:
     """Build the poster that lists a meeting's duties and whether each was carried out."""
     columns = [
         typeset.Column(_("承诺事项"), 5),
@@ -133,24 +132,22 @@ def build_commitments_poster(shown: MeetingPage, frame: MeetingLetterhead) -> ty
             f"{format_short_date(progress.duty.due_on)} {progress.duty.owner.title}",
             _describe_duty_progress(progress),
         )
-        for topic in shown.topics
+        for topic in page.topics
         for progress in topic.owed
     ]
     blocks: list[typeset.Block] = [
-        typeset.Facts([(_("决定会议"), f"{shown.meeting.title}\n{format_meeting_time(shown.meeting.starts_at)}")]),
+        typeset.Facts([(_("决定会议"), f"{page.meeting.title}\n{format_meeting_time(page.meeting.starts_at)}")]),
         typeset.Table(columns, rows) if rows else typeset.Paragraph(_("本次会议没有确定需办理的事项。")),
         typeset.Paragraph(_("如果问题仍未解决，请告诉我们，我们将重新办理。")),
     ]
-    return _build_meeting_poster(shown, frame, _("兑现情况"), _("承诺事项及落实情况"), blocks)
+    return _build_meeting_poster(page, letterhead, _("兑现情况"), _("承诺事项及落实情况"), blocks)
 
 
 def _describe_duty_progress(progress: DutyProgress) -> str:
     done_at = progress.duty.done_at
-    text = (
-        f"{progress.label}{_('，')}{format_short_date(to_local_date(done_at))}"
-        if done_at and progress.standing == "done"
-        else progress.label
-    )
+    text = progress.label
+    if done_at and progress.standing == "done":
+        text = f"{progress.label}{_('，')}{format_short_date(to_local_date(done_at))}"
     if not progress.judged:
         return text
 

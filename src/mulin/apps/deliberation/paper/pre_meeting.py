@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
 from typing import Literal
 
@@ -61,44 +62,44 @@ def _describe_agenda_item_purpose(item: AgendaItemState) -> str:
 
 
 def build_meeting_notice(
-    shown: MeetingPage, frame: MeetingLetterhead, *, paper: Literal["A4", "A3"] = "A4"
+    page: MeetingPage, letterhead: MeetingLetterhead, *, paper: Literal["A4", "A3"] = "A4"
 ) -> typeset.Poster:
     """Build the poster that announces a meeting."""
-    meeting = shown.meeting
-    procedure = shown.state.procedure
+    meeting = page.meeting
+    procedure = page.state.procedure
     facts = [(_("参加对象"), describe_who_may_attend(procedure))]
-    if shown.state.part:
-        facts.insert(0, (_("会议范围"), shown.state.part_name))
-    if shown.state.urgent:
-        facts.append((_("临时通知"), shown.state.urgent))
+    if page.state.part:
+        facts.insert(0, (_("会议范围"), page.state.part_name))
+    if page.state.urgent:
+        facts.append((_("临时通知"), page.state.urgent))
 
-    invited_names = [official.name for official in shown.powers if official.asked]
+    invited_names = [official.name for official in page.powers if official.asked]
     if invited_names:
         facts.append((_("邀请到会"), truncate_for_poster("\n".join(invited_names), 2000)))
-    if shown.delegates and shown.delegates.names:
-        facts.append((_("代表名单"), truncate_for_poster(_("、").join(shown.delegates.names), 2000)))
+    if page.delegates and page.delegates.names:
+        facts.append((_("代表名单"), truncate_for_poster(_("、").join(page.delegates.names), 2000)))
 
     blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
     blocks += [
         typeset.Facts([(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)], large=True),
         typeset.Facts(facts),
     ]
-    if shown.topics:
-        points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
+    if page.topics:
+        points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in page.topics]
         blocks += [typeset.Heading(_("会议议题")), typeset.Points(points)]
 
     blocks += [typeset.Heading(_("发言须知")), typeset.Paragraph(describe_speaking_rules(procedure))]
     return typeset.Poster(
-        community=frame.community,
+        community=letterhead.community,
         kind=str(meeting.get_kind_display()),
         title=meeting.title,
         blocks=blocks,
         signed=meeting.convenor.title if meeting.convenor else "",
-        day=frame.day,
-        phone=frame.phone,
-        link=frame.link,
+        day=letterhead.day,
+        phone=letterhead.phone,
+        link=letterhead.link,
         scan=_("扫码查看会议详情"),
-        day_code=frame.day_code,
+        day_code=letterhead.day_code,
         number=meeting.thread.number,
         paper=paper,
         english=is_english_active(),
@@ -112,28 +113,28 @@ def _build_reading_material_blocks(page: MeetingPage) -> Iterator[typeset.Block]
             yield typeset.Paragraph(topic.item.material or _("详见附件，也可扫描右上角二维码在线查看。"))
 
 
-def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Record:
+def build_agenda_printout(page: MeetingPage, letterhead: MeetingLetterhead) -> typeset.Record:
     """Build the printed agenda with its reading material, for the people who vote."""
-    meeting = shown.meeting
-    state = shown.state
+    meeting = page.meeting
+    state = page.state
     facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
     if state.procedure is not None:
         facts.append((_("适用规程"), describe_voting_rules(state.procedure)))
 
-    points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
+    points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in page.topics]
     return typeset.Record(
-        community=frame.community,
+        community=letterhead.community,
         title=_("%(title)s：议程和材料") % {"title": meeting.title},
         number=meeting.thread.number,
         blocks=[
             typeset.Facts(facts),
             typeset.Heading(_("议程")),
             typeset.Points(points),
-            *_build_reading_material_blocks(shown),
+            *_build_reading_material_blocks(page),
         ],
-        phone=frame.phone,
-        day=frame.day,
-        link=frame.link,
+        phone=letterhead.phone,
+        day=letterhead.day,
+        link=letterhead.link,
         scan=_("扫码查看会议详情"),
         english=is_english_active(),
     )
@@ -144,38 +145,33 @@ def describe_voting_rules(procedure: Procedure) -> str:
     sentences = [procedure.title_en if is_english_active() else procedure.title]
     if procedure.quorum:
         share = {"of": procedure.quorum.of, "out_of": procedure.quorum.out_of}
-        more = procedure.quorum.strictly
-        sentences.append(
-            (
-                _("到会人数须超过应到人数的 %(of)s/%(out_of)s")
-                if more
-                else _("到会人数须达到应到人数的 %(of)s/%(out_of)s")
-            )
-            % share
-        )
+        if procedure.quorum.strictly:
+            sentences.append(_("到会人数须超过应到人数的 %(of)s/%(out_of)s") % share)
+        else:
+            sentences.append(_("到会人数须达到应到人数的 %(of)s/%(out_of)s") % share)
 
     if procedure.majority:
         share = {"of": procedure.majority.of, "out_of": procedure.majority.out_of}
-        more = procedure.majority.strictly
-        sentences.append(
-            (_("超过 %(of)s/%(out_of)s 赞成方可通过") if more else _("至少 %(of)s/%(out_of)s 赞成方可通过")) % share
-        )
+        if procedure.majority.strictly:
+            sentences.append(_("超过 %(of)s/%(out_of)s 赞成方可通过") % share)
+        else:
+            sentences.append(_("至少 %(of)s/%(out_of)s 赞成方可通过") % share)
     else:
         sentences.append(_("本次会议只听取意见，不表决"))
 
     return _("；").join(sentences)
 
 
-def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequence[Listed]) -> typeset.ListSheet:
+def build_sign_in_sheet(page: MeetingPage, letterhead: MeetingLetterhead, roll: Sequence[Listed]) -> typeset.ListSheet:
     """Build the sign-in sheet, with the names of those entitled to attend and blank rows for others."""
-    meeting = shown.meeting
+    meeting = page.meeting
     labels = dict(Capacity.choices)
     rows = [(line.name, str(labels[line.capacity]), "", "") for line in roll]
     return typeset.ListSheet(
         title=_("%(title)s：签到表") % {"title": meeting.title},
-        community=frame.community,
-        phone=frame.phone,
-        day=frame.day,
+        community=letterhead.community,
+        phone=letterhead.phone,
+        day=letterhead.day,
         columns=[
             typeset.Column(_("姓名"), 4),
             typeset.Column(_("身份（门牌或单位）"), 5),
@@ -186,7 +182,7 @@ def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequ
         intro=[f"{format_meeting_time(meeting.starts_at)}　{meeting.room}", _("中途离场的，请在签名旁注明离场时间。")],
         blank_rows=_round_up_to_full_pages(len(rows) + SPARE) - len(rows),
         row_mm=12,
-        link=frame.link,
+        link=letterhead.link,
         scan=meeting.thread.number,
         english=is_english_active(),
     )
@@ -194,4 +190,5 @@ def build_sign_in_sheet(shown: MeetingPage, frame: MeetingLetterhead, roll: Sequ
 
 def _round_up_to_full_pages(rows: int) -> int:
     """Round a number of rows up so that the last page is full."""
-    return FIRST_PAGE + PAGE * -(-max(rows - FIRST_PAGE, 0) // PAGE)
+    extra_pages = math.ceil(max(rows - FIRST_PAGE, 0) / PAGE)
+    return FIRST_PAGE + PAGE * extra_pages

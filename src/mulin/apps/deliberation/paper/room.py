@@ -15,11 +15,11 @@ from mulin.engines.typeset.ballot import LONGEST_MOTION
 
 
 def build_speaking_request_forms(
-    shown: MeetingPage, frame: MeetingLetterhead, *, count: int
+    page: MeetingPage, letterhead: MeetingLetterhead, *, count: int
 ) -> list[typeset.SmallForm]:
     """Build numbered paper forms on which attendees ask for the floor."""
-    meeting = shown.meeting
-    procedure = shown.state.procedure
+    meeting = page.meeting
+    procedure = page.state.procedure
     fields: list[typeset.Blank | typeset.Choice] = [
         typeset.Blank(_("姓名")),
         typeset.Blank(_("议题序号")),
@@ -33,49 +33,49 @@ def build_speaking_request_forms(
     return [
         typeset.SmallForm(
             title=_("发言条"),
-            community=frame.community,
+            community=letterhead.community,
             meeting=meeting.title,
             number=meeting.thread.number,
             serial=str(serial),
             fields=fields,
             rule=rule,
-            phone=frame.phone,
+            phone=letterhead.phone,
         )
         for serial in range(1, count + 1)
     ]
 
 
 def build_motion_ballots(
-    shown: MeetingPage, frame: MeetingLetterhead, motion: str, *, count: int
+    page: MeetingPage, letterhead: MeetingLetterhead, motion: str, *, count: int
 ) -> list[typeset.Ballot]:
     """Build identical ballots for a motion; a long motion is truncated and refers to the posted text."""
-    meeting = shown.meeting
+    meeting = page.meeting
     text = motion if len(motion) <= LONGEST_MOTION else motion[: LONGEST_MOTION - 16] + _("……（全文见张贴公告）")
     ballot = typeset.Ballot(
-        community=frame.community,
+        community=letterhead.community,
         title=_("表决票"),
         meeting=meeting.title,
         number=meeting.thread.number,
         motion=text,
         options=[_("赞成"), _("反对"), _("弃权")],
         rule=_("限勾选一项，请在背面填写门牌和专有部分面积。")
-        if shown.state.area
+        if page.state.area
         else _("限勾选一项，不选或多选无效。"),
-        phone=frame.phone,
+        phone=letterhead.phone,
         seal=_("盖章有效"),
     )
     return [ballot] * count
 
 
-def build_tally_sheet(shown: MeetingPage, frame: MeetingLetterhead, motion: str) -> typeset.Record:
+def build_tally_sheet(page: MeetingPage, letterhead: MeetingLetterhead, motion: str) -> typeset.Record:
     """Build the sheet on which a motion's votes are counted with tally marks."""
     rows = [[name, "", ""] for name in (_("赞成"), _("反对"), _("弃权"), _("无效"))]
-    areas = [(_("参与表决的面积（平方米）"), ""), (_("赞成的面积（平方米）"), "")] if shown.state.area else []
+    areas = [(_("参与表决的面积（平方米）"), ""), (_("赞成的面积（平方米）"), "")] if page.state.area else []
     return typeset.Record(
-        community=frame.community,
+        community=letterhead.community,
         title=_("计票单"),
-        number=shown.meeting.thread.number,
-        standing=shown.meeting.title,
+        number=page.meeting.thread.number,
+        standing=page.meeting.title,
         blocks=[
             typeset.Facts([(_("动议"), motion), (_("发出张数"), ""), (_("收回张数"), ""), *areas]),
             typeset.Table(
@@ -86,14 +86,14 @@ def build_tally_sheet(shown: MeetingPage, frame: MeetingLetterhead, motion: str)
             typeset.Paragraph(_("收回张数不得多于发出张数。请两人分别清点，结果不一致的须重新清点。")),
             typeset.Signing([_("唱票人"), _("计票人"), _("监票人"), _("时间")]),
         ],
-        phone=frame.phone,
-        day=frame.day,
+        phone=letterhead.phone,
+        day=letterhead.day,
         english=is_english_active(),
     )
 
 
 def build_option_ballots(
-    shown: MeetingPage, frame: MeetingLetterhead, ticked: OptionBallotSummary, *, count: int
+    page: MeetingPage, letterhead: MeetingLetterhead, ticked: OptionBallotSummary, *, count: int
 ) -> list[typeset.LargePrint]:
     """Build anonymous, unnumbered ballots on which members tick an item's spending options."""
     state = ticked.state
@@ -108,12 +108,12 @@ def build_option_ballots(
         for position, (name, cost) in enumerate(state.options, 1)
     ]
     sheet = typeset.LargePrint(
-        community=frame.community,
+        community=letterhead.community,
         title=ticked.title,
-        number=shown.meeting.thread.number,
+        number=page.meeting.thread.number,
         blocks=[typeset.Paragraph(rule), typeset.Question(_("您希望优先办理哪些项目？"), options=option_labels)],
-        phone=frame.phone,
-        printed=frame.day,
+        phone=letterhead.phone,
+        printed=letterhead.day,
         points=20,
         english=is_english_active(),
     )

@@ -44,17 +44,17 @@ def list_meeting_calendar_events(since: datetime, *, within: str = "") -> list[F
     return [build_meeting_calendar_event(meeting) for meeting in meetings.prefetch_related("agenda")]
 
 
-def build_meeting_calendar_event(row: Meeting) -> FeedEvent:
+def build_meeting_calendar_event(meeting: Meeting) -> FeedEvent:
     """Build the calendar event of a scheduled meeting, without an end time, which is not known."""
-    assert row.starts_at is not None  # noqa: S101  only called meetings are asked for
-    items = sorted(row.agenda.all(), key=attrgetter("order"))
-    description_lines = [row.notice, *(f"{item.order}. {item.title}" for item in items)]
+    assert meeting.starts_at is not None  # noqa: S101  only scheduled meetings are passed in
+    items = sorted(meeting.agenda.all(), key=attrgetter("order"))
+    description_lines = [meeting.notice, *(f"{item.order}. {item.title}" for item in items)]
     return FeedEvent(
-        number=row.thread.number,
-        starts=row.starts_at,
-        summary=_("%(kind)s：%(title)s") % {"kind": row.get_kind_display(), "title": row.title},
-        location=f"{row.place.title} {row.room}".strip(),
+        number=meeting.thread.number,
+        starts=meeting.starts_at,
+        summary=_("%(kind)s：%(title)s") % {"kind": meeting.get_kind_display(), "title": meeting.title},
+        location=f"{meeting.place.title} {meeting.room}".strip(),
         description="\n".join(part for part in description_lines if part),
-        path=reverse("deliberation:meeting", args=[row.thread.number]),
-        cancelled=row.state in {Meeting.State.CANCELLED, Meeting.State.INQUORATE},
+        path=reverse("deliberation:meeting", args=[meeting.thread.number]),
+        cancelled=meeting.state in {Meeting.State.CANCELLED, Meeting.State.INQUORATE},
     )

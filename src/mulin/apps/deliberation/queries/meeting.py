@@ -195,10 +195,11 @@ def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, st
 
 
 def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
-    doubt = vote_counts.find_reason_vote_is_invalid(meeting, motion)
-    return vote_counts.describe_motion_result(meeting, motion) + (
-        _("本次表决须重新进行：%(why)s") % {"why": doubt} if doubt else ""
-    )
+    invalidity = vote_counts.find_reason_vote_is_invalid(meeting, motion)
+    description = vote_counts.describe_motion_result(meeting, motion)
+    if invalidity:
+        description += _("本次表决须重新进行：%(why)s") % {"why": invalidity}
+    return description
 
 
 def _list_agenda_item_votes(meeting: rules.MeetingState, room_state: Room, order: int) -> list[CountedMotion]:
@@ -328,17 +329,15 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
     today = to_local_date(now)
     texts = _load_visible_texts(record, viewer)
     appraised_uuids = {appraisal.duty for appraisal in room_state.appraisals.values()}
-    duties = (
-        list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=appraised_uuids))
-        if room_state.motions or appraised_uuids
-        else []
-    )
+
+    duties: list[Duty] = []
+    if room_state.motions or appraised_uuids:
+        duties = list_duties_with_appraisals(Q(resolution__meeting=meeting) | Q(uuid__in=appraised_uuids))
+
     numbers = {item.about for item in meeting_state.items.values()} | {duty.number for duty in duties}
-    threads, files = (
-        ({}, {})
-        if alone
-        else (get_visible_threads_by_number(numbers, viewer), _load_public_attachments(meeting, meeting_state))
-    )
+    threads = {} if alone else get_visible_threads_by_number(numbers, viewer)
+    files = {} if alone else _load_public_attachments(meeting, meeting_state)
+
     topics = []
     for order, item in sorted(meeting_state.items.items()):
         item_duties = [
@@ -364,6 +363,7 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
             )
         )
 
+    linked_numbers = [*numbers, *(remark.number for remark in room_state.remarks.values())]
     return MeetingPage(
         meeting=meeting,
         state=meeting_state,
@@ -371,9 +371,7 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
         present=_count_attendees_by_capacity(meeting_state),
         powers=_list_official_attendees(meeting_state, texts),
         delegates=_summarize_delegates(meeting, meeting_state, alone=alone),
-        process=[]
-        if alone
-        else list_linked_meetings(meeting, [*numbers, *(one.number for one in room_state.remarks.values())], viewer),
+        process=[] if alone else list_linked_meetings(meeting, linked_numbers, viewer),
         notices=[(notice, files.get(notice.photo)) for notice in meeting_state.notices],
     )
 

@@ -28,14 +28,13 @@ RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *
 
 def _describe_meeting_chairperson(record: MeetingRecord) -> str:
     """Describe a meeting's chair: an office holder by name, a resident only by capacity."""
-    seat = next((row for row in record.seats if row.office and str(row.uuid) == record.meeting_state.chair), None)
+    chair = record.meeting_state.chair
+    seat = next((seat for seat in record.seats if seat.office and str(seat.uuid) == chair), None)
     if seat is not None and seat.office is not None:
         return _("%(name)s（%(title)s）") % {"name": seat.name, "title": seat.office.title}
-    return (
-        str(Capacity(record.meeting_state.seats[record.meeting_state.chair].capacity).label)
-        if record.meeting_state.chair
-        else ""
-    )
+    if not chair:
+        return ""
+    return str(Capacity(record.meeting_state.seats[chair].capacity).label)
 
 
 def _format_minute_taker_names(record: MeetingRecord) -> str:
@@ -113,7 +112,9 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
         yield from (f"{row.name}（{row.cost}）：{row.ticked}，{row.label}。{row.why}" for row in result.rows)
 
     for vote in topic.votes:
-        kind = _("修正案") if vote.amends else _("修正后的动议") if vote.changed else _("动议")
+        kind = _("修正后的动议") if vote.changed else _("动议")
+        if vote.amends:
+            kind = _("修正案")
         yield _("%(kind)s：%(text)s") % {"kind": kind, "text": vote.text}
         yield _("表决：应到 %(entitled)s 人。%(words)s") % {"entitled": vote.entitled, "words": vote.words}
 
@@ -149,10 +150,6 @@ def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     if ratings := list_rating_sentences(record.meeting):
         sections.append(MinutesSection(f"{format_chinese_numeral(len(sections) + 1)}、评议情况", ratings))
 
-    return format_minutes_text(
-        ParsedMinutes(
-            _("%(title)s会议纪要") % {"title": record.meeting.title},
-            tuple(_list_minutes_header_lines(record, page)),
-            sections,
-        )
-    )
+    title = _("%(title)s会议纪要") % {"title": record.meeting.title}
+    header_lines = tuple(_list_minutes_header_lines(record, page))
+    return format_minutes_text(ParsedMinutes(title, header_lines, sections))
