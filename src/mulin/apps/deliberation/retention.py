@@ -20,14 +20,17 @@ from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
-    old = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter("meeting__place_path")
-    speeches = Speech.objects.filter(old, gist__isnull=False, gist__shredded_at=None)
-    opinions = Opinion.objects.filter(old, text__shredded_at=None)
+    is_expired = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter(
+        "meeting__place_path"
+    )
+    speeches = Speech.objects.filter(is_expired, gist__isnull=False, gist__shredded_at=None)
+    opinions = Opinion.objects.filter(is_expired, text__shredded_at=None)
     objections = ResolutionObjection.objects.filter(
         ~build_village_filter("resolution__place_path"),
         answered_at__lt=compute_retention_cutoff(now, days),
         text__shredded_at=None,
     )
+
     return [
         *objections.select_related("resolution__thread", "text").order_by("pk"),
         *speeches.select_related("meeting__thread", "gist").order_by("pk"),
@@ -36,9 +39,10 @@ def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
 
 
 def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
-    speeches = [row for row in rows if isinstance(row, Speech)]
-    opinions = [row for row in rows if isinstance(row, Opinion)]
-    objections = [row for row in rows if isinstance(row, ResolutionObjection)]
+    speeches = [record for record in rows if isinstance(record, Speech)]
+    opinions = [record for record in rows if isinstance(record, Opinion)]
+    objections = [record for record in rows if isinstance(record, ResolutionObjection)]
+
     return erase_objections(objections, SYSTEM, now) + redact_sealed_texts(
         list_speech_and_opinion_texts(speeches, opinions), by=SYSTEM, now=now
     )

@@ -53,36 +53,39 @@ def _add_one_week(day: date) -> date:
 
 
 def _list_unanswered_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
-    rows = Invitation.objects.filter(answer="", meeting__state=State.NOTICED, meeting__starts_at__gt=now)
-    return gate.filter_visible(rows, viewer, "answer")
+    invitations = Invitation.objects.filter(answer="", meeting__state=State.NOTICED, meeting__starts_at__gt=now)
+    return gate.filter_visible(invitations, viewer, "answer")
 
 
 def _list_open_duties_without_matter(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """Return the open duties without a matter; a duty with a matter is tracked there as a commitment."""
-    rows = Duty.objects.filter(number="", done_at=None, resolution__state=ResolutionState.IN_FORCE)
-    return gate.filter_visible(rows, viewer, "report")
+    duties = Duty.objects.filter(number="", done_at=None, resolution__state=ResolutionState.IN_FORCE)
+    return gate.filter_visible(duties, viewer, "report")
 
 
 def _list_accepted_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
     if not viewer.groups:
         return Invitation.objects.none()
-    rows = Invitation.objects.filter(unit__uuid__in=viewer.groups, meeting__state=State.NOTICED)
-    return gate.filter_visible(rows.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer")
+
+    invitations = Invitation.objects.filter(unit__uuid__in=viewer.groups, meeting__state=State.NOTICED)
+    return gate.filter_visible(
+        invitations.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer"
+    )
 
 
 def _list_duties_in_posted_resolutions(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """Return the duties of the viewer's units in posted resolutions, while the units can still object."""
     if not viewer.groups:
         return Duty.objects.none()
-    rows = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=ResolutionState.POSTED)
-    return gate.filter_visible(rows, viewer, "list")
+    duties = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=ResolutionState.POSTED)
+    return gate.filter_visible(duties, viewer, "list")
 
 
 def _list_posted_resolutions(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
-    rows = Resolution.objects.filter(
+    resolutions = Resolution.objects.filter(
         viewer.build_scope_filter(RECORD_PERMISSION), state=ResolutionState.POSTED, posted_until__gte=to_local_date(now)
     )
-    return gate.filter_visible(rows, viewer, "list")
+    return gate.filter_visible(resolutions, viewer, "list")
 
 
 def _list_resolutions_with_objections(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
@@ -90,18 +93,23 @@ def _list_resolutions_with_objections(viewer: Viewer, now: datetime) -> QuerySet
     objections = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
     if viewer.person:
         objections = objections.exclude(person__uuid=viewer.person)
-    list_rows = _build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED), Exists(objections))
-    return list_rows(viewer, now)
+    list_resolutions = _build_meeting_organiser_task_query(
+        Resolution, Q(state=ResolutionState.POSTED), Exists(objections)
+    )
+    return list_resolutions(viewer, now)
 
 
 def _build_meeting_task_types() -> list[TaskType]:
-    each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
-    each["pile_url"] = lambda: reverse("meetings:desk")
-    keep = _make_task_url_builder("meetings:keep")
-    opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
-    motions = Exists(Motion.objects.filter(meeting=OuterRef("pk"), state="passed", amends=None, resolution=None))
+    common_options: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
+    common_options["pile_url"] = lambda: reverse("meetings:desk")
+    organiser_url = _make_task_url_builder("meetings:keep")
+    has_unanswered_opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
+    has_motions_without_resolution = Exists(
+        Motion.objects.filter(meeting=OuterRef("pk"), state="passed", amends=None, resolution=None)
+    )
     # The thread's due moment is the midnight after the last day.
-    minutes_by = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
+    minutes_due_at = Coalesce(F("thread__due") - DAY, F("starts_at") + WEEK, output_field=DateTimeField())
+
     return [
         TaskType(
             "meetings.call",
@@ -110,34 +118,34 @@ def _build_meeting_task_types() -> list[TaskType]:
             day=Coalesce("starts_at", "thread__opened_at"),
             due=_add_one_week,
             url=_make_task_url_builder("meetings:call"),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.prepare",
             _("会前准备"),
             rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
             day="prepare_by",
-            url=keep,
+            url=organiser_url,
             covers=("meetings.Meeting.prepare_by",),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.hold",
             pgettext_lazy("button", "召开会议"),
             rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
             day="starts_at",
-            url=keep,
+            url=organiser_url,
             timed=True,
             covers=("meetings.Meeting.starts_at",),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.minutes",
             _("公布纪要"),
             rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.HELD), ~Q(procedure="")),
-            day=minutes_by,
+            day=minutes_due_at,
             url=_make_task_url_builder("meetings:keep", "minutes"),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.confirm",
@@ -146,25 +154,25 @@ def _build_meeting_task_types() -> list[TaskType]:
             day="thread__changed_at",
             due=_add_one_week,
             url=_make_task_url_builder("meetings:keep", "confirm"),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.opinions",
             _("答复意见"),
-            rows=_build_meeting_organiser_task_query(Meeting, opinions),
+            rows=_build_meeting_organiser_task_query(Meeting, has_unanswered_opinions),
             day="starts_at",
             due=_add_one_week,
             url=_make_task_url_builder("deliberation:opinions"),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.resolve",
             _("形成决议"),
-            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=HELD_STATES), motions),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=HELD_STATES), has_motions_without_resolution),
             day="starts_at",
             due=_add_one_week,
             url=_make_task_url_builder("meetings:keep", "resolve"),
-            **each,
+            **common_options,
         ),
         TaskType(
             "meetings.invitation",
@@ -194,19 +202,20 @@ def _build_meeting_task_types() -> list[TaskType]:
 
 
 def _build_resolution_task_types() -> list[TaskType]:
-    desk = partial(_make_task_url_builder, "deliberation:resolution_desk")
-    each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "thread__title", "key": "thread__number"}
-    each["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
-    waiting = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
+    make_desk_url_builder = partial(_make_task_url_builder, "deliberation:resolution_desk")
+    common_options: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "thread__title", "key": "thread__number"}
+    common_options["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
+    unanswered_objections = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
+
     return [
         TaskType(
             "resolutions.post",
             _("公示决议"),
-            url=desk(),
+            url=make_desk_url_builder(),
             rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.PASSED)),
             day="passed_at",
             due=_add_one_week,
-            **each,
+            **common_options,
         ),
         TaskType(
             "resolutions.slips",
@@ -221,20 +230,20 @@ def _build_resolution_task_types() -> list[TaskType]:
         TaskType(
             "resolutions.objections",
             _("答复异议"),
-            url=desk("answer"),
+            url=make_desk_url_builder("answer"),
             rows=_list_resolutions_with_objections,
-            day=ExpressionWrapper(Subquery(waiting.order_by("due_on").values("due_on")[:1]), DateField()),
+            day=ExpressionWrapper(Subquery(unanswered_objections.order_by("due_on").values("due_on")[:1]), DateField()),
             covers=("deliberation.ResolutionObjection.due_on",),
-            **each,
+            **common_options,
         ),
         TaskType(
             "resolutions.force",
             _("确认决议生效"),
-            url=desk(),
+            url=make_desk_url_builder(),
             rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED)),
             day="posted_until",
             covers=("deliberation.Resolution.posted_until",),
-            **each,
+            **common_options,
         ),
         TaskType(
             "resolutions.announced",

@@ -27,29 +27,33 @@ from mulin.core.records.day_corrections import (
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 
-def _list_correctable_dates(row: Resolution) -> Iterator[CorrectableDate]:
+def _list_correctable_dates(resolution: Resolution) -> Iterator[CorrectableDate]:
     def derive_posting_period_end(hung: datetime) -> dict[str, str]:
-        meeting, _room = room.compute_meeting_and_room_states(load_thread_entries(row.meeting.thread))
+        meeting, _room = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
         procedure = vote_counts.get_meeting_procedure(meeting)
         require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", hung))
         return {"until": compute_resolution_posting_end(procedure, hung).isoformat()}
 
-    for day in list_entry_dates(load_thread_entries(row.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}):
+    for day in list_entry_dates(
+        load_thread_entries(resolution.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}
+    ):
         yield replace(day, derive=derive_posting_period_end)
 
 
-def _postpone_duties_after_date_correction(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    with resolution_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
-        if held.state.state == Resolution.State.POSTED and held.state.posted_until:
-            postpone_duties_due_too_early(held, held.state.posted_until)
-            if held.state.posted_until != held.row.posted_until:
-                notify_corrected_objection_period(held, held.state.posted_until)
+def _postpone_duties_after_date_correction(
+    resolution: Resolution, _was: Mapping[str, Any], writer: RegisterWriter
+) -> None:
+    with resolution_transaction(resolution.thread.number, by=writer.by, now=writer.now) as locked:
+        if locked.state.state == Resolution.State.POSTED and locked.state.posted_until:
+            postpone_duties_due_too_early(locked, locked.state.posted_until)
+            if locked.state.posted_until != locked.row.posted_until:
+                notify_corrected_objection_period(locked, locked.state.posted_until)
 
 
 register(
     Resolution,
     CorrectableDateSource(
-        may_correct=lambda row, by: gate.has_permission(by, "keep", row),
+        may_correct=lambda resolution, by: gate.has_permission(by, "keep", resolution),
         list_days=_list_correctable_dates,
         follow=_postpone_duties_after_date_correction,
         note=_("更正后将重新计算公示期，更正记录会公开。"),

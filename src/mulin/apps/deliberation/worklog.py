@@ -47,12 +47,12 @@ WORK_KINDS = (Meeting.Kind.WORK, Meeting.Kind.PARTY, Meeting.Kind.SUPERVISORS)
 
 
 def _list_loggable_meetings(viewer: Viewer) -> QuerySet[Meeting]:
-    """Return the meetings that a viewer calls, and for other workers those recorded afterwards that are no branch's."""
-    called = Meeting.objects.filter(viewer.build_scope_filter("meeting.call"))
-    recorded = Meeting.objects.filter(viewer.build_scope_filter(PERMISSION), thread__public=False)
-    recorded = recorded.exclude(kind=Meeting.Kind.PARTY).exclude(convenor__kind=GroupKind.BRANCH)
+    """Return the meetings that the viewer calls, and those recorded afterwards except a Party branch's."""
+    called_meetings = Meeting.objects.filter(viewer.build_scope_filter("meeting.call"))
+    recorded_meetings = Meeting.objects.filter(viewer.build_scope_filter(PERMISSION), thread__public=False)
+    recorded_meetings = recorded_meetings.exclude(kind=Meeting.Kind.PARTY).exclude(convenor__kind=GroupKind.BRANCH)
     # A confidential mediation is kept in its own file.
-    return (called | recorded).exclude(kind=Meeting.Kind.MEDIATION)
+    return (called_meetings | recorded_meetings).exclude(kind=Meeting.Kind.MEDIATION)
 
 
 def _build_event(meeting: Meeting, seat_count: int) -> Event:
@@ -81,8 +81,8 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
     meetings = _list_loggable_meetings(query.viewer).filter(chosen, state__in=states)
 
     # After a sitting without a quorum people sign in again, so only the seats of the last one count.
-    last_sitting = Q(attendance__came_at__gte=F("starts_at") - SIGN_IN_LEAD_TIME)
-    meetings = meetings.annotate(seat_count=Count("attendance", filter=last_sitting))
+    in_last_sitting = Q(attendance__came_at__gte=F("starts_at") - SIGN_IN_LEAD_TIME)
+    meetings = meetings.annotate(seat_count=Count("attendance", filter=in_last_sitting))
 
     for meeting in meetings.select_related("thread", "place", "convenor"):
         event = _build_event(meeting, meeting.seat_count)
@@ -105,11 +105,13 @@ def _list_speeches(meeting: Meeting) -> list[str]:
     speeches = Speech.objects.filter(meeting=meeting, spoke_at__isnull=False, gist__isnull=False)
     opinions = Opinion.objects.filter(meeting=meeting)
     remarks = Remark.objects.filter(meeting=meeting)
+
     contributions = [
         *((*row, "") for row in speeches.order_by("pk").values_list("spoke_at", "seat__name", "gist__text")),
         *((*row, "") for row in opinions.order_by("pk").values_list("at", "seat__name", "text__text")),
         *((*row, "（已登记为诉求）") for row in remarks.order_by("pk").values_list("at", "seat__name", "text__text")),
     ]
+
     return [
         f"{name or '有人'}：{text}{suffix}"
         for _at, name, text, suffix in sorted(contributions, key=itemgetter(0))
@@ -139,7 +141,9 @@ def _load_details(event: Event) -> EventDetails:
 
     return EventDetails(
         attendees=[Attendee(seat.name, seat.person) for seat in seats.select_related("person").order_by("pk")],
-        expected=[Attendee(line.name, line.person) for line in roll.select_related("person").order_by("pk")],
+        expected=[
+            Attendee(roll_entry.name, roll_entry.person) for roll_entry in roll.select_related("person").order_by("pk")
+        ],
         notice=list(_list_notice_lines(state)),
         speeches=_list_speeches(meeting),
         results=list(_list_results(meeting, state)),
@@ -160,7 +164,7 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
     if is_party_work or (facts.group and facts.group.kind == GroupKind.BRANCH):
         require_permission_at(by, "meeting.call", facts.place.path)
 
-    past = recording.PastMeeting(
+    past_meeting = recording.PastMeeting(
         kind=KINDS[Category(facts.category)],
         title=facts.title,
         starts_at=facts.starts_at,
@@ -171,10 +175,11 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
         headcount=facts.headcount,
         results=facts.results,
     )
-    # A worker who writes a meeting up acts as its organiser; the log has checked that she may.
+    # A worker who records a meeting acts as its organiser; the work log has already checked the permission.
     organiser = by.with_grant("meeting.call", facts.place.path)
+
     number = event.thread.number if event else ""
-    return recording.record_past_meeting(past=past, number=number, by=organiser, now=now).thread, 0
+    return recording.record_past_meeting(past=past_meeting, number=number, by=organiser, now=now).thread, 0
 
 
 def _withdraw_event(event: Event, by: Viewer, now: datetime) -> None:

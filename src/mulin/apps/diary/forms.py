@@ -53,7 +53,7 @@ class BaseEntryForm(forms.Form):
         super().__init__(*args, **kwargs)
         field = cast("forms.ModelChoiceField[Place]", self.fields["community"])
         limit_place_choices(field, communities)
-        # once, since a required select asks for its choices twice
+        # Listed here once, because a required select would query its choices twice.
         field.choices = [(place.path, field.label_from_instance(place)) for place in communities]
 
 

@@ -38,7 +38,7 @@ class DiaryEntry(models.Model):
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    author = models.CharField(max_length=60)
+    author = models.CharField(max_length=60)  # the writer's `Viewer.ref`
     text = models.TextField()
     door = models.CharField(max_length=60, blank=True)
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
@@ -48,7 +48,7 @@ class DiaryEntry(models.Model):
     written_at = models.DateTimeField()
     versions = models.TextField(blank=True)
     received_at = models.DateTimeField()
-    follow_on = models.DateField(null=True)
+    follow_on = models.DateField(null=True)  # the day on which to follow the entry up
     followed_at = models.DateTimeField(null=True)
     visit_result = models.CharField(max_length=10, choices=VisitResult.choices, blank=True, default="", db_default="")
 
@@ -103,7 +103,7 @@ class DiaryThing(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     entry = models.ForeignKey(DiaryEntry, on_delete=models.CASCADE, related_name="things")
     what = models.CharField(max_length=300, blank=True)
-    way = models.CharField(max_length=10, choices=Way.choices)
+    way = models.CharField(max_length=10, choices=Way.choices)  # how the issue was resolved
     whom = models.CharField(max_length=120, blank=True)
     due_on = models.DateField(null=True)
     at = models.DateTimeField()
@@ -129,7 +129,7 @@ class DiaryHandOver(models.Model):
     """A worker's grant that lets a successor read the diary as written up to that time."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    author = models.CharField(max_length=60, db_index=True)
+    author = models.CharField(max_length=60, db_index=True)  # a `Viewer.ref`, as is `successor`
     successor = models.CharField(max_length=60, db_index=True)
     at = models.DateTimeField()
     ended_at = models.DateTimeField(null=True)

@@ -26,12 +26,13 @@ def render_diary_volume(
     rows: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
 ) -> HttpResponse:
     """Render a year's diary entries, or one part of them, as a book."""
-    first = to_local_date(rows[0].heard_at)
-    last = to_local_date(rows[-1].heard_at)
-    said = {"from": format_short_date(first), "to": format_short_date(last), "count": len(rows)}
-    about = [_("%(from)s至%(to)s，共 %(count)s 条") % said]
+    first_day = to_local_date(rows[0].heard_at)
+    last_day = to_local_date(rows[-1].heard_at)
+    span_values = {"from": format_short_date(first_day), "to": format_short_date(last_day), "count": len(rows)}
+    cover_notes = [_("%(from)s至%(to)s，共 %(count)s 条") % span_values]
     if until:
-        about.append(_("交接副本，内容截至 %(day)s") % {"day": format_short_date(to_local_date(until))})
+        cover_notes.append(_("交接副本，内容截至 %(day)s") % {"day": format_short_date(to_local_date(until))})
+
     community, phone = _get_community_and_phone(rows[-1])
     period = _("%(year)s年") % {"year": year}
     piece = typeset.Volume(
@@ -40,15 +41,16 @@ def render_diary_volume(
         community=community,
         period=_("%(period)s 第 %(part)s 册") % {"period": period, "part": part} if part else period,
         phone=phone,
-        notes=[_build_printed_diary_entry(row) for row in rows],
-        about=about,
+        notes=[_build_printed_diary_entry(entry) for entry in rows],
+        about=cover_notes,
         found=_("本册为个人工作笔记。如有拾获，请勿翻阅，请来电告知，我们会前来领取。"),
         english=is_english_active(),
     )
-    people = [person.uuid for row in rows for person in row.people.all()]
-    discloses = Disclosure(people, "diary", gettext_noop("民情日记装订本"))
+
+    people = [person.uuid for entry in rows for person in entry.people.all()]
+    disclosure = Disclosure(people, "diary", gettext_noop("民情日记装订本"))
     return render_pdf_response(
-        "volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path, discloses=discloses
+        "volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path, discloses=disclosure
     )
 
 
@@ -61,19 +63,21 @@ def render_diary_excerpts_for_person(
             _("%(name)s：以下是%(writer)s的日记中与您有关的内容。") % {"name": person.name, "writer": writer}
         )
     ]
-    for row in rows:
-        others = [one.name for one in row.people.all() if one.pk != person.pk and one.name != person.name]
-        heard = row.heard_at.astimezone(ZONE)
-        blocks.append(typeset.Heading(f"{_format_full_date(heard.date())}　{_format_diary_entry_place(row)}"[:120]))
-        blocks.append(typeset.Paragraph(redact_names(row.text, others)))
+
+    for entry in rows:
+        other_names = [one.name for one in entry.people.all() if one.pk != person.pk and one.name != person.name]
+        heard = entry.heard_at.astimezone(ZONE)
+        blocks.append(typeset.Heading(f"{_format_full_date(heard.date())}　{_format_diary_entry_place(entry)}"[:120]))
+        blocks.append(typeset.Paragraph(redact_names(entry.text, other_names)))
         blocks += [
-            typeset.Paragraph(redact_names(_describe_diary_issue_resolution(thing), others))
-            for thing in row.things.all()
+            typeset.Paragraph(redact_names(_describe_diary_issue_resolution(thing), other_names))
+            for thing in entry.things.all()
         ]
-        for more in row.additions.all():
+        for more in entry.additions.all():
             blocks.append(
-                typeset.Paragraph(f"{_format_diary_addition_label(more.at)}\n{redact_names(more.text, others)}")
+                typeset.Paragraph(f"{_format_diary_addition_label(more.at)}\n{redact_names(more.text, other_names)}")
             )
+
     community, phone = _get_community_and_phone(rows[-1])
     piece = typeset.LargePrint(
         title=_("日记中与您有关的内容"),
@@ -84,9 +88,10 @@ def render_diary_excerpts_for_person(
         points=20,
         english=is_english_active(),
     )
-    discloses = Disclosure([person.uuid], "diary", gettext_noop("把日记抄给本人"))
+
+    disclosure = Disclosure([person.uuid], "diary", gettext_noop("把日记抄给本人"))
     return render_pdf_response(
-        "large_print", piece, file="diary-copy", place_path=rows[-1].place.path, discloses=discloses
+        "large_print", piece, file="diary-copy", place_path=rows[-1].place.path, discloses=disclosure
     )
 
 
@@ -105,30 +110,33 @@ def _format_full_date(day: date) -> str:
     return format_english_date(day) if is_english_active() else format_chinese_date(day)
 
 
-def _build_printed_diary_entry(row: DiaryEntry) -> typeset.Noted:
-    heard = row.heard_at.astimezone(ZONE)
-    who = _("、").join(person.name for person in row.people.all())
+def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
+    heard_at = entry.heard_at.astimezone(ZONE)
+    names = _("、").join(person.name for person in entry.people.all())
     margin = [
-        who,
-        *map(_describe_diary_issue_resolution, row.things.all()),
-        *(one.voice.thread.number for one in row.drawn.all()),
+        names,
+        *map(_describe_diary_issue_resolution, entry.things.all()),
+        *(link.voice.thread.number for link in entry.drawn.all()),
     ]
-    if row.follow_on:
-        margin.append(_("已跟进") if row.followed_at else _("%(day)s跟进") % {"day": format_short_date(row.follow_on)})
+    if entry.follow_on:
+        margin.append(
+            _("已跟进") if entry.followed_at else _("%(day)s跟进") % {"day": format_short_date(entry.follow_on)}
+        )
+
     return typeset.Noted(
-        day=heard.date(),
-        time=f"{heard:%H:%M}",
-        place=_format_diary_entry_place(row),
-        text=row.text,
+        day=heard_at.date(),
+        time=f"{heard_at:%H:%M}",
+        place=_format_diary_entry_place(entry),
+        text=entry.text,
         margin=[line for line in margin if line],
-        later=[(_format_diary_addition_label(more.at), more.text) for more in row.additions.all()],
+        later=[(_format_diary_addition_label(addition.at), addition.text) for addition in entry.additions.all()],
     )
 
 
-def _format_diary_entry_place(row: DiaryEntry) -> str:
+def _format_diary_entry_place(entry: DiaryEntry) -> str:
     """Return an entry's door or building by its official name, so that each gets one line in the index."""
-    named: str = row.place.name
-    return (row.door or named if row.place.kind == Kind.COMMUNITY else named)[:120]
+    named: str = entry.place.name
+    return (entry.door or named if entry.place.kind == Kind.COMMUNITY else named)[:120]
 
 
 def _format_diary_addition_label(at: datetime) -> str:
@@ -136,16 +144,16 @@ def _format_diary_addition_label(at: datetime) -> str:
 
 
 def _describe_diary_issue_resolution(thing: DiaryThing) -> str:
-    told = [thing.get_way_display(), thing.what, thing.whom]
+    parts = [thing.get_way_display(), thing.what, thing.whom]
     if thing.due_on:
-        told.append(_("%(day)s前") % {"day": format_short_date(thing.due_on)})
+        parts.append(_("%(day)s前") % {"day": format_short_date(thing.due_on)})
     if thing.way == Way.WATCHED and thing.done_at:
-        told.append(_("已办理"))
-    return " ".join(part for part in told if part)
+        parts.append(_("已办理"))
+    return " ".join(part for part in parts if part)
 
 
-def _get_community_and_phone(row: DiaryEntry) -> tuple[str, str]:
+def _get_community_and_phone(entry: DiaryEntry) -> tuple[str, str]:
     """Return the name and the duty phone of a diary entry's community."""
-    whole = find_subdistrict()
-    place = list_communities().filter(path=get_community_path(row.place.path)).first() or whole
-    return place.title if place else "", choose_duty_phone(place, whole)
+    subdistrict = find_subdistrict()
+    community = list_communities().filter(path=get_community_path(entry.place.path)).first() or subdistrict
+    return community.title if community else "", choose_duty_phone(community, subdistrict)

@@ -31,23 +31,25 @@ REDACTED_NAME = "某人"
 
 def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
     """Return the entries that tag a person, or name the person in the community if the name is unique there."""
-    about = Q(people=person)
-    within = get_community_path(person.place_path)
-    if len(person.name) > 1 and not list_residents_by_name(person.name, within).exclude(pk=person.pk).exists():
-        written = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
-        written |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
-        about |= written & Q(place__path__startswith=within)
-    return DiaryEntry.objects.filter(pk__in=DiaryEntry.objects.filter(about).values("pk")).order_by("heard_at", "pk")
+    mentions_person = Q(people=person)
+    community_path = get_community_path(person.place_path)
+    if len(person.name) > 1 and not list_residents_by_name(person.name, community_path).exclude(pk=person.pk).exists():
+        contains_name = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
+        contains_name |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
+        mentions_person |= contains_name & Q(place__path__startswith=community_path)
+    return DiaryEntry.objects.filter(pk__in=DiaryEntry.objects.filter(mentions_person).values("pk")).order_by(
+        "heard_at", "pk"
+    )
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    rows = list(select_entries_mentioning_person(person))
-    writers = get_public_actor_names({row.author for row in rows})
-    for row in rows:
-        said = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {
-            "name": writers.get(row.author, _("已离职的社工"))
+    entries = list(select_entries_mentioning_person(person))
+    writer_names = get_public_actor_names({entry.author for entry in entries})
+    for entry in entries:
+        description = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {
+            "name": writer_names.get(entry.author, _("已离职的社工"))
         }
-        yield PersonalDataRow(row.heard_at, _("社工的民情日记中提及"), said, _("民情日记"))
+        yield PersonalDataRow(entry.heard_at, _("社工的民情日记中提及"), description, _("民情日记"))
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -55,11 +57,11 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    rows = list(select_entries_mentioning_person(person).select_related("place"))
-    for row in rows:
-        redact_person_from_entry(row, person)
-    search.refresh_search_index(DIARY, [row.pk for row in rows])
-    return ErasureResult(len(rows))
+    entries = list(select_entries_mentioning_person(person).select_related("place"))
+    for entry in entries:
+        redact_person_from_entry(entry, person)
+    search.refresh_search_index(DIARY, [entry.pk for entry in entries])
+    return ErasureResult(len(entries))
 
 
 def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
@@ -68,19 +70,23 @@ def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
     DiaryRecording.objects.filter(entry=row).delete()
     row.people.remove(person)
     row.household = None
+
     row.text = row.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
     if row.place_id == person.place_id:
         row.text = (row.text.replace(row.door, "") if row.door else row.text).strip() or REDACTED_NAME
         row.door = ""
         row.place = Place.objects.get(path=get_community_path(row.place.path))
+
     row.save(update_fields=["household", "text", "door", "place"])
-    for more in row.additions.filter(text__contains=person.name):
-        more.text = more.text.replace(person.name, REDACTED_NAME)
-        more.save(update_fields=["text"])
-    for thing in row.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
-        thing.what = thing.what.replace(person.name, REDACTED_NAME)[:300]
-        thing.whom = thing.whom.replace(person.name, REDACTED_NAME)[:120]
-        thing.save(update_fields=["what", "whom"])
+
+    for addition in row.additions.filter(text__contains=person.name):
+        addition.text = addition.text.replace(person.name, REDACTED_NAME)
+        addition.save(update_fields=["text"])
+
+    for issue in row.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
+        issue.what = issue.what.replace(person.name, REDACTED_NAME)[:300]
+        issue.whom = issue.whom.replace(person.name, REDACTED_NAME)[:120]
+        issue.save(update_fields=["what", "whom"])
 
 
 def register_personal_data() -> None:

@@ -16,13 +16,15 @@ class DiaryPolicy:
         """Filter to the viewer's own entries, adding handed-over ones only to `read`, `list` or `print`."""
         if not viewer.ref:
             return rows.none()
-        own = Q(author=viewer.ref)
+
+        is_own = Q(author=viewer.ref)
         if purpose not in {"read", "list", "print"}:
-            return rows.filter(own)
-        handed = DiaryHandOver.objects.filter(
+            return rows.filter(is_own)
+
+        handovers = DiaryHandOver.objects.filter(
             author=OuterRef("author"), successor=viewer.ref, ended_at=None, at__gte=OuterRef("received_at")
         )
-        return rows.filter(own | Exists(handed))
+        return rows.filter(is_own | Exists(handovers))
 
     def may(self, viewer: Viewer, verb: str, row: DiaryEntry) -> bool:
         """Allow reading whatever `visible` returns; anything else is for the writer only."""

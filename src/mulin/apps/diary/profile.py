@@ -27,10 +27,10 @@ def _select_own_diary_entries(viewer: Viewer) -> QuerySet[DiaryEntry]:
 
 def _list_diary_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     """Yield the viewer's diary entries that tag a resident or were written at the resident's door."""
-    about = Q(pk__in=DiaryEntry.objects.filter(people=person).values("pk"))
+    is_about_person = Q(pk__in=DiaryEntry.objects.filter(people=person).values("pk"))
     if person.left_on is None:
-        about |= Q(place=person.place_id, place__kind=Kind.DOOR)
-    for entry in _select_own_diary_entries(viewer).filter(about).order_by("-heard_at", "-pk")[:most]:
+        is_about_person |= Q(place=person.place_id, place__kind=Kind.DOOR)
+    for entry in _select_own_diary_entries(viewer).filter(is_about_person).order_by("-heard_at", "-pk")[:most]:
         url = reverse("diary:entry", args=[entry.uuid])
         yield HistoryItem(entry.heard_at, _("民情日记"), entry.text, url=url, icon="lock", private=True)
 

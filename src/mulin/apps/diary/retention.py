@@ -21,19 +21,19 @@ def _select_expired_diary_entries(now: datetime, days: int) -> QuerySet[DiaryEnt
 
 
 def _delete_diary_entries(rows: Sequence[DiaryEntry], now: datetime) -> int:  # noqa: ARG001
-    search.remove_from_search_index(DIARY, [row.pk for row in rows])
-    DiaryEntry.objects.filter(pk__in=[row.pk for row in rows]).delete()
+    search.remove_from_search_index(DIARY, [entry.pk for entry in rows])
+    DiaryEntry.objects.filter(pk__in=[entry.pk for entry in rows]).delete()
     return len(rows)
 
 
 def register_retention() -> None:
-    ground = gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）")
+    legal_basis = gettext_lazy("本地设定为两届居委会任期（个人信息保护法第十九条要求尽量缩短）")
     retention.register(
         RetentionCategory(
             "voice.diary",
             gettext_lazy("社工的民情日记"),
             TEN_YEARS,
-            ground,
+            legal_basis,
             _select_expired_diary_entries,
             _delete_diary_entries,
         )

@@ -12,7 +12,7 @@ from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.refusals import Refusal
 
 EDIT_WINDOW = timedelta(days=1)
-CLOCK_TOLERANCE = timedelta(minutes=5)  # a phone's clock may run so much fast
+CLOCK_TOLERANCE = timedelta(minutes=5)  # how far a phone's clock may run fast
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 MAX_ENTRY_AGE = timedelta(days=365 * 60)
 FORMS_OF_ADDRESS = "奶奶|爷爷|婆婆|公公|阿姨|叔叔|伯伯|大爷|大妈|大叔|大姐|大哥|师傅|老师|先生|女士|嫂|家"
@@ -22,10 +22,10 @@ WITH_DAY = frozenset({"watched"})
 
 def clean_entry_text(text: str) -> str:
     """Return a diary text normalised for storage; refuse an empty one."""
-    kept = clean_limited_text(text)
-    if not kept:
+    cleaned_text = clean_limited_text(text)
+    if not cleaned_text:
         raise Refusal(_("请填写情况记录。"))
-    return kept
+    return cleaned_text
 
 
 def compute_text_digest(text: str) -> str:
@@ -84,6 +84,9 @@ def is_name_mentioned(name: str, text: str) -> bool:
     """
     if not name:
         return False
-    one = re.escape(name[0])  # 王奶奶
-    two = re.escape(name[:2])  # 欧阳奶奶
-    return name in text or re.search(f"(?:{one}|{two})(?:{FORMS_OF_ADDRESS})|[老小]{one}", text) is not None
+    surname = re.escape(name[0])  # 王奶奶
+    compound_surname = re.escape(name[:2])  # 欧阳奶奶
+    return (
+        name in text
+        or re.search(f"(?:{surname}|{compound_surname})(?:{FORMS_OF_ADDRESS})|[老小]{surname}", text) is not None
+    )

@@ -19,21 +19,26 @@ def get_author_search_tags(author: str) -> list[str]:
 
 
 def _list_diary_search_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    rows = DiaryEntry.objects.order_by("pk")
-    added = DiaryAddition.objects.order_by("pk")
-    things = DiaryThing.objects.order_by("pk")
+    entries = DiaryEntry.objects.order_by("pk")
+    additions = DiaryAddition.objects.order_by("pk")
+    issues = DiaryThing.objects.order_by("pk")
     if keys is not None:
-        rows = rows.filter(pk__in=keys)
-        added = added.filter(entry__in=keys)
-        things = things.filter(entry__in=keys)
-    later: dict[int, list[str]] = {}
-    for entry, text in added.values_list("entry_id", "text"):
-        later.setdefault(entry, []).append(text)
-    for entry, what, whom in things.values_list("entry_id", "what", "whom"):
-        later.setdefault(entry, []).extend(part for part in (what, whom) if part)
-    for pk, author, text, door in rows.values_list("pk", "author", "text", "door").iterator(chunk_size=2000):
+        entries = entries.filter(pk__in=keys)
+        additions = additions.filter(entry__in=keys)
+        issues = issues.filter(entry__in=keys)
+
+    extra_texts: dict[int, list[str]] = {}
+    for entry_id, text in additions.values_list("entry_id", "text"):
+        extra_texts.setdefault(entry_id, []).append(text)
+
+    for entry_id, what, whom in issues.values_list("entry_id", "what", "whom"):
+        extra_texts.setdefault(entry_id, []).extend(part for part in (what, whom) if part)
+
+    for entry_id2, author, text, door in entries.values_list("pk", "author", "text", "door").iterator(chunk_size=2000):
         yield SearchText(
-            pk, "\n".join(part for part in (door, text, *later.get(pk, ())) if part), get_author_search_tags(author)
+            entry_id2,
+            "\n".join(part for part in (door, text, *extra_texts.get(entry_id2, ())) if part),
+            get_author_search_tags(author),
         )
 
 

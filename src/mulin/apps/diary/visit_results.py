@@ -26,14 +26,14 @@ def infer_visit_result(text: str) -> str:
     ['seen', 'missed', 'unanswered', '']
     """
     says_missed = _NOT_REACHED.search(text) is not None
-    rest = _NOT_REACHED.sub(" ", text)
-    says_reached = _REACHED.search(rest) is not None
+    remaining_text = _NOT_REACHED.sub(" ", text)
+    says_reached = _REACHED.search(remaining_text) is not None
 
     if says_missed and says_reached:
         return ""
     if says_missed:
         is_call = _PHONE.search(text) and not _DOOR.search(text)
         return VisitResult.UNANSWERED if is_call else VisitResult.MISSED
-    if _MAY_BE_AWAY.search(rest) and not says_reached:
+    if _MAY_BE_AWAY.search(remaining_text) and not says_reached:
         return ""
     return VisitResult.CALLED if _BY_PHONE.search(text) else VisitResult.SEEN

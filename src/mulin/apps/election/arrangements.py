@@ -26,24 +26,34 @@ from mulin.core.places.open_days import HoursHistory, is_permanently_closed
 CHECKED_DURATION = timedelta(minutes=1)  # nobody records when the voting will end
 
 
-def _find_election_venue_facility(row: Election, facilities: Sequence[Facility]) -> Facility | None:
+def _find_election_venue_facility(election: Election, facilities: Sequence[Facility]) -> Facility | None:
     """Return the community's facility with the name of an election's room, preferring one that is not closed."""
-    found = [one for one in facilities if one.name == row.room and one.place_path.startswith(row.place.path)]
-    return min(found, key=lambda one: (is_permanently_closed(one, to_local_date(row.starts_at)), one.pk), default=None)
+    matches = [
+        facility
+        for facility in facilities
+        if facility.name == election.room and facility.place_path.startswith(election.place.path)
+    ]
+    return min(
+        matches,
+        key=lambda facility: (is_permanently_closed(facility, to_local_date(election.starts_at)), facility.pk),
+        default=None,
+    )
 
 
 def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each coming election held in a known facility, with any closure of that facility that prevents it."""
-    coming = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
-    rows = list(coming.select_related("thread", "place").order_by("starts_at", "pk"))
-    facilities = list(Facility.objects.filter(name__in={row.room for row in rows}))
-    history = HoursHistory(one.pk for one in facilities)
-    for row in rows:
-        if (room := _find_election_venue_facility(row, facilities)) is None:
+    coming_elections = Election.objects.filter(phase=Election.Phase.PREPARING, starts_at__gt=now, meeting=None)
+    elections = list(coming_elections.select_related("thread", "place").order_by("starts_at", "pk"))
+    facilities = list(Facility.objects.filter(name__in={election.room for election in elections}))
+    history = HoursHistory(facility.pk for facility in facilities)
+
+    for election in elections:
+        if (room := _find_election_venue_facility(election, facilities)) is None:
             continue
-        title = row.thread.title
-        number = row.thread.number
-        day = to_local_date(row.starts_at)
+
+        title = election.thread.title
+        number = election.thread.number
+        day = to_local_date(election.starts_at)
         obstacle = None
         if is_permanently_closed(room, day):
             text = f"{title}：{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
@@ -51,21 +61,22 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
                 Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请暂勿前往", title=title))
             )
         elif history.is_now_outside_hours(
-            room, row.starts_at, row.starts_at + CHECKED_DURATION, arranged_at=row.thread.opened_at
+            room, election.starts_at, election.starts_at + CHECKED_DURATION, arranged_at=election.thread.opened_at
         ):
             obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
+
         yield Arrangement(
             key=f"{number}/{room.uuid}",
             title=title,
             detail=_("选举"),
             day=day,
-            place_path=row.place.path,
+            place_path=election.place.path,
             url=reverse("election:keep", args=[number]),
             link=reverse("election:election", args=[number]),
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
-            people=partial(list_people_affected_by_rescheduling, row),
-            others=partial(list_addressees_without_person_record, row),
+            people=partial(list_people_affected_by_rescheduling, election),
+            others=partial(list_addressees_without_person_record, election),
             all_clear=MessageWording(
                 f"{title}：{room.name}已恢复使用，投票在原地点照常进行。",
                 ShortMessage(f"{room.name}已恢复，照常投票", title=title),

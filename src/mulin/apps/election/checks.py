@@ -25,49 +25,59 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
     custody = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
     if tuple(map(compute_ballot_box_custody_digest, custody)) != vote.custody:
         yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
-    tables = {one.order: one for one in file.row.tables.filter(vote=vote.number)}
-    changed = [
+
+    tables = {table.order: table for table in file.row.tables.filter(vote=vote.number)}
+    changed_orders = [
         order
-        for order, closed in vote.tables.items()
-        if order not in tables or (closed and closed.digest != compute_counting_table_digest(tables[order]))
+        for order, closed_table in vote.tables.items()
+        if order not in tables or (closed_table and closed_table.digest != compute_counting_table_digest(tables[order]))
     ]
-    yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed)
-    if not changed and any(count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles):
+    yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed_orders)
+    if not changed_orders and any(
+        count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles
+    ):
         yield f"第 {vote.number} 次投票重新合计，和公布的票数不一样"
 
 
 def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
-    row = file.row
+    election = file.row
     state = file.state
-    if any(getattr(row, name) != value for name, value in build_election_column_values(state).items()):
+    if any(getattr(election, name) != value for name, value in build_election_column_values(state).items()):
         yield "选举的日子或者进度和台账不一致"
-    if row.listed_on and not state.rules.by_meeting and row.voters.count() != state.listed:
+    if election.listed_on and not state.rules.by_meeting and election.voters.count() != state.listed:
         yield "选民的人数和台账不一致"
-    if row.voters.exclude(holder=None).count() != state.proxies:
+    if election.voters.exclude(holder=None).count() != state.proxies:
         yield "委托的件数和台账不一致"
-    seated = {key for keys in state.seated.values() for key in keys if state.begun_on}
-    stored = {
-        key: (compute_candidate_digest(one, file.pledges.get(one.pk, [])), one.withdrawn)
-        for key, one in file.candidates.items()
+
+    seated_keys = {key for keys in state.seated.values() for key in keys if state.begun_on}
+    stored_candidates = {
+        key: (compute_candidate_digest(candidate, file.pledges.get(candidate.pk, [])), candidate.withdrawn)
+        for key, candidate in file.candidates.items()
     }
-    entered = {key: (one.digest, bool(one.withdrawn)) for key, one in state.runners.items()}
-    if stored != entered or any(one.office and key not in seated for key, one in file.candidates.items()):
+    recorded_candidates = {key: (runner.digest, bool(runner.withdrawn)) for key, runner in state.runners.items()}
+    if stored_candidates != recorded_candidates or any(
+        candidate.office and key not in seated_keys for key, candidate in file.candidates.items()
+    ):
         yield "候选人、承诺或者当选的人和台账不一致"
         return
+
     for vote in state.votes:
         yield from _describe_vote_record_mismatches(file, vote)
 
 
 def _verify_elections() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="election"):
-        row = Election.objects.select_related(*ELECTION_RELATIONS).filter(thread=thread).first()
+        election = Election.objects.select_related(*ELECTION_RELATIONS).filter(thread=thread).first()
         try:
             yield from (
                 checks.Finding(thread.number, what)
-                for what in (_describe_election_faults(load_election_with_state(row)) if row else ["选举不见了"])
+                for what in (
+                    _describe_election_faults(load_election_with_state(election)) if election else ["选举不见了"]
+                )
             )
         except (Refusal, LookupError, TypeError, ValueError) as error:  # a changed entry may be malformed in any way
             yield checks.Finding(thread.number, f"台账里有不合规矩的一步：{error}")
+
         yield 1
 
 

@@ -25,18 +25,24 @@ def _handle_person_departure(work: DepartureContext) -> None:
             format_replacement_task_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
         )
 
-    standing = Candidate.objects.filter(person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING)
-    for row in standing.order_by("pk"):
+    candidacies = Candidate.objects.filter(
+        person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING
+    )
+    for row in candidacies.order_by("pk"):
         open_replacement_task(
             row, row.election, "候选人", reverse("election:candidate", args=[row.election.thread.number, row.order])
         )
+
     seats = Seat.objects.filter(person=work.person, relieved=False, table__election__phase__in=AT_TABLES)
     for seat in seats.order_by("pk"):
         election = seat.table.election
         open_replacement_task(seat, election, "计票人员", reverse("election:tables", args=[election.thread.number]))
-    entrusted = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING).select_related("person")
+
+    proxy_givers = Voter.objects.filter(holder__person=work.person, election__phase__in=RUNNING).select_related(
+        "person"
+    )
     work.notify_affected(
-        [voter.person for voter in entrusted.order_by("pk") if voter.person],
+        [voter.person for voter in proxy_givers.order_by("pk") if voter.person],
         "您的受托人已无法代您投票。请您本人投票，或另行委托。",
         undone="此前通知有误，您的委托投票仍然有效。",
     )

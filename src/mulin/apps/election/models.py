@@ -30,7 +30,7 @@ class Election(models.Model):
     starts_at = models.DateTimeField()
     room = models.CharField(max_length=80)
     phase = models.CharField(max_length=12, choices=Phase.choices, default=Phase.PREPARING)
-    listed_on = models.DateField(null=True, blank=True)
+    listed_on = models.DateField(null=True, blank=True)  # the day on which the voter list was first posted
     due_on = models.DateField(null=True, blank=True)
 
     def __str__(self) -> str:
@@ -58,7 +58,7 @@ class Custody(models.Model):
     """The custodians of a ballot box from a given time, and the number they read on its seal."""
 
     box = models.ForeignKey(Box, on_delete=models.CASCADE, related_name="custody")
-    vote = models.PositiveSmallIntegerField()
+    vote = models.PositiveSmallIntegerField()  # the number of the vote within the election
     keepers = models.CharField(max_length=400)
     seal = models.CharField(max_length=40)
     at = models.DateTimeField()
@@ -127,9 +127,9 @@ class Candidate(models.Model):
     name = models.CharField(max_length=120)
     note = models.CharField(max_length=30, blank=True)
     proposer = models.CharField(max_length=10, choices=Proposer.choices)
-    proposers = models.PositiveSmallIntegerField(default=0)
-    checker = models.CharField(max_length=80, blank=True)
-    speech = models.TextField(blank=True)
+    proposers = models.PositiveSmallIntegerField(default=0)  # the number of people who signed the nomination
+    checker = models.CharField(max_length=80, blank=True)  # who checked the candidate's eligibility
+    speech = models.TextField(blank=True)  # the candidate's public statement
     withdrawn = models.BooleanField(default=False)
     office = models.OneToOneField("groups.Office", on_delete=models.SET_NULL, null=True, related_name="+")
 
@@ -163,7 +163,7 @@ class Table(models.Model):
     """A counting table in one vote; `salt` keeps the digest of its ballots from revealing them."""
 
     election = models.ForeignKey(Election, on_delete=models.CASCADE, related_name="tables")
-    vote = models.PositiveSmallIntegerField()
+    vote = models.PositiveSmallIntegerField()  # the number of the vote within the election
     order = models.PositiveSmallIntegerField()
     salt = models.UUIDField(default=uuid.uuid4)
 
@@ -193,7 +193,7 @@ class Seat(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     name = models.CharField(max_length=120)
     code_mac = models.CharField(max_length=64, db_index=True)
-    relieved = models.BooleanField(default=False)
+    relieved = models.BooleanField(default=False)  # replaced by another person
     device = models.CharField(max_length=32, blank=True, default="")
 
     class Meta:
@@ -211,7 +211,7 @@ class Sheet(models.Model):
     first = models.TextField(blank=True)
     second = models.TextField(blank=True)
     agreed = models.TextField(blank=True)
-    decided = models.BooleanField(default=False)
+    decided = models.BooleanField(default=False)  # the scrutineer ruled on this ballot
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["table", "number"], name="election_sheet_number")]

@@ -14,29 +14,30 @@ from mulin.core.publications import news
 
 
 def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
-    ended = list_visible_elections(ANONYMOUS).filter(
+    finished_elections = list_visible_elections(ANONYMOUS).filter(
         place__path__startswith=span.path,
         phase=Election.Phase.DONE,
         thread__entries__verb="offices_begun",
         thread__entries__at__gt=span.since,
         thread__entries__at__lte=span.until,
     )
-    for file in map(load_election_with_state, ended.distinct()):
-        first = file.state.decided[0]
+    for file in map(load_election_with_state, finished_elections.distinct()):
+        first_vote = file.state.decided[0]
         day = file.state.day
-        won = [
+        winners = [
             f"{post.title}{row.name}（{row.line.yes}票）"
             for report in count.list_vote_reports(file)
             for post in report.posts
             for row in post.rows
             if row.elected and file.candidates[row.line.name].office
         ]
-        text = [
+
+        paragraphs = [
             f"{day.month}月{day.day}日，{file.row.group.name}换届，当众唱票计票。",
-            f"有选举权的{first.due}人，发出选票{first.papers.issued}张，收回{first.papers.returned}张。",
-            f"当选人员：{'、'.join(won)}。",
+            f"有选举权的{first_vote.due}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",
+            f"当选人员：{'、'.join(winners)}。",
         ]
-        text += [
+        paragraphs += [
             f"{one.row}承诺：{'；'.join(row.text.rstrip('。') for row in one.pledges)}。"
             for one in schedule.list_candidate_rows(file)
             if one.won and one.pledges
@@ -45,7 +46,7 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
             key=f"election:{file.number}",
             section=news.TALKS,
             title=f"{file.row.group.name}选出新一届",
-            text=tuple(text),
+            text=tuple(paragraphs),
             weight=8,
             place_path=file.row.place.path,
             number=file.number,

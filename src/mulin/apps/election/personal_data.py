@@ -33,20 +33,20 @@ TABLE_OVER = Q(table__election__phase__in=ENDED_PHASES)
 
 def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
     """Erase the author, text and ruling of election objections."""
-    found = rows.select_related("election__thread", "text", "ruling")
+    objections = rows.select_related("election__thread", "text", "ruling")
     redact_sealed_texts(
-        [(one.election.thread, text) for one in found for text in (one.text, one.ruling) if text], by=by, now=now
+        [(one.election.thread, text) for one in objections for text in (one.text, one.ruling) if text], by=by, now=now
     )
     return rows.update(person=None)
 
 
 def _list_person_ballot_box_custodies(person: Person) -> list[Custody]:
     """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
-    rows = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
+    custodies = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
     return [
-        one
-        for one in rows.filter(keepers__contains=person.name)
-        if person.name in ballot_marks.split_typed_names(one.keepers)
+        custody
+        for custody in custodies.filter(keepers__contains=person.name)
+        if person.name in ballot_marks.split_typed_names(custody.keepers)
     ]
 
 
@@ -54,13 +54,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     def build_data_row(
         election: Election, what: object, text: str, stays: object = KEPT_WHILE_RUNNING
     ) -> PersonalDataRow:
-        why = "" if stays is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES else str(stays)
-        return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, why)
+        shown_reason = "" if stays is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES else str(stays)
+        return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, shown_reason)
 
     for voter in Voter.objects.filter(person=person):
         yield build_data_row(voter.election, _("选民登记"), voter.get_ground_display())
         if voter.holder:
             yield build_data_row(voter.election, _("委托投票"), voter.holder.name)
+
     for objection in Objection.objects.filter(person=person):
         to_result = (
             objection.order in election_file.load_election_with_state(objection.election).state.result_objections
@@ -68,62 +69,74 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield build_data_row(
             objection.election, _("对结果的异议") if to_result else _("选民名单申诉表"), objection.text.text
         )
+
     for seat in Seat.objects.filter(person=person):
         yield build_data_row(seat.table.election, _("唱票、计票"), seat.get_role_display())
-    for one in _list_person_ballot_box_custodies(person):
-        yield build_data_row(one.box.election, _("保管票箱"), one.box.name)
+
+    for custody in _list_person_ballot_box_custodies(person):
+        yield build_data_row(custody.box.election, _("保管票箱"), custody.box.name)
+
     for candidate in Candidate.objects.filter(person=person):
-        words = " ".join([candidate.speech, *(one.text for one in candidate.pledges.all())])
+        words = " ".join([candidate.speech, *(pledge.text for pledge in candidate.pledges.all())])
         yield build_data_row(candidate.election, _("候选人"), words.strip(), KEPT_AS_PUBLIC_RECORD)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    for rows, over in ((Voter.objects, OVER), (Objection.objects, OVER), (Seat.objects, TABLE_OVER)):
-        yield ErasureOutcome(rows.filter(over, person=person))
-        yield ErasureOutcome(rows.filter(~over, person=person), str(KEPT_WHILE_RUNNING))
+    for rows, is_over in ((Voter.objects, OVER), (Objection.objects, OVER), (Seat.objects, TABLE_OVER)):
+        yield ErasureOutcome(rows.filter(is_over, person=person))
+        yield ErasureOutcome(rows.filter(~is_over, person=person), str(KEPT_WHILE_RUNNING))
     yield ErasureOutcome(Candidate.objects.filter(person=person), str(KEPT_AS_PUBLIC_RECORD))
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    gone = erase_election_objections(Objection.objects.filter(OVER, person=person), by, now)
-    gone += Voter.objects.filter(OVER, person=person).update(person=None, name=ERASED_NAME, box=None)
-    gone += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
-    for one in _list_person_ballot_box_custodies(person):
-        if one.box.election.phase in ENDED_PHASES:
+    erased_count = erase_election_objections(Objection.objects.filter(OVER, person=person), by, now)
+    erased_count += Voter.objects.filter(OVER, person=person).update(person=None, name=ERASED_NAME, box=None)
+    erased_count += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
+
+    for custody in _list_person_ballot_box_custodies(person):
+        if custody.box.election.phase in ENDED_PHASES:
             names = [
-                ERASED_NAME if name == person.name else name for name in ballot_marks.split_typed_names(one.keepers)
+                ERASED_NAME if name == person.name else name for name in ballot_marks.split_typed_names(custody.keepers)
             ]
-            gone += Custody.objects.filter(pk=one.pk).update(keepers="、".join(names)[:400])
+            erased_count += Custody.objects.filter(pk=custody.pk).update(keepers="、".join(names)[:400])
+
     # Only rows of running elections are left: they keep the name and lose the link to the person.
-    running = sum(
+    running_count = sum(
         rows.filter(person=person).update(person=None) for rows in (Voter.objects, Objection.objects, Seat.objects)
     )
-    stood = Candidate.objects.filter(person=person).update(person=None)
+    candidacy_count = Candidate.objects.filter(person=person).update(person=None)
     return ErasureResult(
-        gone, tuple((n, str(why)) for n, why in ((running, KEPT_WHILE_RUNNING), (stood, KEPT_AS_PUBLIC_RECORD)) if n)
+        erased_count,
+        tuple(
+            (n, str(why))
+            for n, why in ((running_count, KEPT_WHILE_RUNNING), (candidacy_count, KEPT_AS_PUBLIC_RECORD))
+            if n
+        ),
     )
 
 
 def _require_not_registered_twice(work: merging.MergeContext) -> None:
-    kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
-    twice = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=kinds)
-    require(not twice.exists(), _("两份档案都在选民名单中，请先从名单删除其中一份。"))
+    group_kinds = Voter.objects.filter(~OVER, person=work.kept).values("election__group__kind")
+    duplicate_voters = Voter.objects.filter(~OVER, person=work.other, election__group__kind__in=group_kinds)
+    require(not duplicate_voters.exists(), _("两份档案都在选民名单中，请先从名单删除其中一份。"))
 
 
 def register_personal_data() -> None:
     """Register the app's personal data and its part in merging person records."""
-    with_person = ("election.Voter", "election.Objection", "election.Seat", "election.Candidate")
+    models_with_person = ("election.Voter", "election.Objection", "election.Seat", "election.Candidate")
     personal_data.register(
         "election",
         _("选举"),
         lines=_list_personal_data_rows,
         fates=_list_erasure_outcomes,
         erase=_erase_personal_data,
-        covers=[*with_person, "election.Custody", "election.Pledge"],
+        covers=[*models_with_person, "election.Custody", "election.Pledge"],
         rank=46,
         busy=lambda: Voter.objects.filter(~OVER).exclude(person=None).values("person"),
     )
     merging.register(
         "election",
-        merging.MergeRules(moves=tuple(f"{one}.person" for one in with_person), settle=_require_not_registered_twice),
+        merging.MergeRules(
+            moves=tuple(f"{model}.person" for model in models_with_person), settle=_require_not_registered_twice
+        ),
     )

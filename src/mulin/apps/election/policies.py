@@ -19,13 +19,18 @@ ENDED_PHASES = (Election.Phase.DONE, Election.Phase.CANCELLED)
 
 def list_household_candidacies(name: str, person: str = "") -> QuerySet[Candidate]:
     """Return the active candidacies of a person or of anybody at the same door; without a record, match by name."""
-    door = Q(person__place__kind=Kind.DOOR, person__place__people__left_on=None)
+    lives_at_door = Q(person__place__kind=Kind.DOOR, person__place__people__left_on=None)
     if person:
-        hers = Q(person__uuid=person) | (door & Q(person__place__people__uuid=person)) | Q(person=None, name=name)
+        in_household = (
+            Q(person__uuid=person) | (lives_at_door & Q(person__place__people__uuid=person)) | Q(person=None, name=name)
+        )
     else:
-        hers = Q(name=name) | (door & Q(person__place__people__name_key=build_name_key(name)))
-    # A name on one ballot must not lock out whoever runs the count.
-    return Candidate.objects.filter(hers, withdrawn=False).exclude(proposer=Candidate.Proposer.BALLOT, checker="")
+        in_household = Q(name=name) | (lives_at_door & Q(person__place__people__name_key=build_name_key(name)))
+
+    # An unchecked write-in does not count: a name on one ballot must not lock out whoever runs the count.
+    return Candidate.objects.filter(in_household, withdrawn=False).exclude(
+        proposer=Candidate.Proposer.BALLOT, checker=""
+    )
 
 
 def list_candidacies_forcing_recusal(viewer: Viewer) -> QuerySet[Candidate]:
@@ -47,8 +52,10 @@ def may_oversee_election(viewer: Viewer, row: Election) -> bool:
 
 
 def _build_may_run_election_filter(viewer: Viewer) -> Q:
-    aside = list_household_candidacies(viewer.name, viewer.person).values("election")
-    return viewer.build_scope_filter(RUN_PERMISSION, "place__path") & (Q(phase=Election.Phase.DONE) | ~Q(pk__in=aside))
+    recused_elections = list_household_candidacies(viewer.name, viewer.person).values("election")
+    return viewer.build_scope_filter(RUN_PERMISSION, "place__path") & (
+        Q(phase=Election.Phase.DONE) | ~Q(pk__in=recused_elections)
+    )
 
 
 class ElectionRowPolicy:
@@ -83,8 +90,8 @@ class VoterPolicy(ElectionRowPolicy):
 
     def build_resident_filter(self, viewer: Viewer) -> Q:
         """Return the filter for the viewer's own row and the posted lists that include the viewer."""
-        hers = Voter.objects.filter(person__uuid=viewer.person, election__listed_on__isnull=False)
-        return Q(person__uuid=viewer.person) | Q(election__in=hers.values("election"))
+        own_listings = Voter.objects.filter(person__uuid=viewer.person, election__listed_on__isnull=False)
+        return Q(person__uuid=viewer.person) | Q(election__in=own_listings.values("election"))
 
 
 class ObjectionPolicy(ElectionRowPolicy):

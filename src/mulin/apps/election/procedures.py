@@ -25,14 +25,15 @@ RANGES = {
 
 
 def _build_election_rule_form_fields(rules: ElectionRules) -> dict[str, forms.Field]:
-    made: dict[str, forms.Field] = {
+    fields: dict[str, forms.Field] = {
         name: WholeNumberField(label=rules_text.LABELS[name], min_value=least, max_value=most)
         for name, (least, most) in RANGES.items()
         if getattr(SHIPPED[rules.code], "proxies" if name == "proxy_days" else name)
     }
     for name, choices in rules_text.CHOICES.items():
-        made[name] = forms.ChoiceField(label=rules_text.LABELS[name], choices=choices, widget=forms.RadioSelect)
-    made["nomination"] = forms.TypedChoiceField(  # forms of earlier releases do not send it
+        fields[name] = forms.ChoiceField(label=rules_text.LABELS[name], choices=choices, widget=forms.RadioSelect)
+
+    fields["nomination"] = forms.TypedChoiceField(  # forms of earlier releases do not send it
         label=rules_text.LABELS["nomination"],
         choices=rules_text.CHOICES["nomination"],
         widget=forms.RadioSelect,
@@ -40,17 +41,18 @@ def _build_election_rule_form_fields(rules: ElectionRules) -> dict[str, forms.Fi
         empty_value=rules.nomination,
     )
     if rules.party:
-        del made["nomination"]
-    return made
+        del fields["nomination"]
+
+    return fields
 
 
 def _is_laxer_than_mandatory_rule(above: ElectionRules, name: str, value: Any) -> bool:
     """Return whether a value is laxer than one that the law or the sub-district has made binding."""
-    held = getattr(above, name)
-    if above.get_legal_source(name) in {LOCAL, UNVERIFIED} or value == held:
+    binding_value = getattr(above, name)
+    if above.get_legal_source(name) in {LOCAL, UNVERIFIED} or value == binding_value:
         return False
     # More proxies are laxer; for the other figures, fewer is. Any change of a binding choice counts as laxer.
-    return name not in RANGES or bool(value > held if name == "proxies" else value < held)
+    return name not in RANGES or bool(value > binding_value if name == "proxies" else value < binding_value)
 
 
 def _summarize_turnout_and_majority_rules(rules: ElectionRules) -> str:

@@ -21,9 +21,11 @@ from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 def _list_expired_elections(now: datetime, days: int) -> QuerySet[Election]:
     voters = Voter.objects.filter(election=OuterRef("pk")).exclude(name=ERASED_NAME)
     seats = Seat.objects.filter(table__election=OuterRef("pk")).exclude(name=ERASED_NAME)
-    old = Election.objects.filter(phase__in=ENDED_PHASES, starts_at__lt=retention.compute_retention_cutoff(now, days))
+    old_elections = Election.objects.filter(
+        phase__in=ENDED_PHASES, starts_at__lt=retention.compute_retention_cutoff(now, days)
+    )
     return (
-        old.filter(Exists(voters) | Exists(seats))
+        old_elections.filter(Exists(voters) | Exists(seats))
         .exclude(build_village_filter("place__path"))
         .select_related("thread")
         .order_by("pk")

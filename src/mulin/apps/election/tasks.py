@@ -17,7 +17,7 @@ from mulin.core.records import tasks
 
 TASK_LEAD_TIME = timedelta(days=14)
 MANAGE = "access.manage"
-# not everybody wants one, so the task lapses
+# Not everybody who is elected wants a login, so the task lapses.
 LOGINS_DUE = timedelta(days=7)
 LOGINS_LISTED = timedelta(days=30)
 
@@ -29,9 +29,11 @@ def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election
 def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
     today = to_local_date(now)
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
-    hers = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
-    new = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
-    return Candidate.objects.filter(viewer.build_scope_filter(MANAGE, "election__place__path"), new, ~Exists(hers))
+    own_logins = staff.filter(Q(resident=OuterRef("person")) | Q(resident=None, display_name=OuterRef("name")))
+    is_newly_elected = Q(office__starts_on__gte=today - LOGINS_LISTED, office__ends_on__gte=today)
+    return Candidate.objects.filter(
+        viewer.build_scope_filter(MANAGE, "election__place__path"), is_newly_elected, ~Exists(own_logins)
+    )
 
 
 def register_tasks() -> None:

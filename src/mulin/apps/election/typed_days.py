@@ -37,39 +37,45 @@ def _get_notice_title(line: EntryData) -> Text:
     return NOTICES[line.payload["kind"]]
 
 
-def _pair_box_handovers_with_entries(row: Election, lines: list[EntryData]) -> list[tuple[Custody, EntryData]]:
+def _pair_box_handovers_with_entries(election: Election, entries: list[EntryData]) -> list[tuple[Custody, EntryData]]:
     """Pair each ballot box handover with its entry by position: both are written together and never deleted."""
-    custody = Custody.objects.filter(box__election=row).select_related("box").order_by("pk")
-    return list(zip(custody, (line for line in lines if line.verb == HANDED), strict=False))
+    handovers = Custody.objects.filter(box__election=election).select_related("box").order_by("pk")
+    return list(zip(handovers, (entry for entry in entries if entry.verb == HANDED), strict=False))
 
 
-def _compute_corrected_custody_digest(one: Custody, at: datetime) -> dict[str, str]:
-    moved = copy(one)
-    moved.at = at
-    return {"digest": compute_ballot_box_custody_digest(moved)}
+def _compute_corrected_custody_digest(handover: Custody, at: datetime) -> dict[str, str]:
+    corrected_handover = copy(handover)
+    corrected_handover.at = at
+    return {"digest": compute_ballot_box_custody_digest(corrected_handover)}
 
 
-def _save_corrected_custody_times(row: Election, lines: list[EntryData]) -> None:
-    last: dict[tuple[int, int], datetime] = {}
-    for one, line in _pair_box_handovers_with_entries(row, lines):
-        if "at" in line.payload:  # only a correction puts the time into an entry
-            one.at = datetime.fromisoformat(line.payload["at"])
-            one.save(update_fields=["at"])
-        require(last.get((one.box_id, one.vote), one.at) <= one.at, _("时间不能早于上一次交接时间。"))
-        last[one.box_id, one.vote] = one.at.replace(second=0, microsecond=0)
+def _save_corrected_custody_times(election: Election, entries: list[EntryData]) -> None:
+    previous_times: dict[tuple[int, int], datetime] = {}
+    for handover, entry in _pair_box_handovers_with_entries(election, entries):
+        if "at" in entry.payload:  # only a correction puts the time into an entry
+            handover.at = datetime.fromisoformat(entry.payload["at"])
+            handover.save(update_fields=["at"])
+        require(
+            previous_times.get((handover.box_id, handover.vote), handover.at) <= handover.at,
+            _("时间不能早于上一次交接时间。"),
+        )
+        previous_times[handover.box_id, handover.vote] = handover.at.replace(second=0, microsecond=0)
 
 
-def _list_correctable_days(row: Election) -> Iterator[CorrectableDate]:
-    seen = Counter[int]()
-    lines = load_thread_entries(row.thread)
-    for nth, (one, line) in enumerate(_pair_box_handovers_with_entries(row, lines)):
-        seen[one.box_id] += 1
-        label = format_lazy("{} {} {}", one.box.name, _("交接时间"), seen[one.box_id])
-        entry = (HANDED, nth, "at")
-        derive = partial(_compute_corrected_custody_digest, one)
-        yield CorrectableDate(f"{HANDED}_{nth}", label, one.at, entry, typed_at=line.at, derive=derive)
+def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:
+    handovers_by_box = Counter[int]()
+    entries = load_thread_entries(election.thread)
+    for index, (handover, handover_entry) in enumerate(_pair_box_handovers_with_entries(election, entries)):
+        handovers_by_box[handover.box_id] += 1
+        label = format_lazy("{} {} {}", handover.box.name, _("交接时间"), handovers_by_box[handover.box_id])
+        entry_field = (HANDED, index, "at")
+        derive = partial(_compute_corrected_custody_digest, handover)
+        yield CorrectableDate(
+            f"{HANDED}_{index}", label, handover.at, entry_field, typed_at=handover_entry.at, derive=derive
+        )
+
     yield from list_entry_dates(
-        lines,
+        entries,
         {
             "notice_hung": ("on", _get_notice_title),
             "list_objected": ("on", _("收到名单申诉的日期")),
@@ -80,13 +86,13 @@ def _list_correctable_days(row: Election) -> Iterator[CorrectableDate]:
 
 
 def _update_election_after_date_correction(row: Election, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    lines = writer.list_thread_entries(row.thread)
-    _save_corrected_custody_times(row, lines)
+    entries = writer.list_thread_entries(row.thread)
+    _save_corrected_custody_times(row, entries)
     Election.objects.filter(pk=row.pk).update(
-        **(fresh := build_election_column_values(fold.compute_election_state(lines)))
+        **(fresh := build_election_column_values(fold.compute_election_state(entries)))
     )
     writer.update_thread(row.thread, state=fresh["phase"])
-    for order, line in enumerate((line for line in lines if line.verb in OBJECTIONS), 1):
+    for order, line in enumerate((line for line in entries if line.verb in OBJECTIONS), 1):
         row.objections.filter(order=order).update(on=line.payload["on"])
 
 

@@ -18,9 +18,9 @@ MODELS_BY_THREAD_KIND: dict[str, type[Demand | Mandate | Review]] = {
 
 def _verify_governance_records() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind__in=MODELS_BY_THREAD_KIND):
-        row = MODELS_BY_THREAD_KIND[thread.kind].objects.filter(thread=thread).first()
-        lines = load_thread_entries(thread)
-        if row is None or not lines or row.facts() != lines[-1].payload:
+        record = MODELS_BY_THREAD_KIND[thread.kind].objects.filter(thread=thread).first()
+        entries = load_thread_entries(thread)
+        if record is None or not entries or record.facts() != entries[-1].payload:
             yield checks.Finding(thread.number, f"{thread.title}和台账不一致")
         yield 1
 

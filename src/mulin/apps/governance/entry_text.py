@@ -21,5 +21,5 @@ ENTRY_SENTENCES = {
 
 def register_entry_text() -> None:
     entry_text.register(
-        MODELS_BY_THREAD_KIND, lambda line: (str(ENTRY_SENTENCES[line.verb]), line.payload.get("reason", ""))
+        MODELS_BY_THREAD_KIND, lambda entry: (str(ENTRY_SENTENCES[entry.verb]), entry.payload.get("reason", ""))
     )

@@ -50,9 +50,9 @@ class DemandForm(SignForm, TokenForm):
 
     def __init__(self, *args: Any, place: Place, worker: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        parts = Place.objects.filter(path__startswith=place.path).exclude(kind=Kind.DOOR).order_by("path")
+        areas = Place.objects.filter(path__startswith=place.path).exclude(kind=Kind.DOOR).order_by("path")
         self.fields["area"] = forms.ModelChoiceField(
-            parts,
+            areas,
             label=_("小区或楼栋（仅业主大会）"),
             to_field_name="path",
             required=False,
@@ -83,7 +83,7 @@ class MandateForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.fields["subjects"] = forms.MultipleChoiceField(
             label=_("授权范围"),
-            choices=[(one, SUBJECTS[one]) for one in list_topics_assembly_may_delegate(place.kind)],
+            choices=[(topic, SUBJECTS[topic]) for topic in list_topics_assembly_may_delegate(place.kind)],
             widget=forms.CheckboxSelectMultiple,
         )
 
@@ -111,11 +111,11 @@ class CommitteeVotesForm(TokenForm):
     def __init__(self, *args: Any, members: Iterable[Listed], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.rows = []
-        for line in members:
+        for member in members:
             for grade, label in GRADES.items():
-                self.fields[f"{line.uuid}-{grade}"] = WholeNumberField(label=label, min_value=0, max_value=100_000)
-            self.rows.append((line, [self[f"{line.uuid}-{grade}"] for grade in GRADES]))
+                self.fields[f"{member.uuid}-{grade}"] = WholeNumberField(label=label, min_value=0, max_value=100_000)
+            self.rows.append((member, [self[f"{member.uuid}-{grade}"] for grade in GRADES]))
 
     def votes(self) -> dict[Listed, tuple[Any, ...]]:
         """Return the three vote counts, by committee member."""
-        return {line: tuple(self.cleaned_data[one.name] for one in fields) for line, fields in self.rows}
+        return {member: tuple(self.cleaned_data[field.name] for field in fields) for member, fields in self.rows}

@@ -47,7 +47,7 @@ class Demand(Registered):
     area = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     topic = models.CharField(max_length=120)
     state = models.CharField(max_length=8, choices=State.choices, default=State.OPEN)
-    counts = models.JSONField(default=list)
+    counts = models.JSONField(default=list)  # the fields of each `rules.DemandSupport`
     due_on = models.DateField(null=True, blank=True)
     reason = models.CharField(max_length=200, blank=True)
 
@@ -58,13 +58,13 @@ class Demand(Registered):
 
     @property
     def support(self) -> list[rules.DemandSupport]:
-        """Return the petition's signature counts as of its last change, one per way of counting signers."""
-        return [rules.DemandSupport(**one) for one in self.counts]
+        """Return the demand's signature counts as of its last change, one per way of counting signers."""
+        return [rules.DemandSupport(**values) for values in self.counts]
 
     def facts(self) -> dict[str, Any]:
         """Return the demand's entry payload, without the topic, so that an abusive topic can be erased."""
-        plain = {name: getattr(self, name) for name in ("body", "state", "counts", "reason")}
-        return plain | {"area": self.area.path, "due": str(self.due_on or ""), "signatures": self.signatures.count()}
+        payload = {name: getattr(self, name) for name in ("body", "state", "counts", "reason")}
+        return payload | {"area": self.area.path, "due": str(self.due_on or ""), "signatures": self.signatures.count()}
 
 
 class Signature(models.Model):
@@ -72,13 +72,13 @@ class Signature(models.Model):
 
     demand = models.ForeignKey(Demand, on_delete=models.CASCADE, related_name="signatures")
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
-    first = models.BooleanField(default=False)
+    first = models.BooleanField(default=False)  # the initiator's signature
     recorded_by = models.CharField(max_length=60)
     at = models.DateTimeField()
 
     @property
     def thread(self) -> Thread:
-        """Return the thread of the signed petition, whose number identifies the signature in archive lists."""
+        """Return the thread of the signed demand, whose number identifies the signature in archive lists."""
         return self.demand.thread
 
 
@@ -94,7 +94,7 @@ class Mandate(Registered):
     @property
     def subject_titles(self) -> list[str]:
         """Return the titles of the topics on which the mandate lets the representatives decide."""
-        return [str(SUBJECTS[one]) for one in self.subjects]
+        return [str(SUBJECTS[subject]) for subject in self.subjects]
 
     def facts(self) -> dict[str, Any]:
         """Return the mandate's entry payload; all of a mandate is public."""
@@ -106,7 +106,7 @@ class Review(Registered):
     """The committee's appraisal (民主评议) at one meeting."""
 
     meeting = models.OneToOneField("meetings.Meeting", on_delete=models.PROTECT, related_name="committee_review")
-    present = models.PositiveIntegerField()
+    present = models.PositiveIntegerField()  # the number of voters present
 
     def facts(self) -> dict[str, Any]:
         """Return the appraisal's entry payload: each member's votes, in the order of the published list."""

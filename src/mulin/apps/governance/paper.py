@@ -49,17 +49,20 @@ def build_signature_sheet(demand: Demand, day: date, link: str) -> typeset.Recor
 
 def build_appraisal_ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
     """Build the secret ballot for appraising all committee members."""
-    columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
+    columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(grade), 2, "center") for grade in GRADES.values())]
     table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
-    made = _build_governance_printout(
+    ballot = _build_governance_printout(
         meeting, _("民主评议票"), [typeset.Paragraph(_("每行限勾选一项，不记名。")), table], day
     )
-    return replace(made, size=16)
+    return replace(ballot, size=16)
 
 
 def build_appraisal_result_sheet(review: Review, day: date, link: str) -> typeset.Record:
     """Build the printout of a committee appraisal's published result."""
-    rows = [[one.name, str(one.fit), str(one.fair), str(one.unfit), one.result] for one in review.ratings.all()]
+    rows = [
+        [rating.name, str(rating.fit), str(rating.fair), str(rating.unfit), rating.result]
+        for rating in review.ratings.all()
+    ]
     blocks: list[typeset.Block] = [
         typeset.Facts([(_("会议"), review.meeting.title), (_("在场有表决权人员"), str(review.present))]),
         typeset.Table(_build_equal_columns(_("姓名"), *GRADES.values(), _("结果")), rows),

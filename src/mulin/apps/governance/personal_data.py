@@ -17,8 +17,10 @@ RETENTION_REASON = _("任职期间的评议结果须依法公布、存档")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for one in Signature.objects.filter(person=person).select_related("demand__thread"):
-        yield PersonalDataRow(one.at, str(_("联名提议开会")), one.demand.topic, one.demand.thread.number)
+    for signature in Signature.objects.filter(person=person).select_related("demand__thread"):
+        yield PersonalDataRow(
+            signature.at, str(_("联名提议开会")), signature.demand.topic, signature.demand.thread.number
+        )
     for rating in Rating.objects.filter(person=person).select_related("review__thread"):
         thread = rating.review.thread
         yield PersonalDataRow(thread.opened_at, str(_("民主评议")), rating.result, thread.number, str(RETENTION_REASON))
@@ -30,9 +32,9 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_personal_data(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
-    gone = Signature.objects.filter(person=person).update(person=None, recorded_by="")
-    rated = Rating.objects.filter(person=person).update(person=None)
-    return ErasureResult(gone, ((rated, str(RETENTION_REASON)),) if rated else ())
+    signature_count = Signature.objects.filter(person=person).update(person=None, recorded_by="")
+    rating_count = Rating.objects.filter(person=person).update(person=None)
+    return ErasureResult(signature_count, ((rating_count, str(RETENTION_REASON)),) if rating_count else ())
 
 
 def register_personal_data() -> None:

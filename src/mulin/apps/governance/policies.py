@@ -14,8 +14,8 @@ class SignaturePolicy:
 
     def visible(self, rows: QuerySet[Signature], viewer: Viewer, purpose: str) -> QuerySet[Signature]:  # noqa: ARG002
         """Return the viewer's own signatures and those in places where the viewer records voices."""
-        own = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
-        return own | rows.filter(viewer.build_scope_filter("voice.record", "demand__place__path"))
+        own_signatures = rows.filter(person__uuid=viewer.person) if viewer.person else rows.none()
+        return own_signatures | rows.filter(viewer.build_scope_filter("voice.record", "demand__place__path"))
 
     def may(self, viewer: Viewer, verb: str, row: Signature) -> bool:
         """Allow any action on a signature that the viewer may see."""

@@ -54,6 +54,7 @@ def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.D
         if procedure.held_in == Kind.COMMUNITY:  # the village law has no count by household
             ways["households"] = doors
         yield from (rules.DemandSupport(way, n, of, share.least(of)) for way, (n, of) in ways.items() if of)
+
     if (share := procedure.demand_representatives) and (members := list_representatives(demand.place, day)):
         signed = sum(any(member.is_same_person(one.pk, one.name) for one in people) for member in members)
         yield rules.DemandSupport("representatives", signed, len(members), share.least(len(members)))
@@ -66,8 +67,10 @@ def list_demanded_meetings(number: str | OuterRef, body: str | OuterRef) -> Quer
 
 def build_last_meeting_subquery(body: str) -> Subquery:
     """Return a subquery for a place's last meeting of one kind; an appraisal counts once its votes are in."""
-    which = Q(committee_review__isnull=False) if body == "appraisal" else Q(kind=body, state__in=HELD_STATES)
-    return Subquery(Meeting.objects.filter(which, place=OuterRef("pk")).order_by("-starts_at").values("starts_at")[:1])
+    is_of_kind = Q(committee_review__isnull=False) if body == "appraisal" else Q(kind=body, state__in=HELD_STATES)
+    return Subquery(
+        Meeting.objects.filter(is_of_kind, place=OuterRef("pk")).order_by("-starts_at").values("starts_at")[:1]
+    )
 
 
 def find_meetings_under_way(place: Place) -> dict[str, str]:
@@ -88,23 +91,27 @@ class RegularMeeting:
 
 def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[RegularMeeting]]]:
     """Yield each community with its recurring statutory meetings and their deadlines."""
-    known = {one.code: one for one in list_procedures_in_force(today)}
-    own = {(row.place_id, row.code): row for row in list_begun_community_rule_overrides(today)}
+    procedures = {in_force.code: in_force for in_force in list_procedures_in_force(today)}
+    overrides = {
+        (override.place_id, override.code): override for override in list_begun_community_rule_overrides(today)
+    }
     switches = get_feature_switches()
+
     for place in places.annotate(**{body: build_last_meeting_subquery(body) for body in rules.REGULAR}):
-        found = []
+        regular_meetings = []
         for body in rules.REGULAR:
             code = rules.PROCEDURES[body][place.kind]
-            at = getattr(place, body)
-            procedure = apply_community_rule_overrides(known[code], own.get((place.pk, code)))
+            last_starts_at = getattr(place, body)
+            procedure = apply_community_rule_overrides(procedures[code], overrides.get((place.pk, code)))
             if procedure.every_months:
-                last = to_local_date(at) if at else None
+                last_day = to_local_date(last_starts_at) if last_starts_at else None
                 since = switches.get_enabled_since("governance", place.path)
-                found.append(
+                regular_meetings.append(
                     RegularMeeting(
                         procedure,
-                        last,
-                        rules.compute_next_meeting_deadline(last, procedure.every_months, today, since=since),
+                        last_day,
+                        rules.compute_next_meeting_deadline(last_day, procedure.every_months, today, since=since),
                     )
                 )
-        yield place, found
+
+        yield place, regular_meetings

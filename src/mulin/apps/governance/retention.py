@@ -13,12 +13,14 @@ from mulin.core.records import retention
 
 
 def _list_expired_signatures(now: datetime, days: int) -> QuerySet[Signature]:
-    old = Signature.objects.filter(demand__thread__changed_at__lt=retention.compute_retention_cutoff(now, days))
-    return old.exclude(person=None).order_by("pk")
+    old_signatures = Signature.objects.filter(
+        demand__thread__changed_at__lt=retention.compute_retention_cutoff(now, days)
+    )
+    return old_signatures.exclude(person=None).order_by("pk")
 
 
 def _anonymize_signatures(rows: Sequence[Signature], _now: datetime) -> int:
-    return Signature.objects.filter(pk__in=[row.pk for row in rows]).update(person=None, recorded_by="")
+    return Signature.objects.filter(pk__in=[signature.pk for signature in rows]).update(person=None, recorded_by="")
 
 
 def register_retention() -> None:

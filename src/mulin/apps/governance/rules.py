@@ -55,7 +55,7 @@ class DemandSupport:
 
     @property
     def title(self) -> str:
-        """Return the label of the way in which a petition's signatures are counted."""
+        """Return the label of the way in which a demand's signatures are counted."""
         return str(COUNTING_METHODS[self.way])
 
     @property

@@ -30,9 +30,9 @@ TITLES = {"assembly": _("召开村民会议"), "delegates": _("召开代表会�
 
 def _list_demands_awaiting_meeting(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
     meetings = queries.list_demanded_meetings(OuterRef("thread__number"), OuterRef("body"))
-    called = Exists(meetings.exclude(state__in=["wanted", "inquorate"]))
+    is_meeting_called = Exists(meetings.exclude(state__in=["wanted", "inquorate"]))
     return Demand.objects.filter(
-        viewer.build_scope_filter(PERMISSION, "place__path"), ~called, state=Demand.State.REACHED
+        viewer.build_scope_filter(PERMISSION, "place__path"), ~is_meeting_called, state=Demand.State.REACHED
     )
 
 
@@ -44,14 +44,18 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
     paths = [grant.path for grant in viewer.grants if grant.verb == PERMISSION and grant.path.count("/") > 1]
     if not paths:
         return Place.objects.none()
-    own = list_communities().filter(path__in=paths)
+
+    communities = list_communities().filter(path__in=paths)
     code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
-    begun = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
-    street = _build_meeting_interval_subquery(ProcedureVersion.objects.filter(begun), "facts")
-    local = _build_meeting_interval_subquery(LocalFigures.objects.filter(begun, place=OuterRef("pk")), "figures")
+    is_in_force = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
+    subdistrict_months = _build_meeting_interval_subquery(ProcedureVersion.objects.filter(is_in_force), "facts")
+    community_months = _build_meeting_interval_subquery(
+        LocalFigures.objects.filter(is_in_force, place=OuterRef("pk")), "figures"
+    )
+
     # The key reads "<sub-district's months>,<community's months>:<place code>".
-    return own.alias(procedure=code).alias(
-        task=Concat(street, Value(","), local, Value(":"), "code", output_field=TextField())
+    return communities.alias(procedure=code).alias(
+        task=Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
     )
 
 

@@ -72,37 +72,42 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
 
     def project_entry(self, entry: EntryData, _before: rules.MediationState, /) -> None:
         case = self.case
-        before = self.case.phase
+        old_phase = self.case.phase
         case.phase = self.state.phase
         case.due_on = self.state.due_on
         case.save()
         self.writer.update_thread(case.thread, state=case.phase)
         self.update_meeting()
-        anew = case.phase != before or entry.verb in ("party_added", "mediator_changed")
-        if before in ("asking", "talking"):
-            self._cancel_outdated_notifications(PHASE_NOTIFICATIONS[before], everybody=anew)
-        if case.phase in PHASE_NOTIFICATIONS and anew:
+
+        must_notify_again = case.phase != old_phase or entry.verb in ("party_added", "mediator_changed")
+        if old_phase in ("asking", "talking"):
+            self._cancel_outdated_notifications(PHASE_NOTIFICATIONS[old_phase], everybody=must_notify_again)
+        if case.phase in PHASE_NOTIFICATIONS and must_notify_again:
             self._notify_parties()
 
-    def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **fact: Any) -> None:
+    def record_note(self, verb: str, kind: str, text: str, on: date | None = None, **extra_payload: Any) -> None:
         """Store an erasable private text of the mediation case and write its register entry."""
         if self.is_replay:
             return
+
         words = clean_long_text(text, MAX_NOTE_LENGTH)
         day = on or to_local_date(self.writer.now)
         require(words, _("请填写内容。"))
-        row, sealed = store_sealed_text(words)
-        self.case.notes.create(kind=kind, text=row, on=day)
-        self.apply_entry(verb, {"text": sealed, "on": day.isoformat(), **fact})
+
+        sealed_text, sealed_payload = store_sealed_text(words)
+        self.case.notes.create(kind=kind, text=sealed_text, on=day)
+        self.apply_entry(verb, {"text": sealed_payload, "on": day.isoformat(), **extra_payload})
 
     def create_party(self, who: Who) -> None:
         if isinstance(who, GuestDetails):
             path = self.case.place.path
             who = get_or_create_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
+
         person, name = (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 120))
-        there = self.case.parties
-        require(not there.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
-        there.create(order=there.count() + 1, person=person, name=name)
+        parties = self.case.parties
+        require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
+        parties.create(order=parties.count() + 1, person=person, name=name)
+
         # Checked after adding: the new party may be the worker, a namesake or a member of the worker's household.
         require(
             gate.has_permission(self.writer.by, "work", self.case), _("涉及本人或家庭成员的纠纷，请由其他同事办理。")
@@ -120,19 +125,23 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         meeting = self.case.meeting
         if meeting is None or meeting.state in (*queries.HELD_STATES, Meeting.State.CANCELLED):
             return
-        how: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
-        record_mediation_consent(given=self.state.public, **how)
-        declined = self.state.outcome == "ended" or self.state.agreed != self.state.openly
-        if declined and meeting.state != Meeting.State.OPEN:
-            meetings.cancel_meeting(reason="不公开调解", **how)
+
+        action_arguments: dict[str, Any] = {"number": meeting.thread.number, "by": SYSTEM, "now": self.writer.now}
+        record_mediation_consent(given=self.state.public, **action_arguments)
+
+        is_declined = self.state.outcome == "ended" or self.state.agreed != self.state.openly
+        if is_declined and meeting.state != Meeting.State.OPEN:
+            meetings.cancel_meeting(reason="不公开调解", **action_arguments)
 
     def _cancel_outdated_notifications(self, text: str, *, everybody: bool) -> None:
         """Cancel pending consent requests that a party has answered, and promises of a session already held."""
-        rows = Notification.objects.filter(about=self.case.thread.number, text=text)
+        notifications = Notification.objects.filter(about=self.case.thread.number, text=text)
         if not everybody:
-            rows = rows.filter(person__in=self.case.parties.filter(order__in=self.state.agreed).values("person"))
+            notifications = notifications.filter(
+                person__in=self.case.parties.filter(order__in=self.state.agreed).values("person")
+            )
         if everybody or self.case.phase == "asking" or self.state.session_on:
-            delivery_records.expire_pending_notifications(rows, self.writer.now)
+            delivery_records.expire_pending_notifications(notifications, self.writer.now)
 
     def _notify_parties(self) -> None:
         with translation.override("zh-hans"):
@@ -140,7 +149,9 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         # While consent is being sought, only the parties who have not yet agreed are notified.
         parties = self.case.parties.exclude(order__in=self.state.agreed if self.case.phase == "asking" else ())
         recipients = [
-            audience.Recipient(direct_recipients.build_person_addressee(one.person)) for one in parties if one.person
+            audience.Recipient(direct_recipients.build_person_addressee(party.person))
+            for party in parties
+            if party.person
         ]
         audience.notify_recipients(recipients, about=self.case.thread.number, text=text, now=self.writer.now)
 
@@ -159,17 +170,17 @@ def _case_transaction(
         if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
             gate.require_permission(by, "work", held.case)
 
-    with action_transaction(lock_case, require_case_permission, by=by, now=now, key=key) as held:
-        yield held
+    with action_transaction(lock_case, require_case_permission, by=by, now=now, key=key) as locked:
+        yield locked
 
 
-def _notify_unregistered_parties_of_end(file: _CaseTransaction) -> None:
+def _notify_unregistered_parties_of_end(locked: _CaseTransaction) -> None:
     """Have a worker tell parties known only by name that a mediation ended, as the mediator's task is gone."""
-    if file.case.phase == "ended" and not file.is_replay:
+    if locked.case.phase == "ended" and not locked.is_replay:
         with translation.override("zh-hans"):
             text = PHASE_NOTIFICATIONS["ended"].format(other_ways=rules.OTHER_WAYS)
-        recipients = map(audience.Recipient, build_party_addressees(file.case.parties.filter(person=None)))
-        audience.notify_recipients(recipients, about=file.case.thread.number, text=text, now=file.writer.now)
+        recipients = map(audience.Recipient, build_party_addressees(locked.case.parties.filter(person=None)))
+        audience.notify_recipients(recipients, about=locked.case.thread.number, text=text, now=locked.writer.now)
 
 
 def open_mediation_case(
@@ -187,72 +198,76 @@ def open_mediation_case(
     """Register a dispute for mediation. `meeting` is an existing public meeting that awaits consent."""
     require_permission_at(by, WORKER_PERMISSION, place.path)
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return gate.get_visible_or_404(Case.objects.all(), by, "work", thread__number=earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return gate.get_visible_or_404(Case.objects.all(), by, "work", thread__number=earlier_number)
+
         thread = writer.open_thread(
             kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=to_local_date(now).year
         )
-        file = _CaseTransaction(
+        locked = _CaseTransaction(
             writer, rules.MediationState(), Case.objects.create(thread=thread, place=place, meeting=meeting)
         )
-        file.create_party(first)
-        file.create_party(second)
-        file.appoint_mediator(mediator)
-        file.record_note("mediation_opened", Note.Kind.DISPUTE, text)
+        locked.create_party(first)
+        locked.create_party(second)
+        locked.appoint_mediator(mediator)
+        locked.record_note("mediation_opened", Note.Kind.DISPUTE, text)
         idempotency.store_form_token_result(key, thread.number)
-    return file.case
+
+    return locked.case
 
 
 def record_party_consent(*, number: str, party: int, answer: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record a party's consent to the mediator, for a private or public session; a refusal ends the case."""
-    with _case_transaction(number, by=by, now=now, key=key, party=party) as file:
-        file.apply_entry("party_answered", {"party": party, "answer": answer})
-        _notify_unregistered_parties_of_end(file)
+    with _case_transaction(number, by=by, now=now, key=key, party=party) as locked:
+        locked.apply_entry("party_answered", {"party": party, "answer": answer})
+        _notify_unregistered_parties_of_end(locked)
 
 
 def add_mediation_party(*, number: str, who: Who, by: Viewer, now: datetime, key: str = "") -> None:
     """Add a party to a case; the new party must consent too, and any drafted agreement lapses."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        if not file.is_replay:
-            file.create_party(who)
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            locked.create_party(who)
             # Check the mediator again: the new party or that party's household may include the mediator.
-            file.appoint_mediator(file.case.mediator)
-            file.apply_entry("party_added", {})
+            locked.appoint_mediator(locked.case.mediator)
+            locked.apply_entry("party_added", {})
 
 
 def change_mediator(*, number: str, mediator: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Replace a case's mediator; every party must then consent again."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        before = file.case.mediator
-        file.appoint_mediator(mediator)
-        file.record_note("mediator_changed", Note.Kind.SESSION, f"调解员由{before}更换为{file.case.mediator}。")
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        old_mediator = locked.case.mediator
+        locked.appoint_mediator(mediator)
+        locked.record_note(
+            "mediator_changed", Note.Kind.SESSION, f"调解员由{old_mediator}更换为{locked.case.mediator}。"
+        )
 
 
 def open_public_mediation_meeting(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Open a public meeting for a case whose parties all consent; its title names nobody."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        case = file.case
-        require(file.state.public and case.phase in rules.UNSIGNED, _("须各方均同意公开，才能召开协调会。"))
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        case = locked.case
+        require(locked.state.public and case.phase in rules.UNSIGNED, _("须各方均同意公开，才能召开协调会。"))
         if case.meeting is None or case.meeting.state in (*queries.HELD_STATES, Meeting.State.CANCELLED):
             case.meeting = meetings.create_meeting(
                 title="协调会", place=case.place, procedure="mediation", by=by, now=now
             )
             case.save()
-            file.update_meeting()
+            locked.update_meeting()
 
 
 def record_mediation_session(*, number: str, on: date, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record the minutes of one mediation session."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.record_note("session_noted", Note.Kind.SESSION, text, on)
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.record_note("session_noted", Note.Kind.SESSION, text, on)
 
 
 def draft_mediation_agreement(
     *, number: str, text: str, perform_by: date, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record the first or next draft of a mediation agreement."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.record_note("agreement_drafted", Note.Kind.TERMS, text, perform_by=perform_by.isoformat())
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.record_note("agreement_drafted", Note.Kind.TERMS, text, perform_by=perform_by.isoformat())
 
 
 def record_agreement_signing(
@@ -268,8 +283,8 @@ def record_agreement_signing(
     key: str = "",
 ) -> None:
     """Record the signing of an agreement's draft, which requires every signature and the seal."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.apply_entry(
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.apply_entry(
             "agreement_signed",
             {"draft": draft, "parties": sorted(parties), "mediator": mediator, "stamped": stamped, "on": str(on)},
         )
@@ -277,26 +292,26 @@ def record_agreement_signing(
 
 def record_agreement_delivery(*, number: str, parties: Sequence[int], by: Viewer, now: datetime, key: str = "") -> None:
     """Record the parties who have received their copy of the agreement."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.apply_entry("copies_given", {"parties": sorted(parties)})
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.apply_entry("copies_given", {"parties": sorted(parties)})
 
 
 def record_court_application(
     *, number: str, parties: Sequence[int], on: date, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record that the parties asked a court to confirm the agreement."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.apply_entry("court_asked", {"parties": sorted(parties), "on": str(on)})
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.apply_entry("court_asked", {"parties": sorted(parties), "on": str(on)})
 
 
 def record_agreement_follow_up(*, number: str, kept: bool, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record whether the agreement was performed, and close the case."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.record_note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.record_note("agreement_followed", Note.Kind.OUTCOME, text, kept=kept)
 
 
 def end_mediation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """End a mediation without an agreement."""
-    with _case_transaction(number, by=by, now=now, key=key) as file:
-        file.record_note("mediation_ended", Note.Kind.OUTCOME, text)
-        _notify_unregistered_parties_of_end(file)
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        locked.record_note("mediation_ended", Note.Kind.OUTCOME, text)
+        _notify_unregistered_parties_of_end(locked)

@@ -13,13 +13,13 @@ from mulin.core.records.writing import load_thread_entries
 
 def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
     case = Case.objects.filter(thread=thread).first()
-    lines = load_thread_entries(thread)
-    state = rules.compute_mediation_state(lines)
-    texts = [one.payload["text"]["sealed"] for one in lines if "text" in one.payload]
+    entries = load_thread_entries(thread)
+    state = rules.compute_mediation_state(entries)
+    text_uuids = [entry.payload["text"]["sealed"] for entry in entries if "text" in entry.payload]
     if (
         case is None
         or (case.phase, case.due_on, case.parties.count()) != (state.phase, state.due_on, len(state.parties))
-        or [str(one) for one in case.notes.values_list("text__uuid", flat=True)] != texts
+        or [str(uuid) for uuid in case.notes.values_list("text__uuid", flat=True)] != text_uuids
     ):
         yield "调解卷宗和台账不一致"
 

@@ -23,4 +23,4 @@ ENTRY_TITLES = {
 
 
 def register_entry_text() -> None:
-    entry_text.register(["mediation"], lambda line: (str(ENTRY_TITLES[line.verb]), ""))
+    entry_text.register(["mediation"], lambda entry: (str(ENTRY_TITLES[entry.verb]), ""))

@@ -20,10 +20,10 @@ def _warn_parties_of_departure(work: DepartureContext) -> None:
     )
     for case in cases.select_related("meeting").distinct().order_by("pk"):
         assert case.meeting and case.meeting.starts_at  # noqa: S101, PT018 - by the filter
-        when = format_brief_time(case.meeting.starts_at)
+        meeting_time = format_brief_time(case.meeting.starts_at)
         work.notify_affected(
             [party.person for party in case.parties.select_related("person") if party.person],
-            f"社区与您约在{when}的会议可能无法举行，出发前请先致电社区确认。",
+            f"社区与您约在{meeting_time}的会议可能无法举行，出发前请先致电社区确认。",
             undone="此前“会议可能无法举行”的通知有误，请以会议通知为准。",
         )
 

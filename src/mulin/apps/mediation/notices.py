@@ -49,8 +49,8 @@ def _list_party_recipients(topics: audience.AgendaTopics) -> Iterator[audience.R
 
 def _filter_confidential_thread_numbers(numbers: Collection[str]) -> set[str]:
     cases = Case.objects.filter(thread__number__in=numbers)
-    sittings = Meeting.objects.filter(thread__number__in=numbers, procedure__startswith="mediation")
-    return {*cases.values_list("thread__number", flat=True), *sittings.values_list("thread__number", flat=True)}
+    meetings = Meeting.objects.filter(thread__number__in=numbers, procedure__startswith="mediation")
+    return {*cases.values_list("thread__number", flat=True), *meetings.values_list("thread__number", flat=True)}
 
 
 def register_notification_rules() -> None:

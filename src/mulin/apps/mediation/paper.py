@@ -17,13 +17,15 @@ from mulin.engines.typeset import Block, Column, Facts, Heading, Paragraph, Reco
 
 def _build_case_document(file: CaseFile, title: str, blocks: list[Block], day: date, standing: str = "") -> Record:
     case = file.case
-    who = Facts([*((_("当事人"), file.format_party_label(one)) for one in file.parties), (_("调解员"), case.mediator)])
+    participants = Facts(
+        [*((_("当事人"), file.format_party_label(party)) for party in file.parties), (_("调解员"), case.mediator)]
+    )
     return Record(
         community=case.place.title,
         title=title,
         number=case.thread.number,
         standing=standing,
-        blocks=[who, *blocks],
+        blocks=[participants, *blocks],
         phone=choose_duty_phone(case.place, find_subdistrict()),
         day=day,
         english=is_english_active(),
@@ -36,11 +38,13 @@ def _build_text_section(title: str, text: str) -> list[Block]:
 
 def build_consent_sheet(file: CaseFile, day: date) -> list[Record]:
     """Build the consent sheet, which states the parties' rights and has a row for each to tick and sign."""
-    answers = (Column(str(one), wide, "center") for one, wide in zip(rules.ANSWERS.values(), (18, 20, 23), strict=True))
-    columns = [Column(_("当事人"), 13), *answers, Column(_("签名"), 17)]
-    table = Table(columns, [[one.name, "", "", "", ""] for one in file.parties], row_mm=18)
-    words = [Paragraph(str(rules.PROVISIONS[0].text)), Paragraph(_("请在本人所在行勾选一项并签名。"))]
-    return [replace(_build_case_document(file, _("调解征询单"), [*words, table], day), size=14)]
+    answer_columns = (
+        Column(str(answer), width, "center") for answer, width in zip(rules.ANSWERS.values(), (18, 20, 23), strict=True)
+    )
+    columns = [Column(_("当事人"), 13), *answer_columns, Column(_("签名"), 17)]
+    table = Table(columns, [[party.name, "", "", "", ""] for party in file.parties], row_mm=18)
+    paragraphs = [Paragraph(str(rules.PROVISIONS[0].text)), Paragraph(_("请在本人所在行勾选一项并签名。"))]
+    return [replace(_build_case_document(file, _("调解征询单"), [*paragraphs, table], day), size=14)]
 
 
 def build_agreement_copies(file: CaseFile, day: date) -> list[Record]:
@@ -50,25 +54,32 @@ def build_agreement_copies(file: CaseFile, day: date) -> list[Record]:
         *_build_text_section(_("协议内容"), file.get_latest_note(Note.Kind.TERMS)),
         Facts([(_("履行期限"), str(file.state.perform_by))]),
         Paragraph(f"{rules.SIGNING} {rules.COURT}"),
-        Signing([*(one.name[:60] for one in file.parties), _("调解员"), _("调解委员会（印章）"), _("日期")]),
+        Signing([*(party.name[:60] for party in file.parties), _("调解员"), _("调解委员会（印章）"), _("日期")]),
     ]
-    holders = [*(one.name for one in file.parties), _("调解委员会")]
-    marks = [_("第 %(n)s 稿 · %(name)s 保存") % {"n": file.state.draft, "name": name[:60]} for name in holders]
-    return [_build_case_document(file, _("人民调解协议书"), blocks, day, mark) for mark in marks]
+
+    holders = [*(party.name for party in file.parties), _("调解委员会")]
+    copy_labels = [_("第 %(n)s 稿 · %(name)s 保存") % {"n": file.state.draft, "name": name[:60]} for name in holders]
+    return [_build_case_document(file, _("人民调解协议书"), blocks, day, copy_label) for copy_label in copy_labels]
 
 
 def build_termination_notices(file: CaseFile, day: date) -> list[Record]:
     """Build a notice for each party that mediation has ended, naming the remaining legal remedies."""
     blocks: list[Block] = [Paragraph(str(rules.OTHER_WAYS)), Signing([_("调解员"), _("日期")])]
-    return [_build_case_document(file, _("终止调解告知书"), blocks, day, one.name) for one in file.parties]
+    return [_build_case_document(file, _("终止调解告知书"), blocks, day, party.name) for party in file.parties]
 
 
 def build_complete_case_file(file: CaseFile, day: date) -> list[Record]:
     """Build the printed case file with every step and note, to be bound with the signed papers."""
     columns = [Column(_("日期"), 2), Column(_("办理经过"), 4), Column(_("当事人"), 3)]
-    blocks: list[Block] = [Table(columns, [[str(on), what, who] for on, what, who in file.history()])]
+    blocks: list[Block] = [
+        Table(
+            columns,
+            [[str(day_of_step), description, party_names] for day_of_step, description, party_names in file.history()],
+        )
+    ]
     for note in file.notes:
         blocks += _build_text_section(f"{note.get_kind_display()} {note.on}", note.text.text)
+
     return [
         _build_case_document(
             file, _("调解卷宗"), [*blocks, Signing([_("调解员"), _("日期")])], day, file.case.get_phase_display()
@@ -93,4 +104,4 @@ def list_printable_documents(file: CaseFile) -> dict[str, str]:
         ("ending", _("终止调解告知书"), phase == "ended"),
         ("file", _("调解卷宗"), file.working),
     )
-    return {name: title for name, title, ready in papers if ready}
+    return {name: title for name, title, is_printable in papers if is_printable}

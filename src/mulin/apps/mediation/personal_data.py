@@ -26,33 +26,37 @@ RETENTION_REASON = _("在办的调解和已签订的协议也是对方的凭据�
 def anonymize_parties(parties: QuerySet[Party], by: Viewer, now: datetime) -> int:
     """Remove these parties' identities and erase the notes of their cases."""
     notes = Note.objects.filter(case__in=parties.values("case")).select_related("case__thread", "text")
-    redact_sealed_texts([(one.case.thread, one.text) for one in notes], by=by, now=now)
+    redact_sealed_texts([(note.case.thread, note.text) for note in notes], by=by, now=now)
     return parties.update(person=None, name=ERASED_NAME)
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     notes = Note.objects.filter(case__parties__person=person, kind__in=[Note.Kind.DISPUTE, Note.Kind.TERMS])
-    for one in notes.select_related("case__thread", "text"):
-        stays = "" if one.case.phase == "ended" else str(RETENTION_REASON)
-        yield PersonalDataRow(one.on, one.get_kind_display(), one.text.text, one.case.thread.number, stays)
+    for note in notes.select_related("case__thread", "text"):
+        retention_reason = "" if note.case.phase == "ended" else str(RETENTION_REASON)
+        yield PersonalDataRow(
+            note.on, note.get_kind_display(), note.text.text, note.case.thread.number, retention_reason
+        )
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    hers = Party.objects.filter(person=person)
-    yield ErasureOutcome(hers.filter(case__phase="ended"))
-    yield ErasureOutcome(hers.exclude(case__phase="ended"), str(RETENTION_REASON))
+    own_parties = Party.objects.filter(person=person)
+    yield ErasureOutcome(own_parties.filter(case__phase="ended"))
+    yield ErasureOutcome(own_parties.exclude(case__phase="ended"), str(RETENTION_REASON))
 
 
 def _erase_party_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    hers = Party.objects.filter(person=person)
-    gone = anonymize_parties(hers.filter(case__phase="ended"), by, now)
-    stay = hers.update(person=None)
-    return ErasureResult(gone, ((stay, str(RETENTION_REASON)),) if stay else ())
+    own_parties = Party.objects.filter(person=person)
+    erased_count = anonymize_parties(own_parties.filter(case__phase="ended"), by, now)
+    kept_count = own_parties.update(person=None)
+    return ErasureResult(erased_count, ((kept_count, str(RETENTION_REASON)),) if kept_count else ())
 
 
 def _require_not_opposing_parties(work: merging.MergeContext) -> None:
-    opposed = Party.objects.filter(person=work.kept, case__parties__person=work.other).exclude(case__phase="ended")
-    require(not opposed.exists(), _("这两份档案是同一调解的双方当事人，不能合并。"))
+    opposing_parties = Party.objects.filter(person=work.kept, case__parties__person=work.other).exclude(
+        case__phase="ended"
+    )
+    require(not opposing_parties.exists(), _("这两份档案是同一调解的双方当事人，不能合并。"))
 
 
 def register_personal_data() -> None:

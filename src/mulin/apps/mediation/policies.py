@@ -18,11 +18,11 @@ def _list_cases_viewer_may_handle(viewer: Viewer) -> QuerySet[Case]:
 
     Staff logins are seldom linked to a resident, so a party's namesake is excluded too.
     """
-    own = Q(name=viewer.name)
+    is_conflicted = Q(name=viewer.name)
     if viewer.person:
-        own |= Q(person__uuid=viewer.person) | Q(person__household__people__uuid=viewer.person)
+        is_conflicted |= Q(person__uuid=viewer.person) | Q(person__household__people__uuid=viewer.person)
     return Case.objects.filter(viewer.build_scope_filter(WORKER_PERMISSION, "place__path")).exclude(
-        pk__in=Party.objects.filter(own).values("case")
+        pk__in=Party.objects.filter(is_conflicted).values("case")
     )
 
 
@@ -38,10 +38,12 @@ class CaseFilePolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the rows of cases the viewer works on and, unless the purpose is `work`, is a party to."""
-        seen = Q((self.lookup, _list_cases_viewer_may_handle(viewer)))
+        is_visible = Q((self.lookup, _list_cases_viewer_may_handle(viewer)))
         if viewer.person and purpose != "work":
-            seen |= Q((self.lookup, Party.objects.filter(person__uuid=viewer.person).values("case"))) & self.shared
-        return rows.filter(seen)
+            is_visible |= (
+                Q((self.lookup, Party.objects.filter(person__uuid=viewer.person).values("case"))) & self.shared
+            )
+        return rows.filter(is_visible)
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading to workers and parties, and anything else to workers only."""

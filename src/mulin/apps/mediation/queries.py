@@ -33,7 +33,7 @@ class CaseFile:
 
     def get_latest_note(self, kind: str) -> str:
         """Return the text of the case's newest note of a kind, or an empty string."""
-        return next((one.text.text for one in reversed(self.notes) if one.kind == kind), "")
+        return next((note.text.text for note in reversed(self.notes) if note.kind == kind), "")
 
     def format_party_label(self, party: Party) -> str:
         """Return a party's name, with the address only for workers."""
@@ -41,11 +41,14 @@ class CaseFile:
 
     def answers(self) -> Iterator[tuple[Party, str, str]]:
         """Yield each party with its label and latest answer on consent."""
-        refused = {one.payload["party"] for one in self.lines if one.payload.get("answer") == "no"}
-        groups = {"no": refused, "public": self.state.openly, "private": self.state.agreed}
+        refusing_parties = {entry.payload["party"] for entry in self.lines if entry.payload.get("answer") == "no"}
+        parties_by_answer = {"no": refusing_parties, "public": self.state.openly, "private": self.state.agreed}
         for party in self.parties:
-            said = next((rules.ANSWERS[code] for code, who in groups.items() if party.order in who), _("未答复"))
-            yield party, self.format_party_label(party), str(said)
+            answer = next(
+                (rules.ANSWERS[code] for code, orders in parties_by_answer.items() if party.order in orders),
+                _("未答复"),
+            )
+            yield party, self.format_party_label(party), str(answer)
 
     def history(self) -> Iterator[tuple[date, str, str]]:
         """Yield the date, description and parties of each step in the case."""
@@ -58,15 +61,17 @@ class CaseFile:
 
 def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
     """Load a mediation case for a viewer; a worker's access is logged for each party."""
-    rows = Case.objects.select_related("thread", "place", "meeting__thread")
-    worked = gate.filter_visible(rows, by, "work").filter(thread__number=number).first()
-    case = worked or gate.get_visible_or_404(rows, by, "read", thread__number=number)
+    cases = Case.objects.select_related("thread", "place", "meeting__thread")
+    worked_case = gate.filter_visible(cases, by, "work").filter(thread__number=number).first()
+    case = worked_case or gate.get_visible_or_404(cases, by, "read", thread__number=number)
     parties = list(case.parties.select_related("person__place"))
-    lines = load_thread_entries(case.thread)
-    subjects = [one.person.uuid for one in parties if one.person and worked]
+    entries = load_thread_entries(case.thread)
+
+    subjects = [party.person.uuid for party in parties if party.person and worked_case]
     with log_access(subjects=subjects, field="mediation", purpose=gettext_noop("办理调解"), by=by, now=now):
         notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))
-    return CaseFile(case, worked is not None, rules.compute_mediation_state(lines), parties, notes, lines)
+
+    return CaseFile(case, worked_case is not None, rules.compute_mediation_state(entries), parties, notes, entries)
 
 
 def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:
@@ -79,5 +84,5 @@ def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:
 
 def list_own_open_mediations(viewer: Viewer) -> QuerySet[Case]:
     """Return the open mediation cases in which the viewer is a party."""
-    rows = Case.objects.filter(parties__person__uuid=viewer.person, due_on__isnull=False)
-    return gate.filter_visible(rows.select_related("thread").order_by("pk"), viewer, "list")
+    cases = Case.objects.filter(parties__person__uuid=viewer.person, due_on__isnull=False)
+    return gate.filter_visible(cases.select_related("thread").order_by("pk"), viewer, "list")

@@ -17,14 +17,20 @@ from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
 
 def _list_expired_cases(now: datetime, days: int) -> QuerySet[Case]:
-    closed = Case.objects.filter(due_on=None, thread__changed_at__lt=retention.compute_retention_cutoff(now, days))
+    closed_cases = Case.objects.filter(
+        due_on=None, thread__changed_at__lt=retention.compute_retention_cutoff(now, days)
+    )
     # An empty mediator marks a case that has already been anonymised.
-    return closed.exclude(Q(mediator="") | build_village_filter("place__path")).select_related("thread").order_by("pk")
+    return (
+        closed_cases.exclude(Q(mediator="") | build_village_filter("place__path"))
+        .select_related("thread")
+        .order_by("pk")
+    )
 
 
 def _anonymize_cases(rows: Sequence[Case], now: datetime) -> int:
     anonymize_parties(Party.objects.filter(case__in=rows), SYSTEM, now)
-    return Case.objects.filter(pk__in=[row.pk for row in rows]).update(mediator="")
+    return Case.objects.filter(pk__in=[case.pk for case in rows]).update(mediator="")
 
 
 def register_retention() -> None:

@@ -70,15 +70,15 @@ class MediationState:
 
     parties: frozenset[int] = frozenset()
     agreed: frozenset[int] = frozenset()
-    openly: frozenset[int] = frozenset()
-    copies: frozenset[int] = frozenset()
+    openly: frozenset[int] = frozenset()  # the parties who also consent to a public meeting
+    copies: frozenset[int] = frozenset()  # the parties who have received their copy of the agreement
     session_on: date | None = None
     draft: int = 0
     perform_by: date | None = None
     signed_on: date | None = None
     court_on: date | None = None
     outcome: str = ""
-    moved_on: date = date.min
+    moved_on: date = date.min  # the day of the latest entry
 
     @property
     def phase(self) -> str:
@@ -111,18 +111,18 @@ class MediationState:
 
 def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
     day = date.fromisoformat(fact["on"])
-    first = earliest or today - timedelta(days=366)
-    require(first <= day <= today, _("日期须在 %(first)s 至今天之间。") % {"first": first})
+    first_day = earliest or today - timedelta(days=366)
+    require(first_day <= day <= today, _("日期须在 %(first)s 至今天之间。") % {"first": first_day})
     return day
 
 
 def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationState:
-    party = {fact["party"]}
-    require(party <= state.parties and fact["answer"] in ANSWERS, _("名单中没有此人。"))
+    this_party = {fact["party"]}
+    require(this_party <= state.parties and fact["answer"] in ANSWERS, _("名单中没有此人。"))
     if fact["answer"] == "no":
-        return replace(state, agreed=state.agreed - party, openly=state.openly - party, outcome="ended")
-    openly = state.openly | party if fact["answer"] == "public" else state.openly - party
-    return replace(state, agreed=state.agreed | party, openly=openly)
+        return replace(state, agreed=state.agreed - this_party, openly=state.openly - this_party, outcome="ended")
+    public_consents = state.openly | this_party if fact["answer"] == "public" else state.openly - this_party
+    return replace(state, agreed=state.agreed | this_party, openly=public_consents)
 
 
 def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
@@ -143,8 +143,8 @@ def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationStat
 
 def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState:
     require(fact["draft"] == state.draft, _("协议已修改。请刷新页面，打印最新版本后再签字。"))
-    whole = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
-    require(whole, _("各方签字、调解员签名和调解委员会印章齐全后，协议才能生效。"))
+    is_complete = set(fact["parties"]) == state.parties and fact["mediator"] and fact["stamped"]
+    require(is_complete, _("各方签字、调解员签名和调解委员会印章齐全后，协议才能生效。"))
     return replace(state, signed_on=_parse_event_date(fact, state.session_on, state.moved_on))
 
 
@@ -182,6 +182,7 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
         return state
     if line.verb == "mediation_opened" and not state.parties:
         return MediationState(parties=frozenset({1, 2}), moved_on=to_local_date(line.at))
+
     require(
         state.phase in ALLOWED_IN.get(line.verb, ()),
         _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},

@@ -26,11 +26,11 @@ DAYS = {
 
 
 def _on_case_date_corrected(case: Case, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    lines = writer.list_thread_entries(case.thread)
-    case.due_on = rules.compute_mediation_state(lines).due_on
+    entries = writer.list_thread_entries(case.thread)
+    case.due_on = rules.compute_mediation_state(entries).due_on
     case.save(update_fields=["due_on"])
-    for fact in (line.payload for line in lines if line.verb == "session_noted"):
-        case.notes.filter(text__uuid=fact["text"]["sealed"]).update(on=fact["on"])
+    for payload in (entry.payload for entry in entries if entry.verb == "session_noted"):
+        case.notes.filter(text__uuid=payload["text"]["sealed"]).update(on=payload["on"])
 
 
 register(

@@ -27,8 +27,8 @@ def list_mediation_cases(request: Request) -> HttpResponse:
     """Show the mediation rules to everybody, with the cases that the viewer may read."""
     if request.viewer.can_somewhere(WORKER_PERMISSION):
         return serve_staff_case_list(request)
-    shown = Paginator(queries.list_visible_cases(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
-    return render(request, "mediation/cases.html", {"page": shown, "provisions": rules.PROVISIONS})
+    page = Paginator(queries.list_visible_cases(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
+    return render(request, "mediation/cases.html", {"page": page, "provisions": rules.PROVISIONS})
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -41,11 +41,15 @@ def show_mediation_case(request: Request, number: str) -> HttpResponse:
         return serve_staff_case_page(request, file)
     if request.method == "POST" and request.POST.get("do") != "party_answered":
         raise Http404
-    hers = [(one.order, one.name) for one in file.parties if one.person and str(one.person.uuid) == by.person]
-    form = forms.PartyConsentForm(request.POST or None, parties=hers)
+
+    own_parties = [
+        (party.order, party.name) for party in file.parties if party.person and str(party.person.uuid) == by.person
+    ]
+    form = forms.PartyConsentForm(request.POST or None, parties=own_parties)
     if submit_form_action(form, lambda data: actions.record_party_consent(number=number, by=by, now=now, **data)):
         messages.success(request, _("已保存。"))
         return redirect("mediation:case", number)
+
     context = {
         "file": file,
         "form": form if form.is_bound or file.state.phase in rules.UNSIGNED else None,
@@ -62,10 +66,11 @@ def download_mediation_pdf(request: Request, number: str, name: str) -> HttpResp
     file = queries.load_case_file(number, request.viewer, now)
     if name not in paper.list_printable_documents(file):
         raise Http404
-    made = paper.PAPERS[name](file, to_local_date(now))
-    discloses = Disclosure(
-        [one.person.uuid for one in file.parties if one.person], "mediation", gettext_noop("打印调解文书")
+
+    documents = paper.PAPERS[name](file, to_local_date(now))
+    disclosure = Disclosure(
+        [party.person.uuid for party in file.parties if party.person], "mediation", gettext_noop("打印调解文书")
     )
     return render_pdf_response(
-        "record", made, file=f"{number}-{name}", place_path=file.case.place.path, discloses=discloses
+        "record", documents, file=f"{number}-{name}", place_path=file.case.place.path, discloses=disclosure
     )

@@ -21,38 +21,45 @@ FACILITY_EVENTS = ("place_opened", "place_changed", "place_closed")
 
 def _verify_facilities() -> Iterator[int | Finding]:
     """Compare each manually added or edited facility with the register; imports have no entry per row."""
-    told = {}
+    payloads_by_uuid = {}
     entries = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).order_by("seq")
-    for payload in entries.annotate(shown=SHOWN_PAYLOAD).values_list("shown", flat=True):
-        facts = json.loads(payload)
-        told[facts["place"]] = facts
+    for payload_json in entries.annotate(shown=SHOWN_PAYLOAD).values_list("shown", flat=True):
+        payload = json.loads(payload_json)
+        payloads_by_uuid[payload["place"]] = payload
         yield 1
-    found = {str(row.uuid): row for row in Facility.objects.filter(uuid__in=list(told))}
-    for name, facts in told.items():
-        if name not in found:
-            yield Finding(facts["name"], "台账中的设施在地图上缺失")
-        elif build_facility_payload(found[name]) != facts:
-            yield Finding(facts["name"], "设施信息与台账不一致")
+
+    facilities = {str(facility.uuid): facility for facility in Facility.objects.filter(uuid__in=list(payloads_by_uuid))}
+    for uuid, payload in payloads_by_uuid.items():
+        if uuid not in facilities:
+            yield Finding(payload["name"], "台账中的设施在地图上缺失")
+        elif build_facility_payload(facilities[uuid]) != payload:
+            yield Finding(payload["name"], "设施信息与台账不一致")
 
 
 def _verify_siting_studies() -> Iterator[int | Finding]:
     """Check that each siting study's stored proof matches the register's check code and still verifies."""
-    told = {}
+    payloads_by_number = {}
     for number, payload in Entry.objects.filter(verb__in=[f"{kind}_{FOUND}" for kind in (SITING, ROOMS)]).values_list(
         "thread__number", "payload"
     ):
-        told[number] = json.loads(payload)
+        payloads_by_number[number] = json.loads(payload)
+
     for study in Study.objects.exclude(code="").select_related("thread").iterator(chunk_size=20):
         yield 1
-        said = told.pop(study.thread.number, None)
-        if said is None or said["code"] != study.code or compute_proof_check_code(bytes(study.proof)) != study.code:
+        payload_of_study = payloads_by_number.pop(study.thread.number, None)
+        if (
+            payload_of_study is None
+            or payload_of_study["code"] != study.code
+            or compute_proof_check_code(bytes(study.proof)) != study.code
+        ):
             yield Finding(study.thread.number, "选址证明与台账中的校验码不一致")
-        elif said["proven"] and not is_stored_siting_study_verified(study):
+        elif payload_of_study["proven"] and not is_stored_siting_study_verified(study):
             yield Finding(study.thread.number, "选址证明未通过重新验证")
-    yield from (Finding(number, "台账中已完成的选址测算缺失") for number in told)
+
+    yield from (Finding(number, "台账中已完成的选址测算缺失") for number in payloads_by_number)
 
 
 def register_checks() -> None:
-    size = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).count
-    checks.register(checks.Check("生活圈", size, _verify_facilities))
+    count_entries = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).count
+    checks.register(checks.Check("生活圈", count_entries, _verify_facilities))
     checks.register(checks.Check("选址", Study.objects.exclude(code="").count, _verify_siting_studies))

@@ -72,9 +72,9 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
 
 def describe_map_or_facility_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about the map, a facility or a study."""
-    fact = line.payload
+    payload = line.payload
     return ENTRY_TEXTS[line.verb](
-        {**fact, "name": FACILITY_NAMES.translate_name(fact["name"])} if "name" in fact else fact
+        {**payload, "name": FACILITY_NAMES.translate_name(payload["name"])} if "name" in payload else payload
     )
 
 

@@ -42,15 +42,20 @@ class OptionBallotSummary:
     def result(self) -> BudgetResult:
         """Describe which spending options are funded, with a note on the number of ballots counted."""
         state = self.state
-        found = priorities.build_budget_result(self.title, [name for name, _cost in state.options], self.outcome)
-        facts = {
+        budget_result = priorities.build_budget_result(
+            self.title, [name for name, _cost in state.options], self.outcome
+        )
+
+        counts = {
             "voters": state.voters,
             "n": state.returned,
             "void": state.slips.count(VOID),
             "blank": state.slips.count(()),
         }
-        counted = _("有表决权的 %(voters)s 人，收回勾选票 %(n)s 张，其中空白 %(blank)s 张、作废 %(void)s 张。") % facts
-        return replace(found, notes=[counted, *found.notes])
+        count_note = (
+            _("有表决权的 %(voters)s 人，收回勾选票 %(n)s 张，其中空白 %(blank)s 张、作废 %(void)s 张。") % counts
+        )
+        return replace(budget_result, notes=[count_note, *budget_result.notes])
 
     @property
     def money(self) -> str:
@@ -94,6 +99,7 @@ def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[Budget
     meeting = gate.filter_visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
     if meeting is None:
         return []
+
     held, said = room.compute_meeting_and_room_states(load_thread_entries(meeting.thread))
     return [
         OptionBallotSummary(item.title, one).result

@@ -50,7 +50,7 @@ class MeetingFollowUp:
     @property
     def unanswered(self) -> int:
         """Return the number of opinions not yet answered."""
-        return sum(not one.answer for one in self.record.room_state.opinions.values())
+        return sum(not opinion.answer for opinion in self.record.room_state.opinions.values())
 
     @property
     def over(self) -> bool:
@@ -86,7 +86,7 @@ class MeetingFollowUp:
     @property
     def open_motions(self) -> list[Motion]:
         """Return the passed motions that have no resolution yet."""
-        return [row for row in self.passed if not hasattr(row, "resolution")]
+        return [motion for motion in self.passed if not hasattr(motion, "resolution")]
 
     def text(self) -> str:
         """Return the text of the posted minutes, or else a draft composed from the meeting's record."""

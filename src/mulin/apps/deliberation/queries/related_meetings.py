@@ -23,8 +23,10 @@ def build_matter_origin_meetings_filter(numbers: Collection[str]) -> Q:
 
 def build_posting_period_end_subquery(numbers: Collection[str]) -> Subquery:
     """Return a subquery for the earliest day on which a meeting's resolutions on these matters end posting."""
-    rows = Resolution.objects.filter(meeting=OuterRef("pk"), state=Resolution.State.POSTED, matters__number__in=numbers)
-    return Subquery(rows.order_by("posted_until").values("posted_until")[:1])
+    resolutions = Resolution.objects.filter(
+        meeting=OuterRef("pk"), state=Resolution.State.POSTED, matters__number__in=numbers
+    )
+    return Subquery(resolutions.order_by("posted_until").values("posted_until")[:1])
 
 
 def list_linked_meetings(meeting: Meeting, numbers: Collection[str], viewer: Viewer) -> list[Meeting]:

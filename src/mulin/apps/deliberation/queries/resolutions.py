@@ -56,28 +56,31 @@ class ResolutionPage:
     matters: list[Thread]
     story: list[ResolutionHistoryRow]
     photos: list[Attachment]
-    objections: list[tuple[int, rules.Objection, str]]  # as everybody reads them, each with the name of its answer
-    objectors: QuerySet[ResolutionObjection]  # with words and names, read only where they are shown
+    objections: list[tuple[int, rules.Objection, str]]  # public: order, objection and the label of its answer
+    objectors: QuerySet[ResolutionObjection]  # with texts and names; queried only where they are shown
 
     @property
     def budget(self) -> int:
         """Return the total budget of the resolution's duties, in fen."""
-        return sum(one.duty.budget for one in self.duties)
+        return sum(progress.duty.budget for progress in self.duties)
 
 
 def list_visible_resolutions(
     viewer: Viewer, *, now: datetime, state: str = "", within: str = ""
 ) -> QuerySet[Resolution]:
     """Return visible resolutions, latest first; the state `late` selects those in force with an overdue duty."""
-    rows = gate.filter_visible(Resolution.objects.filter(place_path__startswith=within), viewer, "list")
+    resolutions = gate.filter_visible(Resolution.objects.filter(place_path__startswith=within), viewer, "list")
     if state == LATE:
-        explained = ResolvedMatter.objects.filter(state="explained").values("number")
-        left = Q(duties__in=Duty.objects.filter(done_at=None).exclude(number__in=explained))
-        left |= Q(matters__state="reopened")
-        rows = rows.filter(left, duties__due_on__lt=to_local_date(now), state=State.IN_FORCE).distinct()
+        explained_numbers = ResolvedMatter.objects.filter(state="explained").values("number")
+        is_unfinished = Q(duties__in=Duty.objects.filter(done_at=None).exclude(number__in=explained_numbers))
+        is_unfinished |= Q(matters__state="reopened")
+        resolutions = resolutions.filter(
+            is_unfinished, duties__due_on__lt=to_local_date(now), state=State.IN_FORCE
+        ).distinct()
     elif state:
-        rows = rows.filter(state=state)
-    return rows.select_related("thread", "meeting__place").order_by("-passed_at", "-pk")
+        resolutions = resolutions.filter(state=state)
+
+    return resolutions.select_related("thread", "meeting__place").order_by("-passed_at", "-pk")
 
 
 def _format_optional_day(at: datetime | None) -> str:
@@ -86,23 +89,28 @@ def _format_optional_day(at: datetime | None) -> str:
 
 def list_resolution_steps(row: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
     """Return a resolution's stages, marking the current one; `undone` is set if a duty proved unfeasible."""
-    until = format_short_date(row.posted_until) if row.posted_until else ""
-    order = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
-    ended = _("均有结果，部分无法办理") if undone else _("全部办结")
-    names_ = [_("通过"), _("张贴公示"), _("生效办理"), ended, _("居民评议")]
+    last_posting_day = format_short_date(row.posted_until) if row.posted_until else ""
+    stages = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
+    delivery_label = _("均有结果，部分无法办理") if undone else _("全部办结")
+    labels = [_("通过"), _("张贴公示"), _("生效办理"), delivery_label, _("居民评议")]
+
     notes = [
         _format_optional_day(row.passed_at),
-        _("公示至 %(day)s") % {"day": until} if row.state == State.POSTED else _format_optional_day(row.posted_at),
+        _("公示至 %(day)s") % {"day": last_posting_day}
+        if row.state == State.POSTED
+        else _format_optional_day(row.posted_at),
         _format_optional_day(row.in_force_at),
         "",
         "",
     ]
+
     if row.state == State.REVOKED:
-        return [ResolutionStep(names_[0], notes[0], "done"), ResolutionStep(_("已撤销"), "", "now")]
-    reached = order.index(State(row.state)) - (row.state in {State.POSTED, State.IN_FORCE})  # these two take time
+        return [ResolutionStep(labels[0], notes[0], "done"), ResolutionStep(_("已撤销"), "", "now")]
+
+    reached = stages.index(State(row.state)) - (row.state in {State.POSTED, State.IN_FORCE})  # these two take time
     return [
         ResolutionStep(name, note, "done" if n <= reached else "now" if n == reached + 1 else "todo")
-        for n, (name, note) in enumerate(zip(names_, notes, strict=True))
+        for n, (name, note) in enumerate(zip(labels, notes, strict=True))
     ]
 
 
@@ -111,38 +119,42 @@ def describe_resolution_vote(row: Resolution) -> str:
     motion = row.motion
     if motion.counted_at is None:
         return motion.get_state_display()
-    sums = motion.counts.aggregate(yes=Sum("yes"), no=Sum("no"), abstain=Sum("abstain"))
+
+    totals = motion.counts.aggregate(yes=Sum("yes"), no=Sum("no"), abstain=Sum("abstain"))
     return _(
         "应到 %(entitled)s 人，在场有表决权 %(present)s 人；赞成 %(yes)s 票，反对 %(no)s 票，"
         "弃权 %(abstain)s 票；通过需 %(needed)s 票赞成"
-    ) % {"entitled": motion.entitled, "present": motion.counted, "needed": motion.needed, **sums}
+    ) % {"entitled": motion.entitled, "present": motion.counted, "needed": motion.needed, **totals}
 
 
 def build_resolution_page(row: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
     """Build the contents of a resolution's page for a viewer."""
-    lines = load_thread_entries(row.thread)
-    state = rules.compute_resolution_state(lines)
-    answers = dict(ResolutionObjection.Answer.choices)
-    known = get_public_actor_names({line.actor for line in lines})
+    entries = load_thread_entries(row.thread)
+    state = rules.compute_resolution_state(entries)
+    answer_labels = dict(ResolutionObjection.Answer.choices)
+    actor_names = get_public_actor_names({entry.actor for entry in entries})
     # Objections have their own section on the page, so they are left out of the history.
-    story = [
-        ResolutionHistoryRow(line.at, known.get(line.actor, ""), *describe_deliberation_entry(line))
-        for line in lines
-        if "objection" not in line.verb
+    history = [
+        ResolutionHistoryRow(entry.at, actor_names.get(entry.actor, ""), *describe_deliberation_entry(entry))
+        for entry in entries
+        if "objection" not in entry.verb
     ]
-    files = gate.filter_visible(Attachment.objects.filter(thread=row.thread), viewer, "read").order_by("pk")
+
+    attachments = gate.filter_visible(Attachment.objects.filter(thread=row.thread), viewer, "read").order_by("pk")
     matters = get_visible_threads_by_number(state.matters if state else (), viewer)
-    raised = state.objections if state else {}
-    objectors = gate.filter_visible(row.objections.all() if raised else row.objections.none(), viewer, "read")
+    objections = state.objections if state else {}
+    objectors = gate.filter_visible(row.objections.all() if objections else row.objections.none(), viewer, "read")
     duties = list_duty_progress(list_duties_with_appraisals(Q(resolution=row)), to_local_date(now))
     return ResolutionPage(
         resolution=row,
-        steps=list_resolution_steps(row, undone=any(one.standing == "closed" for one in duties)),
+        steps=list_resolution_steps(row, undone=any(progress.standing == "closed" for progress in duties)),
         votes=describe_resolution_vote(row),
         duties=duties,
         matters=list(matters.values()),
-        story=story,
-        objections=[(order, one, str(answers.get(one.answer, ""))) for order, one in raised.items()],
+        story=history,
+        objections=[
+            (order, objection, str(answer_labels.get(objection.answer, ""))) for order, objection in objections.items()
+        ],
         objectors=objectors.select_related("text", "person__place").order_by("order"),
-        photos=list(files) if row.posted_at else [],
+        photos=list(attachments) if row.posted_at else [],
     )

@@ -27,7 +27,7 @@ from mulin.core.meetings.rules import Headcount, MeetingPhase
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import load_thread_entries
 
-MAX_NOTES_SHOWN = 20  # notes of an item; all of them stand in the minutes
+MAX_NOTES_SHOWN = 20  # per agenda item; the minutes contain all of them
 SIDES = dict(Side.choices)
 STATES = dict(Motion.State.choices)
 ANSWERS = dict(Opinion.Answer.choices)
@@ -161,8 +161,8 @@ def compute_meeting_room_phase(state: meeting_rules.MeetingState, now: datetime)
     if state.phase is MeetingPhase.OPEN:
         return "open"
     if state.phase is MeetingPhase.NOTICED:
-        begun = state.procedure is None and state.starts_at is not None and state.starts_at <= now
-        return "open" if begun else "before"
+        has_begun = state.procedure is None and state.starts_at is not None and state.starts_at <= now
+        return "open" if has_begun else "before"
     return "wanted" if state.phase is MeetingPhase.WANTED else "over"
 
 
@@ -179,6 +179,7 @@ def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, 
     duties = _list_duties_to_appraise(state)
     items = [builder.build_item(order, duties) for order in state.items]
     unsettled = [each for each in items if not each.item.disposition]
+
     return RoomPage(
         meeting=meeting,
         state=state,
@@ -199,9 +200,10 @@ def _list_absent_members(
     meeting: Meeting, state: meeting_rules.MeetingState, viewer: Viewer
 ) -> list[tuple[UUID, str, str]]:
     """Return the people on the meeting's list who have not signed in, with a note where a name is ambiguous."""
-    signed_in = {seat.listed for seat in state.sitting_seats.values()}
-    if set(state.roll) <= signed_in:
+    signed_in_uuids = {seat.listed for seat in state.sitting_seats.values()}
+    if set(state.roll) <= signed_in_uuids:
         return []
+
     rows = list(meetings.list_visible_meeting_roll(meeting, viewer))
     names = Counter(row.name for row in rows)
     return [
@@ -211,7 +213,7 @@ def _list_absent_members(
             describe_listed_person_address(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "",
         )
         for row in rows
-        if str(row.uuid) not in signed_in
+        if str(row.uuid) not in signed_in_uuids
     ]
 
 
@@ -241,11 +243,12 @@ def _list_duties_to_appraise(state: meeting_rules.MeetingState) -> list[Duty]:
     numbers = [item.about for item in state.items.values() if item.about and item.purpose == "evaluate"]
     if not numbers:
         return []
-    reopened = ResolvedMatter.objects.filter(
+
+    reopened_matters = ResolvedMatter.objects.filter(
         resolution=OuterRef("resolution"), number=OuterRef("number"), state="reopened"
     )
-    rows = Duty.objects.filter(~Exists(reopened), number__in=numbers, done_at__isnull=False)
-    return list(rows.select_related("owner").order_by("pk"))
+    duties = Duty.objects.filter(~Exists(reopened_matters), number__in=numbers, done_at__isnull=False)
+    return list(duties.select_related("owner").order_by("pk"))
 
 
 class _RoomItemBuilder:
@@ -274,6 +277,7 @@ class _RoomItemBuilder:
         item = self.state.items[order]
         pending_id = self.room.find_pending_motion(order)
         amendment_ids = self.room.list_pending_amendments(pending_id) if pending_id else []
+
         notes = sorted(
             [*self.list_contribution_notes(order), *self.list_appraisal_notes(order, duties)],
             key=lambda note: note.at,
@@ -343,12 +347,14 @@ class _RoomItemBuilder:
                 yield ContributionRow(
                     speech.spoke_at, self.format_attendee(speech.seat), words, side, seconds=speech.seconds
                 )
+
         for opinion in self.room.opinions.values():
             if opinion.item == order:
                 words = self.words.get(opinion.text, "")
                 side = str(SIDES[opinion.side])
                 answer = str(ANSWERS.get(opinion.answer, ""))
                 yield ContributionRow(opinion.at, self.format_attendee(opinion.seat), words, side, answer=answer)
+
         for remark in self.room.remarks.values():
             if remark.item == order:
                 yield ContributionRow(

@@ -47,31 +47,39 @@ def find_people_to_sign_in(
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
     card = find_scanned_or_typed_card(typed)
     if card is not None:
-        line = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=card.person).first()
-        name, listed = (line.name, line.uuid) if line else (card.person.name, None)
+        roll_entry = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=card.person).first()
+        name, listed = (roll_entry.name, roll_entry.uuid) if roll_entry else (card.person.name, None)
         return [SignInMatch(name, "", card.person, listed=listed)]
+
     person = (
         find_resident_by_typed_name(f"{typed} {door}", meeting, viewer) if door else None
     )  # refuses a door where the named person does not live
     people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
-    holders = _find_office_holders(typed, meeting, to_local_date(now))
-    on_list = _find_matches_on_meeting_list(typed, meeting, viewer, people, holders)
+    office_holders = _find_office_holders(typed, meeting, to_local_date(now))
+    roll_matches = _find_matches_on_meeting_list(typed, meeting, viewer, people, office_holders)
+
     # A branch's secretary who is on the meeting's list attends as its member, and counts towards its quorum.
-    listed_people = {match.person for match in on_list if match.person}
-    matches = [*on_list, *(holder for holder in holders if holder.person not in listed_people)]
-    known = {comer.person.pk for comer in matches if comer.person}
-    matches += [SignInMatch(one.name, one.place.title, one) for one in people if one.pk not in known]
+    listed_people = {match.person for match in roll_matches if match.person}
+    matches = [*roll_matches, *(holder for holder in office_holders if holder.person not in listed_people)]
+    matched_person_ids = {match.person.pk for match in matches if match.person}
+    matches += [
+        SignInMatch(resident.name, resident.place.title, resident)
+        for resident in people
+        if resident.pk not in matched_person_ids
+    ]
     if person:
-        return [one for one in matches if one.person == person][:1]
+        return [match for match in matches if match.person == person][:1]
+
     if door:
-        at_home = {one.pk for one in meetings.search_possible_attendees(door, meeting, viewer)}
-        matches = [one for one in matches if one.person and one.person.pk in at_home] or [
+        ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
+        matches = [one for one in matches if one.person and one.person.pk in ids_at_door] or [
             one for one in matches if not one.person
         ]
-    key = build_name_key(typed)
-    exact = [one for one in matches if build_name_key(one.name) == key]
+
+    name_key = build_name_key(typed)
+    exact_matches = [match for match in matches if build_name_key(match.name) == name_key]
     # One more than the limit, so that the caller can tell when there are too many to offer.
-    return (exact or matches)[: MOST + 1]
+    return (exact_matches or matches)[: MOST + 1]
 
 
 def describe_listed_person_address(line: Listed) -> str:
@@ -82,27 +90,30 @@ def describe_listed_person_address(line: Listed) -> str:
 
 
 def _find_matches_on_meeting_list(
-    typed: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
+    query: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
 ) -> list[SignInMatch]:
     """Return matches from the meeting's list, leaving out people who are already offered as office holders."""
-    by_office = {"capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR), "name__in": [one.name for one in holders]}
-    rows: list[Listed] = list(meetings.list_visible_meeting_roll(meeting, viewer).exclude(**by_office))
+    office_holder_lookups = {
+        "capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR),
+        "name__in": [holder.name for holder in holders],
+    }
+    roll: list[Listed] = list(meetings.list_visible_meeting_roll(meeting, viewer).exclude(**office_holder_lookups))
     return [
         SignInMatch(
-            row.name,
-            f"{row.get_capacity_display()} {describe_listed_person_address(row)}".strip(),
-            row.person,
-            listed=row.uuid,
+            roll_entry.name,
+            f"{roll_entry.get_capacity_display()} {describe_listed_person_address(roll_entry)}".strip(),
+            roll_entry.person,
+            listed=roll_entry.uuid,
         )
-        for row in rows
-        if name_matches_typed_text(row.name, typed) or row.person in people
+        for roll_entry in roll
+        if name_matches_typed_text(roll_entry.name, query) or roll_entry.person in people
     ]
 
 
-def _find_office_holders(typed: str, meeting: Meeting, day: date) -> list[SignInMatch]:
-    rows = list_local_offices(meeting.place_path, day).select_related("group", "person")
+def _find_office_holders(query: str, meeting: Meeting, day: date) -> list[SignInMatch]:
+    offices = list_local_offices(meeting.place_path, day).select_related("group", "person")
     return [
-        SignInMatch(row.holder_name, f"{row.group.title} {_(row.title)}", row.person, office=row)
-        for row in rows
-        if name_matches_typed_text(row.holder_name, typed)
+        SignInMatch(office.holder_name, f"{office.group.title} {_(office.title)}", office.person, office=office)
+        for office in offices
+        if name_matches_typed_text(office.holder_name, query)
     ]

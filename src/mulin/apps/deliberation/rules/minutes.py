@@ -47,16 +47,18 @@ def parse_minutes(written: str) -> ParsedMinutes:
     """
     lines = [line.strip() for line in written.splitlines() if line.strip()]
     title = lines.pop(0) if lines and not FACT.fullmatch(lines[0]) else ""
+
     facts: list[tuple[str, str]] = []
     while lines and not _is_section_heading(lines[0], facts):
-        found = FACT.fullmatch(lines[0])
-        if found:
-            facts.append((found[1], found[2]))
+        match = FACT.fullmatch(lines[0])
+        if match:
+            facts.append((match[1], match[2]))
         elif facts:
             facts[-1] = (facts[-1][0], f"{facts[-1][1]}\n{lines[0]}".strip())
         else:
             break
         lines.pop(0)
+
     return ParsedMinutes(title, tuple(facts), tuple(_split_into_sections(lines)))
 
 
@@ -66,12 +68,13 @@ def _is_section_heading(line: str, facts: Sequence[tuple[str, str]]) -> bool:
 
 
 def _split_into_sections(lines: Iterable[str]) -> list[MinutesSection]:
-    found: list[tuple[str, list[str]]] = []
+    sections: list[tuple[str, list[str]]] = []
     for line in lines:
         if HEADING.fullmatch(line) and not line[0].isdigit():
-            found.append((line, []))
+            sections.append((line, []))
         else:
-            if not found:
-                found.append(("", []))
-            found[-1][1].append(line)
-    return [MinutesSection(heading, tuple(paragraphs)) for heading, paragraphs in found]
+            if not sections:
+                sections.append(("", []))
+            sections[-1][1].append(line)
+
+    return [MinutesSection(heading, tuple(paragraphs)) for heading, paragraphs in sections]

@@ -50,18 +50,21 @@ def apply_motion_moved(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     require(payload["text"], _("请填写动议原文，用一句话写明可执行、可表决的内容。"))
     require(payload["mover"], _("请选择动议人。"))
     _require_voting_attendee(meeting, payload["mover"], entry, payload["item"])
+
     pending_id = room.find_pending_motion(payload["item"])
     if payload["amends"]:
-        main = _get_motion(room, payload["amends"])
-        require(payload["amends"] == pending_id and main.state == "moved", _("只能修正正在审议的动议。"))
+        main_motion = _get_motion(room, payload["amends"])
+        require(payload["amends"] == pending_id and main_motion.state == "moved", _("只能修正正在审议的动议。"))
         require(not room.list_pending_amendments(payload["amends"]), _("一次只能审议一个修正案，请先表决前一个。"))
     else:
         require(not pending_id, _("一次只能审议一个动议，请先表决或撤回前一个。"))
+
     motion = Motion(
         payload["item"], payload["text"], payload["mover"], get_meeting_action_time(entry), amends=payload["amends"]
     )
     if motion.amends:
         motion = replace(motion, replaces=room.motions[motion.amends].text)
+
     return _replace_motion(room, payload["act"], motion)
 
 
@@ -107,6 +110,7 @@ def apply_debate_closed(room: Room, meeting: MeetingState, entry: MeetingEntry) 
     require(motion.state == "moved", _("该动议不在审议中。"))
     require(motion.seconder, _("该动议尚无人附议，不能表决。"))
     require(not room.list_pending_amendments(motion_id), _("还有修正案未表决，请先表决。"))
+
     queue_length = len(room.list_floor_requests(motion.item))
     require(not queue_length, _("还有 %(n)s 人等待发言，发言结束后才能表决。") % {"n": queue_length})
     require_agenda_item(meeting, motion.item)
@@ -138,6 +142,7 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     )
     if vote.passed and motion.amends:
         after = _replace_motion(after, motion.amends, replace(_get_motion(after, motion.amends), text=motion.text))
+
     return after
 
 
@@ -151,6 +156,7 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
     motion = _get_motion(room, payload["motion"])
     if motion.vote is None:
         raise Refusal(_("该动议尚未登记票数。"))
+
     require(meeting.confirmed_at is None, _("纪要已确认，不能修改，可以补充说明。"))
     require(payload["reason"], _("请填写更正原因，例如：已按计票单核对。"))
     vote = vote_counts.compute_motion_vote_result(
@@ -162,22 +168,24 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
         == {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS},
         _("登记的票数与计算结果不一致。"),
     )
+
     # Reversing an amendment's verdict changes the main motion's text, which is possible only while that is
     # untouched.
     if motion.amends and vote.passed != motion.vote.passed:
-        main = _get_motion(room, motion.amends)
+        main_motion = _get_motion(room, motion.amends)
         expected_text, new_text = (motion.replaces, motion.text) if vote.passed else (motion.text, motion.replaces)
         require(
-            main.state in OPEN and main.text == expected_text,
+            main_motion.state in OPEN and main_motion.text == expected_text,
             _("原动议此后已修改或表决，该修正案的结果不能变更。请另行提出动议。"),
         )
-        room = _replace_motion(room, motion.amends, replace(main, text=new_text))
-    after = replace(
+        room = _replace_motion(room, motion.amends, replace(main_motion, text=new_text))
+
+    corrected_motion = replace(
         _archive_superseded_motion_vote(motion, payload["reason"]),
         state="passed" if vote.passed else "failed",
         vote=vote,
     )
-    return _replace_motion(room, payload["motion"], after)
+    return _replace_motion(room, payload["motion"], corrected_motion)
 
 
 def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -188,11 +196,13 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry
         motion.state == "closed" or vote_counts.find_reason_vote_is_invalid(meeting, motion),
         _("本次表决有效，无需重新审议。"),
     )
-    state = "void" if meeting.items[motion.item].disposition else "moved"
+
+    new_state = "void" if meeting.items[motion.item].disposition else "moved"
     if motion.amends:
-        main = _get_motion(room, motion.amends)
-        if main.state not in OPEN:
-            state = "void"
-        elif motion.state == "passed" and main.text == motion.text:
-            room = _replace_motion(room, motion.amends, replace(main, text=motion.replaces, state="moved"))
-    return _replace_motion(room, motion_id, replace(_archive_superseded_motion_vote(motion), state=state))
+        main_motion = _get_motion(room, motion.amends)
+        if main_motion.state not in OPEN:
+            new_state = "void"
+        elif motion.state == "passed" and main_motion.text == motion.text:
+            room = _replace_motion(room, motion.amends, replace(main_motion, text=motion.replaces, state="moved"))
+
+    return _replace_motion(room, motion_id, replace(_archive_superseded_motion_vote(motion), state=new_state))

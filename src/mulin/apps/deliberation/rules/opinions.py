@@ -43,10 +43,11 @@ def apply_opinion_answered(room: Room, _meeting: MeetingState, entry: MeetingEnt
     require(not opinion.answer, _("该意见已答复。"))
     require(payload["answer"] in ANSWERS, _("请选择处理结果。"))
     require(payload["reason"], _("请填写理由：采纳的内容和落实方式，或未采纳的原因。"))
-    after = replace(
+
+    answered_opinion = replace(
         opinion, answer=payload["answer"], reason=payload["reason"], answered_at=get_meeting_action_time(entry)
     )
-    return replace(room, opinions={**room.opinions, payload["opinion"]: after})
+    return replace(room, opinions={**room.opinions, payload["opinion"]: answered_opinion})
 
 
 def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -61,10 +62,14 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
     )
     require(1 <= payload["satisfied"] <= 5, _("满意度请选择 1 至 5。"))
     require(
-        all((one.duty, one.seat) != (payload["duty"], payload["seat"]) for one in room.appraisals.values()),
+        all(
+            (appraisal.duty, appraisal.seat) != (payload["duty"], payload["seat"])
+            for appraisal in room.appraisals.values()
+        ),
         _("此人已评议过该项承诺。"),
     )
-    one = Appraisal(
+
+    appraisal = Appraisal(
         payload["item"],
         payload["seat"],
         payload["duty"],
@@ -74,4 +79,4 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
         payload["satisfied"],
         at,
     )
-    return replace(room, appraisals={**room.appraisals, payload["act"]: one})
+    return replace(room, appraisals={**room.appraisals, payload["act"]: appraisal})

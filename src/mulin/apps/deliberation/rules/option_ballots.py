@@ -30,27 +30,30 @@ SPECIAL_BALLOT_WORDS: dict[str, OptionBallot] = {
 
 def parse_option_ballot(line: str, top: int) -> OptionBallot:
     """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
-    spaced = re.sub("[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]", r" \g<0> ", line)
-    text = parsing.normalize_input(spaced).lower()
+    spaced_line = re.sub("[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]", r" \g<0> ", line)
+    text = parsing.normalize_input(spaced_line).lower()
     if text in SPECIAL_BALLOT_WORDS:
         return SPECIAL_BALLOT_WORDS[text]
+
     pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
     if top < 10:
         pieces = [one for piece in pieces for one in (piece if piece.isdecimal() else [piece])]
+
     numbers = [parsing.convert_chinese_numerals(piece) for piece in pieces]
     for piece in numbers or [text]:
         if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= top:
-            why = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
-            raise Refusal(why % {"typed": line.strip()[:30], "top": top})
+            message = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
+            raise Refusal(message % {"typed": line.strip()[:30], "top": top})
+
     return tuple(sorted(map(int, numbers)))
 
 
 def get_spending_option_poll(room: Room, item: int) -> OptionPoll:
     """Return an agenda item's poll on spending options, refusing if it has none."""
-    found = room.tickings.get(item)
-    if found is None:
+    poll = room.tickings.get(item)
+    if poll is None:
         raise Refusal(_("该议题暂无选项，请先设置选项。"))
-    return found
+    return poll
 
 
 def _require_open_agenda_item(meeting: MeetingState, entry: MeetingEntry) -> int:
@@ -61,33 +64,35 @@ def _require_open_agenda_item(meeting: MeetingState, entry: MeetingEntry) -> int
     return item
 
 
-def _clean_option_ballot(ticking: OptionPoll, plain: Any) -> OptionBallot:
-    if plain in (VOID, STRUCK):
-        return str(plain)
-    facts = {"typed": " ".join(map(str, plain)), "most": ticking.most}
-    require(set(plain) <= set(range(1, len(ticking.options) + 1)), _("“%(typed)s”包含不存在的选项序号。") % facts)
-    require(len(set(plain)) == len(plain), _("“%(typed)s”中有重复的序号。") % facts)
+def _clean_option_ballot(poll: OptionPoll, ticks: Any) -> OptionBallot:
+    if ticks in (VOID, STRUCK):
+        return str(ticks)
+
+    message_values = {"typed": " ".join(map(str, ticks)), "most": poll.most}
+    require(set(ticks) <= set(range(1, len(poll.options) + 1)), _("“%(typed)s”包含不存在的选项序号。") % message_values)
+    require(len(set(ticks)) == len(ticks), _("“%(typed)s”中有重复的序号。") % message_values)
     require(
-        not ticking.most or len(plain) <= ticking.most,
-        _("“%(typed)s”超过 %(most)s 项。如票面确实如此，请填 x，计为废票。") % facts,
+        not poll.most or len(ticks) <= poll.most,
+        _("“%(typed)s”超过 %(most)s 项。如票面确实如此，请填 x，计为废票。") % message_values,
     )
-    return tuple(plain)
+    return tuple(ticks)
 
 
-def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: MeetingEntry, ticking: OptionPoll) -> Room:
+def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: MeetingEntry, poll: OptionPoll) -> Room:
     """Store a poll, refusing more ballots than voters; voters who left since the options were listed still count."""
     item = entry.payload["item"]
-    before = get_spending_option_poll(room, item)
-    require(before.at <= get_meeting_action_time(entry), _("选项已重新设置，按原选项填写的勾选票无效。"))
+    stored_poll = get_spending_option_poll(room, item)
+    require(stored_poll.at <= get_meeting_action_time(entry), _("选项已重新设置，按原选项填写的勾选票无效。"))
     voters = max(
-        before.voters, vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
+        stored_poll.voters,
+        vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted,
     )
     require(
-        ticking.returned <= voters,
+        poll.returned <= voters,
         _("未保存：录入后共 %(n)s 张，多于有表决权的 %(voters)s 人。请核对是否重复录入。")
-        % {"n": ticking.returned, "voters": voters},
+        % {"n": poll.returned, "voters": voters},
     )
-    return replace(room, tickings={**room.tickings, item: replace(ticking, voters=voters)})
+    return replace(room, tickings={**room.tickings, item: replace(poll, voters=voters)})
 
 
 def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -97,36 +102,39 @@ def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: Meet
     options = [(name, cost) for name, cost in payload["options"]]
     amounts.validate_costed_options(options, payload["money"])
     require(0 <= payload["most"] <= len(options), _("最多可选项数不能超过选项总数。"))
-    before = room.tickings.get(item)
+
+    previous_poll = room.tickings.get(item)
     require(
-        payload["anew"] or not (before and before.returned),
+        payload["anew"] or not (previous_poll and previous_poll.returned),
         _("已录入勾选票。如需重设选项，请勾选“作废已录入的票，重新勾选”。"),
     )
+
     voters = vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
-    ticking = OptionPoll(payload["money"], tuple(options), payload["most"], get_meeting_action_time(entry), voters)
-    return replace(room, tickings={**room.tickings, item: ticking})
+    poll = OptionPoll(payload["money"], tuple(options), payload["most"], get_meeting_action_time(entry), voters)
+    return replace(room, tickings={**room.tickings, item: poll})
 
 
 def apply_option_ballots_entered(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Append ballots to a poll on spending options; each gets the next number."""
-    ticking = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
-    slips = [_clean_option_ballot(ticking, plain) for plain in entry.payload["slips"]]
+    poll = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
+    slips = [_clean_option_ballot(poll, ticks) for ticks in entry.payload["slips"]]
     require(slips, _("请填写勾选的选项。"))
     require(STRUCK not in slips, _("如需删除，请使用“更正勾选票”。"))
-    return _store_spending_option_poll(room, meeting, entry, replace(ticking, slips=(*ticking.slips, *slips)))
+    return _store_spending_option_poll(room, meeting, entry, replace(poll, slips=(*poll.slips, *slips)))
 
 
 def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
-    ticking = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
+    poll = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
     number = entry.payload["slip"]
-    require(1 <= number <= len(ticking.slips), _("第 %(n)s 张不存在。") % {"n": number})
+    require(1 <= number <= len(poll.slips), _("第 %(n)s 张不存在。") % {"n": number})
+
     slips = (
-        *ticking.slips[: number - 1],
-        _clean_option_ballot(ticking, entry.payload["ticks"]),
-        *ticking.slips[number:],
+        *poll.slips[: number - 1],
+        _clean_option_ballot(poll, entry.payload["ticks"]),
+        *poll.slips[number:],
     )
-    return _store_spending_option_poll(room, meeting, entry, replace(ticking, slips=slips))
+    return _store_spending_option_poll(room, meeting, entry, replace(poll, slips=slips))
 
 
 def compute_spending_poll_outcome(ticking: OptionPoll) -> budget.Outcome:

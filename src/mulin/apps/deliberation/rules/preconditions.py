@@ -30,5 +30,5 @@ def require_attendee_present(meeting: MeetingState, seat: str, at: datetime) -> 
 def require_attendee_may_debate(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee is present and is not a chair whom the procedure requires to be neutral."""
     require_attendee_present(meeting, seat, at)
-    neutral = meeting.procedure is not None and meeting.procedure.neutral_chair
-    require(not neutral or seat != meeting.chair, _("主持人不参加讨论。如需发言，请先更换主持人。"))
+    has_neutral_chair = meeting.procedure is not None and meeting.procedure.neutral_chair
+    require(not has_neutral_chair or seat != meeting.chair, _("主持人不参加讨论。如需发言，请先更换主持人。"))

@@ -63,105 +63,111 @@ class Resolution:
     @property
     def unanswered(self) -> list[int]:
         """Return the numbers of the objections that await an answer."""
-        return [order for order, one in self.objections.items() if not one.answer]
+        return [order for order, objection in self.objections.items() if not objection.answer]
 
     @property
     def left(self) -> list[Duty]:
         """Return a resolution's duties that are undone or whose matter was reopened, except unfeasible ones."""
-        again = {number for number, where in self.matters.items() if where == "reopened"}
-        owed = [duty for duty in self.duties.values() if self.matters.get(duty.number) != EXPLAINED]
-        return [duty for duty in owed if not duty.done or duty.number in again]
+        reopened_numbers = {number for number, matter_state in self.matters.items() if matter_state == "reopened"}
+        owed_duties = [duty for duty in self.duties.values() if self.matters.get(duty.number) != EXPLAINED]
+        return [duty for duty in owed_duties if not duty.done or duty.number in reopened_numbers]
 
 
-def _apply_resolution_passed(_state: None, said: MeetingEntry) -> Resolution:
-    fact = said.payload
-    require(fact["text"], _("请填写决议原文。"))
+def _apply_resolution_passed(_state: None, entry: MeetingEntry) -> Resolution:
+    payload = entry.payload
+    require(payload["text"], _("请填写决议原文。"))
     return Resolution(
         "passed",
-        fact["text"],
-        fact["meeting"],
-        fact["motion"],
-        datetime.fromisoformat(fact["passed_at"]),
-        dict.fromkeys(fact["matters"], ""),
+        payload["text"],
+        payload["meeting"],
+        payload["motion"],
+        datetime.fromisoformat(payload["passed_at"]),
+        dict.fromkeys(payload["matters"], ""),
     )
 
 
-def _apply_duty_added(state: Resolution, said: MeetingEntry) -> Resolution:
-    fact = said.payload
+def _apply_duty_added(state: Resolution, entry: MeetingEntry) -> Resolution:
+    payload = entry.payload
     require(state.state == "passed", _("决议张贴后，不能修改分工和时限。"))
-    require(not fact["number"] or fact["number"] in state.matters, _("该事项不在本决议范围内。"))
-    require(fact["what"], _("请填写办理内容。"))
-    require(fact["owner"], _("请选择承办单位。"))
-    due = date.fromisoformat(fact["due"])
+    require(not payload["number"] or payload["number"] in state.matters, _("该事项不在本决议范围内。"))
+    require(payload["what"], _("请填写办理内容。"))
+    require(payload["owner"], _("请选择承办单位。"))
+    due = date.fromisoformat(payload["due"])
     require(due >= to_local_date(state.passed_at), _("办理时限不能早于决议通过日期。"))
-    require(fact["budget"] >= 0, _("预算不能为负数。"))
-    duty = Duty(fact["owner"], fact["number"], fact["what"], due, fact["budget"])
-    return replace(state, duties={**state.duties, fact["duty"]: duty})
+    require(payload["budget"] >= 0, _("预算不能为负数。"))
+
+    duty = Duty(payload["owner"], payload["number"], payload["what"], due, payload["budget"])
+    return replace(state, duties={**state.duties, payload["duty"]: duty})
 
 
-def _apply_duty_deleted(state: Resolution, said: MeetingEntry) -> Resolution:
-    name = said.payload["duty"]
+def _apply_duty_deleted(state: Resolution, entry: MeetingEntry) -> Resolution:
+    duty_id = entry.payload["duty"]
     require(state.state == "passed", _("决议张贴后，不能修改分工和时限。"))
-    require(name in state.duties, _("该分工已办结或不存在。"))
-    return replace(state, duties={other: duty for other, duty in state.duties.items() if other != name})
+    require(duty_id in state.duties, _("该分工已办结或不存在。"))
+    return replace(state, duties={other_id: duty for other_id, duty in state.duties.items() if other_id != duty_id})
 
 
-def _apply_duty_postponed(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_postponed(state: Resolution, entry: MeetingEntry) -> Resolution:
     """Postpone a duty whose deadline falls before the resolution takes effect, since nobody could meet it."""
-    name = said.payload["duty"]
-    due = date.fromisoformat(said.payload["due"])
-    require(name in state.duties, _("该分工已办结或不存在。"))
+    duty_id = entry.payload["duty"]
+    due = date.fromisoformat(entry.payload["due"])
+    require(duty_id in state.duties, _("该分工已办结或不存在。"))
+
     owed_from = to_local_date(state.in_force_at) if state.in_force_at else state.posted_until
-    require(owed_from and state.duties[name].due < owed_from <= due, _("决议张贴后，不能修改分工和时限。"))
-    return replace(state, duties={**state.duties, name: replace(state.duties[name], due=due)})
+    require(owed_from and state.duties[duty_id].due < owed_from <= due, _("决议张贴后，不能修改分工和时限。"))
+    return replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], due=due)})
 
 
-def _apply_resolution_posted(state: Resolution, said: MeetingEntry) -> Resolution:
-    fact = said.payload
+def _apply_resolution_posted(state: Resolution, entry: MeetingEntry) -> Resolution:
+    payload = entry.payload
     require(state.state == "passed", _("该决议已张贴或已撤销。"))
     require(state.duties, _("请先填写分工和时限，再张贴。"))
-    require(fact["where"], _("请填写张贴位置。"))
-    posted_at = datetime.fromisoformat(fact["posted_at"])
-    require(state.passed_at <= posted_at <= said.at, _("张贴时间不能早于决议通过时间，也不能晚于当前时间。"))
-    until = date.fromisoformat(fact["until"])
-    return replace(state, state="posted", posted_at=posted_at, posted_where=fact["where"], posted_until=until)
+    require(payload["where"], _("请填写张贴位置。"))
+
+    posted_at = datetime.fromisoformat(payload["posted_at"])
+    require(state.passed_at <= posted_at <= entry.at, _("张贴时间不能早于决议通过时间，也不能晚于当前时间。"))
+    until = date.fromisoformat(payload["until"])
+    return replace(state, state="posted", posted_at=posted_at, posted_where=payload["where"], posted_until=until)
 
 
-def _apply_objection_raised(state: Resolution, said: MeetingEntry) -> Resolution:
-    fact = said.payload
+def _apply_objection_raised(state: Resolution, entry: MeetingEntry) -> Resolution:
+    payload = entry.payload
     require(state.state != "revoked", _("该决议已撤销。"))
     require(state.state == "posted", _("该决议不在公示期。如有意见，您可以向社区反映，我们同样会答复。"))
-    one = Objection(fact["text"]["sealed"], fact["channel"], said.at, date.fromisoformat(fact["due"]))
-    return replace(state, objections={**state.objections, fact["order"]: one})
+    objection = Objection(payload["text"]["sealed"], payload["channel"], entry.at, date.fromisoformat(payload["due"]))
+    return replace(state, objections={**state.objections, payload["order"]: objection})
 
 
-def _apply_objection_answered(state: Resolution, said: MeetingEntry) -> Resolution:
-    fact = said.payload
+def _apply_objection_answered(state: Resolution, entry: MeetingEntry) -> Resolution:
+    payload = entry.payload
     require(state.state != "revoked", _("该决议已撤销。"))
-    require(fact["order"] in state.unanswered, _("该异议已答复或不存在。"))
-    require(fact["reason"], _("请填写答复理由。"))
-    answer = "upheld" if fact["upheld"] else "rejected"
-    one = replace(state.objections[fact["order"]], answer=answer, reason=fact["reason"], answered_at=said.at)
-    return replace(state, objections={**state.objections, fact["order"]: one})
+    require(payload["order"] in state.unanswered, _("该异议已答复或不存在。"))
+    require(payload["reason"], _("请填写答复理由。"))
+
+    answer = "upheld" if payload["upheld"] else "rejected"
+    objection = replace(
+        state.objections[payload["order"]], answer=answer, reason=payload["reason"], answered_at=entry.at
+    )
+    return replace(state, objections={**state.objections, payload["order"]: objection})
 
 
-def _apply_duty_detached_from_matter(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_detached_from_matter(state: Resolution, entry: MeetingEntry) -> Resolution:
     """Unlink a resolution's duty from a matter that can take no commitment, so the duty is tracked by itself."""
-    name = said.payload["duty"]
-    require(name in state.duties, _("该分工已办结或不存在。"))
-    return replace(state, duties={**state.duties, name: replace(state.duties[name], number="")})
+    duty_id = entry.payload["duty"]
+    require(duty_id in state.duties, _("该分工已办结或不存在。"))
+    return replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], number="")})
 
 
-def _apply_resolution_in_force(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_resolution_in_force(state: Resolution, entry: MeetingEntry) -> Resolution:
     require(state.state != "revoked", _("该决议已撤销。"))
     require(not state.unanswered, _("还有 %(n)s 条异议未答复，全部答复后才能生效。") % {"n": len(state.unanswered)})
     require(state.state == "posted" and state.posted_until is not None, _("决议须先张贴公示，才能生效。"))
     assert state.posted_until is not None  # noqa: S101  asked just above
     require(
-        to_local_date(said.at) >= state.posted_until,
+        to_local_date(entry.at) >= state.posted_until,
         _("公示期至 %(day)s 届满，暂不能生效。") % {"day": format_short_date(state.posted_until)},
     )
-    return replace(state, state="in_force", in_force_at=said.at)
+    return replace(state, state="in_force", in_force_at=entry.at)
 
 
 def _advance_resolution_if_complete(state: Resolution) -> Resolution:
@@ -172,42 +178,45 @@ def _advance_resolution_if_complete(state: Resolution) -> Resolution:
     return replace(state, state="evaluated") if state.state == "delivered" and over else state
 
 
-def _apply_duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
-    fact = said.payload
-    duty = state.duties.get(fact["duty"])
+def _apply_duty_done(state: Resolution, entry: MeetingEntry) -> Resolution:
+    payload = entry.payload
+    duty = state.duties.get(payload["duty"])
     require(state.state == "in_force", _("决议尚未生效，或已全部办结。"))
     require(duty is not None and not duty.done, _("该分工已办结或不存在。"))
     assert duty is not None  # noqa: S101  asked just above
     require(not duty.number, _("该分工已转为关联事项的承诺，请在该事项中办结。"))
-    require(fact["text"], _("请填写办理情况。"))
+    require(payload["text"], _("请填写办理情况。"))
+
     return _advance_resolution_if_complete(
-        replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)})
+        replace(state, duties={**state.duties, payload["duty"]: replace(duty, done=True)})
     )
 
 
-def _apply_commitment_delivered(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_commitment_delivered(state: Resolution, entry: MeetingEntry) -> Resolution:
     """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
-    name = said.payload["duty"]
-    require(name in state.duties, _("该分工已办结或不存在。"))
+    duty_id = entry.payload["duty"]
+    require(duty_id in state.duties, _("该分工已办结或不存在。"))
     return _advance_resolution_if_complete(
-        replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)})
+        replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], done=True)})
     )
 
 
-def _build_matter_state_recorder(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
+def _build_matter_state_recorder(reported_state: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
     """Return the transition that records a matter's new state on a resolution."""
 
     def apply_matter_state(state: Resolution, said: MeetingEntry) -> Resolution:
         number = said.payload["number"]
         require(number in state.matters, _("该事项不在本决议范围内。"))
         require(state.state in {"in_force", "delivered", "evaluated"}, _("决议尚未生效。"))
-        stands = EXPLAINED if said.payload.get("explained") else where
+        stands = EXPLAINED if said.payload.get("explained") else reported_state
         duties = {
             name: replace(duty, done=True) if duty.number == number and stands in {"delivered", "closed"} else duty
             for name, duty in state.duties.items()
         }
         after = replace(state, duties=duties, matters={**state.matters, number: stands})
-        return _advance_resolution_if_complete(replace(after, state="in_force") if where == "reopened" else after)
+        return _advance_resolution_if_complete(
+            replace(after, state="in_force") if reported_state == "reopened" else after
+        )
 
     return apply_matter_state
 
@@ -217,33 +226,37 @@ def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Reso
     payload = entry.payload
     require(payload["number"] in state.matters, _("该事项不在本决议范围内。"))
     if payload["closed"]:
-        standing = EXPLAINED if payload["unfeasible"] else "closed"
+        matter_state = EXPLAINED if payload["unfeasible"] else "closed"
     else:
-        standing = "" if payload["unfeasible"] else "delivered"
+        matter_state = "" if payload["unfeasible"] else "delivered"
 
-    matters = {**state.matters, payload["number"]: standing}
+    matters = {**state.matters, payload["number"]: matter_state}
     return _advance_resolution_if_complete(replace(state, state="in_force", matters=matters))
 
 
-def _apply_delivery_taken_back(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_delivery_taken_back(state: Resolution, entry: MeetingEntry) -> Resolution:
     """Put a matter and its duties back to work, because their delivery was reported by mistake."""
     require(state.state in {"in_force", "delivered", "evaluated"}, _("决议尚未生效。"))
-    number = said.payload["number"]
+    number = entry.payload["number"]
     duties = {
-        name: replace(duty, done=False) if name in said.payload["duties"] else duty
-        for name, duty in state.duties.items()
+        duty_id: replace(duty, done=False) if duty_id in entry.payload["duties"] else duty
+        for duty_id, duty in state.duties.items()
     }
-    matters = {**state.matters, number: said.payload["stands"]}
+    matters = {**state.matters, number: entry.payload["stands"]}
     return _advance_resolution_if_complete(replace(state, state="in_force", duties=duties, matters=matters))
 
 
-def _apply_resolution_revoked(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_resolution_revoked(state: Resolution, entry: MeetingEntry) -> Resolution:
     require(state.state != "revoked", _("该决议已撤销。"))
     require(state.state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
-    require(said.payload["reason"], _("请填写撤销原因和所依据的决议。"))
-    why = said.payload["reason"]
-    moot = {n: replace(state.objections[n], answer="moot", reason=why, answered_at=said.at) for n in state.unanswered}
-    return replace(state, state="revoked", why=why, objections={**state.objections, **moot})
+    require(entry.payload["reason"], _("请填写撤销原因和所依据的决议。"))
+
+    reason = entry.payload["reason"]
+    moot_objections = {
+        order: replace(state.objections[order], answer="moot", reason=reason, answered_at=entry.at)
+        for order in state.unanswered
+    }
+    return replace(state, state="revoked", why=reason, objections={**state.objections, **moot_objections})
 
 
 _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
@@ -258,7 +271,7 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
     "duty_detached": _apply_duty_detached_from_matter,
     "objection_raised": _apply_objection_raised,
     "objection_answered": _apply_objection_answered,
-    "redacted": lambda state, _said: state,
+    "redacted": lambda state, _entry: state,
     "matter_delivered": _build_matter_state_recorder("delivered"),
     "matter_closed": _build_matter_state_recorder("closed"),
     "matter_reopened": _build_matter_state_recorder("reopened"),
@@ -270,17 +283,17 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
 
 def apply_resolution_entry(state: Resolution | None, said: MeetingEntry) -> Resolution:
     """Return a resolution's state after one more entry, refusing an entry that the rules forbid."""
-    move = _STEPS.get(said.verb)
-    if move is None:
+    transition = _STEPS.get(said.verb)
+    if transition is None:
         raise Refusal(_("决议不支持该操作：%(verb)s。") % {"verb": said.verb})
     if (state is None) != (said.verb == "resolution_passed"):
         raise Refusal(_("该决议不存在。") if state is None else _("该决议已创建。"))
-    return move(state, said)
+    return transition(state, said)
 
 
 def compute_resolution_state(entries: Iterable[MeetingEntry]) -> Resolution | None:
     """Compute a resolution's state from its entries; None if there are none."""
     state: Resolution | None = None
-    for said in entries:
-        state = apply_resolution_entry(state, said)
+    for entry in entries:
+        state = apply_resolution_entry(state, entry)
     return state

@@ -40,6 +40,7 @@ def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: Me
         require_agenda_item(meeting, payload["item"])
     if payload["seat"]:
         require_attendee_present(meeting, payload["seat"], at)
+
     require(payload["voice"], _("请填写反映的内容。"))
     return replace(
         room,
@@ -96,6 +97,7 @@ def apply_meeting_room_entry(room: Room, meeting: MeetingState, entry: MeetingEn
             is_meeting_in_session(meeting, get_meeting_action_time(entry), late=entry.verb in LATE_EVENT_TYPES),
             _("会议未在进行中，无法登记。"),
         )
+
     return replace(_TRANSITIONS[entry.verb](room, meeting, entry), acts=room.acts | {action_id})
 
 
@@ -110,6 +112,8 @@ def compute_meeting_and_room_states(entries: Iterable[MeetingEntry]) -> tuple[Me
             break
         else:
             room = apply_meeting_room_entry(room, meeting, entry)
+
     if meeting is None:
         raise Refusal(_("该会议不存在。"))
+
     return meeting, room

@@ -16,7 +16,7 @@ _WIDE = str.maketrans("０１２３４５６７８９：", "0123456789:")
 _SPOKEN = "[零一二两三四五六七八九十]{1,3}"
 _GONE = "走了|走|离开|离场|退场|早退|签退"
 _DAY = re.compile(r"(?<!\S)\d{4}[-/.年]\d{1,2}[-/.月]\d{1,2}日?(?!\d)")
-_TIME = re.compile(  # finds what may be a time, and the words about it; `typed` reads it
+_TIME = re.compile(  # finds a possible time and the words around it; `parsing` reads the time
     rf"(?P<leaves>(?<!\S)(?:{_GONE}):?(?=\S))?(?P<clock>(?:{parsing.DAY_PART_PATTERN})?"
     r"(?:(?<!\d)\d{1,2}:\d\d(?::\d\d|分)?"
     rf"|(?:(?<!\d)\d{{1,2}}|(?<![^\s,，、;；午上晚早]){_SPOKEN})[点时](?:半|[13一三]刻|(?:\d{{1,2}}|{_SPOKEN})分?|钟|整)?"
@@ -49,9 +49,9 @@ class ParsedSignInLine:
 
 def _split_name_and_door_number(words: str) -> tuple[str, str]:
     parts = [part for part in _APART.split(extract_name_and_door(words) or words) if part]
-    joined = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
-    if joined and address.parse_address(joined[2]):
-        return joined[1], joined[2]
+    joined_match = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
+    if joined_match and address.parse_address(joined_match[2]):
+        return joined_match[1], joined_match[2]
     names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]  # else a door or the number of a card
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
@@ -61,10 +61,10 @@ def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, b
     times = []
 
     def collect_matched_clock_time(found: re.Match[str]) -> str:
-        read = parsing.match_time_of_day(found["clock"].lower())
-        if read is None:
+        parsed_time = parsing.match_time_of_day(found["clock"].lower())
+        if parsed_time is None:
             return found[0]
-        times.append((read.time.replace(second=0), bool(found["leaves"] or found["left"])))
+        times.append((parsed_time.time.replace(second=0), bool(found["leaves"] or found["left"])))
         return " "
 
     return _TIME.sub(collect_matched_clock_time, _DAY.sub(" ", line)), times
@@ -72,8 +72,8 @@ def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, b
 
 def _is_line_fully_parsed(door: str, times: list[tuple[time, bool]]) -> bool:
     """Return whether a whole line was parsed: no time is left over and no text follows a complete door number."""
-    first = address.parse_address(door.partition(" ")[0])
-    if first and first.door and address.parse_address(door) is None:
+    leading_address = address.parse_address(door.partition(" ")[0])
+    if leading_address and leading_address.door and address.parse_address(door) is None:
         return False
     return len(times) <= 2 and not re.search(r"[:点时]\d|\d[:点时]", door)
 
@@ -84,19 +84,20 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
     >>> [(one.who, one.door, one.came) for one in parse_sign_in_sheet("1. 王桂芳 3-201 18:55\n李志强，3幢202")]
     [('王桂芳', '3-201', datetime.time(18, 55)), ('李志强', '3幢202', datetime.time(18, 55))]
     """
-    above: time | None = None
+    latest_arrival: time | None = None
     for line in filter(None, map(str.strip, sheet.splitlines())):
         words, times = _extract_arrival_departure_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
-        who, door = _split_name_and_door_number(words)
-        if not who:
+        name, door = _split_name_and_door_number(words)
+        if not name:
             continue
         if len(line) > LONGEST_LINE or not _is_line_fully_parsed(door, times):
             yield ParsedSignInLine(line, line[:LONGEST_LINE])  # which is nobody's name, so the line goes back
             continue
+
         came = next((at for at, left in times if not left), None)
         went = next((at for at, left in times if left), times[1][0] if times[1:] else None)
-        above = above if came is None else came
-        yield ParsedSignInLine(line, who, door, above, went)
+        latest_arrival = latest_arrival if came is None else came
+        yield ParsedSignInLine(line, name, door, latest_arrival, went)
 
 
 def resolve_clock_time_near_meeting(begins: datetime, at: time) -> datetime:

@@ -32,50 +32,53 @@ def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> 
 
     Each position is chosen as if the speakers before it had already spoken.
     """
-    motion = room.find_pending_motion(item)
-    spoken = count_speeches_by_attendee(room, item, motion)
-    waiting = room.list_floor_requests(item)
-    found = []
-    last = _find_last_speaker_side(room, item, motion)
-    alternate = procedure is None or procedure.alternate
-    while waiting:
-        turn = min(
-            waiting,
-            key=lambda name: (
-                spoken[room.speeches[name].seat],
-                alternate and room.speeches[name].side == last,
-                waiting.index(name),
+    motion_id = room.find_pending_motion(item)
+    speech_counts = count_speeches_by_attendee(room, item, motion_id)
+    waiting_ids = room.list_floor_requests(item)
+    ordered_ids = []
+    last_side = _find_last_speaker_side(room, item, motion_id)
+    alternates_sides = procedure is None or procedure.alternate
+
+    while waiting_ids:
+        next_id = min(
+            waiting_ids,
+            key=lambda speech_id: (
+                speech_counts[room.speeches[speech_id].seat],
+                alternates_sides and room.speeches[speech_id].side == last_side,
+                waiting_ids.index(speech_id),
             ),
         )
-        waiting.remove(turn)
-        found.append(turn)
-        spoken[room.speeches[turn].seat] += 1
-        last = room.speeches[turn].side if room.speeches[turn].side in OPPOSITE else last
-    return found
+        waiting_ids.remove(next_id)
+        ordered_ids.append(next_id)
+        speech_counts[room.speeches[next_id].seat] += 1
+        last_side = room.speeches[next_id].side if room.speeches[next_id].side in OPPOSITE else last_side
+
+    return ordered_ids
 
 
-def _find_last_speaker_side(room: Room, item: int, motion: str) -> str:
-    spoken = [
+def _find_last_speaker_side(room: Room, item: int, motion_id: str) -> str:
+    speeches = [
         speech
         for speech in room.speeches.values()
-        if (speech.item, speech.motion, speech.state) == (item, motion, "spoken") and speech.side in OPPOSITE
+        if (speech.item, speech.motion, speech.state) == (item, motion_id, "spoken") and speech.side in OPPOSITE
     ]
-    return max(spoken, key=lambda speech: speech.spoke_at or speech.asked_at).side if spoken else ""
+    return max(speeches, key=lambda speech: speech.spoke_at or speech.asked_at).side if speeches else ""
 
 
 def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
     procedure = meeting.procedure
     if procedure is None or not procedure.speeches_each:
         return
-    taken = sum(
+
+    speech_count = sum(
         1
-        for name, other in room.speeches.items()
-        if name != besides
+        for other_id, other in room.speeches.items()
+        if other_id != besides
         and other.state != "waived"
         and (other.item, other.motion, other.seat) == (speech.item, speech.motion, speech.seat)
     )
     require(
-        taken < procedure.speeches_each,
+        speech_count < procedure.speeches_each,
         _("每人就同一动议最多发言 %(most)s 次，此人已发言或正在排队。") % {"most": procedure.speeches_each},
     )
 
@@ -85,6 +88,7 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
     payload = entry.payload
     require(payload["side"] in SIDES, _("请选择发言立场。"))
     require_attendee_may_debate(meeting, payload["seat"], get_meeting_action_time(entry))
+
     speech = Speech(
         payload["item"],
         payload["seat"],
@@ -110,40 +114,48 @@ def apply_speech_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     require(payload["side"] in SIDES, _("请选择发言立场。"))
     require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("发言时间有误，请核对。"))
     require_attendee_may_debate(meeting, payload["seat"], at)
-    name = payload["speech"] or payload["act"]
-    waiting = room.speeches.get(name)
+
+    speech_id = payload["speech"] or payload["act"]
+    queued_speech = room.speeches.get(speech_id)
     if payload["speech"]:
-        require(waiting is not None and waiting.state == "asked", _("此人不在发言队列中，或已发言。"))
-    speech = waiting or Speech(
+        require(queued_speech is not None and queued_speech.state == "asked", _("此人不在发言队列中，或已发言。"))
+
+    speech = queued_speech or Speech(
         payload["item"], payload["seat"], payload["side"], at, room.find_pending_motion(payload["item"])
     )
     require((speech.item, speech.seat) == (payload["item"], payload["seat"]), _("发言人或议题与排队记录不符。"))
-    _require_within_speech_limit(room, meeting, speech, besides=name)
+    _require_within_speech_limit(room, meeting, speech, besides=speech_id)
+
     gist = payload["gist"]["sealed"] if payload["gist"] else ""
-    after = replace(speech, side=payload["side"], state="spoken", spoke_at=at, seconds=payload["seconds"], gist=gist)
-    return replace(room, speeches={**room.speeches, name: after})
+    given_speech = replace(
+        speech, side=payload["side"], state="spoken", spoke_at=at, seconds=payload["seconds"], gist=gist
+    )
+    return replace(room, speeches={**room.speeches, speech_id: given_speech})
 
 
 def apply_floor_request_withdrawn(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Mark a request for the floor as withdrawn."""
-    name = entry.payload["speech"]
-    speech = room.speeches.get(name)
+    speech_id = entry.payload["speech"]
+    speech = room.speeches.get(speech_id)
     require(speech is not None and speech.state == "asked", _("此人不在发言队列中，或已发言。"))
     assert speech is not None  # noqa: S101  asked just above
-    return replace(room, speeches={**room.speeches, name: replace(speech, state="waived")})
+    return replace(room, speeches={**room.speeches, speech_id: replace(speech, state="waived")})
 
 
 def list_stale_floor_requests(room: Room, meeting: MeetingState) -> list[str]:
     """Return the requests for the floor that were still pending when a sitting broke off."""
-    broken = {one.sitting for one in meeting.broken}
+    broken_sittings = {interruption.sitting for interruption in meeting.broken}
     return [
-        name
-        for name, one in room.speeches.items()
-        if one.state == "asked" and meeting.seats[one.seat].sitting in broken
+        speech_id
+        for speech_id, speech in room.speeches.items()
+        if speech.state == "asked" and meeting.seats[speech.seat].sitting in broken_sittings
     ]
 
 
 def apply_speaking_queue_cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
     """Withdraw the floor requests left from a broken-off sitting, which would block every later vote."""
-    down = {name: replace(room.speeches[name], state="waived") for name in list_stale_floor_requests(room, meeting)}
-    return replace(room, speeches={**room.speeches, **down})
+    withdrawn_speeches = {
+        speech_id: replace(room.speeches[speech_id], state="waived")
+        for speech_id in list_stale_floor_requests(room, meeting)
+    }
+    return replace(room, speeches={**room.speeches, **withdrawn_speeches})

@@ -152,10 +152,10 @@ class Room:
 
     def list_floor_requests(self, item: int) -> list[str]:
         """Return the uuids of an agenda item's pending requests for the floor, oldest first."""
-        waiting = [
+        waiting_ids = [
             speech_id for speech_id, speech in self.speeches.items() if speech.item == item and speech.state == "asked"
         ]
-        return sorted(waiting, key=lambda speech_id: (self.speeches[speech_id].asked_at, speech_id))
+        return sorted(waiting_ids, key=lambda speech_id: (self.speeches[speech_id].asked_at, speech_id))
 
     @property
     def undecided(self) -> list[Motion]:

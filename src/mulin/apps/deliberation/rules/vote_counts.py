@@ -78,6 +78,7 @@ def compute_motion_vote_result(
     quorum_problem = describe_missing_quorum(procedure, meeting, at, item)
     if quorum_problem:
         raise Refusal(quorum_problem)
+
     headcount = compute_agenda_item_headcount(meeting, item, at)
     verdict = compute_motion_verdict(
         procedure, MotionTally(headcount.entitled, headcount.counted, counts, meeting.area)
@@ -89,6 +90,7 @@ def compute_motion_vote_result(
         raise Refusal(
             _("领票和举手的共 %(people)s 人，多于有表决权的 %(counted)s 人。已领票的不能再举手表决。") % params
         )
+
     return Vote(
         at=at,
         counts=counts,
@@ -124,6 +126,7 @@ def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     sentences = [describe_vote_verdict(meeting, motion.vote)] if motion.vote else []
     if motion.vote and (non_voters := count_non_voters(motion.vote)):
         sentences.append(_("另有 %(n)s 人在场未表决。") % {"n": non_voters})
+
     for vote, reason in motion.earlier:
         tally = MotionTally(vote.entitled, vote.counted, vote.counts)
         params = {"yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "why": reason.rstrip("。")}
@@ -135,6 +138,7 @@ def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
             sentences.append(
                 _("前次计票（赞成 %(yes)s 票，反对 %(no)s 票，弃权 %(abstain)s 票）因在场人数不符而作废。") % params
             )
+
     return " ".join(sentences)
 
 
@@ -146,10 +150,13 @@ def find_reason_vote_is_invalid(meeting: MeetingState, motion: Motion) -> str:
     """
     if motion.vote is None:
         return ""
+
     try:
-        recomputed = compute_motion_vote_result(meeting, motion.item, motion.vote.at, motion.vote.counts)
+        recomputed_vote = compute_motion_vote_result(meeting, motion.item, motion.vote.at, motion.vote.counts)
     except Refusal as refusal:
         return str(refusal)
-    if recomputed.passed != motion.vote.passed:
+
+    if recomputed_vote.passed != motion.vote.passed:
         return _("按补录的到会情况重新核算，表决结果发生变化。")
+
     return ""

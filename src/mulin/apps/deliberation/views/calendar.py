@@ -13,9 +13,9 @@ from mulin.core.web.pages import Request, declare_page_access
 @declare_page_access(everybody=True, program=True)
 def download_meeting_ics(request: Request, number: str) -> HttpResponse:
     """Return one meeting as an iCalendar file."""
-    row = get_meeting_or_404(request, number)
-    if row.starts_at is None:
+    meeting = get_meeting_or_404(request, number)
+    if meeting.starts_at is None:
         raise Http404
     return serve_calendar_feed(
-        request, [queries.build_meeting_calendar_event(row)], title=row.title, file=f"{number}.ics"
+        request, [queries.build_meeting_calendar_event(meeting)], title=meeting.title, file=f"{number}.ics"
     )

@@ -27,27 +27,28 @@ PAGE_SIZE = 20
 
 def get_meeting_or_404(request: Request, number: str) -> Meeting:
     """Return the meeting with this number if the viewer may read it."""
-    rows = Meeting.objects.select_related("thread", "place", "convenor")
-    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    meetings = Meeting.objects.select_related("thread", "place", "convenor")
+    return gate.get_visible_or_404(meetings, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
 def list_public_meetings(request: Request) -> HttpResponse:
     """List all meetings, upcoming ones first."""
     state = request.GET.get("state", "")
-    within = request.GET.get("place", "")
+    place_path = request.GET.get("place", "")
     places = list(list_communities())
-    rows = queries.list_visible_meetings(
+    meetings = queries.list_visible_meetings(
         request.viewer,
         state=state if state in Meeting.State.values else "",
-        within=within if within in {place.path for place in places} else "",
+        within=place_path if place_path in {place.path for place in places} else "",
     )
+
     context = {
-        "page": Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page")),
+        "page": Paginator(meetings, PAGE_SIZE).get_page(request.GET.get("page")),
         "states": Meeting.State.choices,
         "places": places,
         "state": state,
-        "within": within,
+        "within": place_path,
     }
     return render(request, "deliberation/meetings.html", context)
 
@@ -55,30 +56,30 @@ def list_public_meetings(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True, post=True)
 def show_public_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's public summary and the ways to take part in it."""
-    row = get_meeting_or_404(request, number)
+    meeting = get_meeting_or_404(request, number)
     now = timezone.now()
-    to_come = row.state == Meeting.State.NOTICED and row.starts_at is not None and row.starts_at > now
-    follow = handle_follow_form(request, row.thread, going_on=to_come)
-    if follow.done:
+    is_upcoming = meeting.state == Meeting.State.NOTICED and meeting.starts_at is not None and meeting.starts_at > now
+    follow_offer = handle_follow_form(request, meeting.thread, going_on=is_upcoming)
+    if follow_offer.done:
         return redirect("deliberation:meeting", number)
 
     # This part is cached for all visitors, so it is drawn as an anonymous visitor sees it.
     def render_meeting_summary() -> SafeString:
         context = {
-            "meeting": row,
-            "page": build_meeting_page(load_meeting_record(row), ANONYMOUS, now=now),
-            "to_come": to_come,
-            "over": row.state in queries.HELD_STATES,
+            "meeting": meeting,
+            "page": build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=now),
+            "to_come": is_upcoming,
+            "over": meeting.state in queries.HELD_STATES,
             "now": now,
         }
         return render_to_string("deliberation/meeting_whole.html", context)
 
-    may_keep = gate.has_permission(request.viewer, "keep", row)
+    may_keep = gate.has_permission(request.viewer, "keep", meeting)
     context = {
-        "meeting": row,
+        "meeting": meeting,
         "whole": get_cached_fragment(f"meeting.{number}", render_meeting_summary),
         "may_keep": may_keep,
-        "offer": follow,
+        "offer": follow_offer,
     }
     return render(request, "deliberation/meeting.html", context, status=get_form_status_code(request))
 
@@ -86,19 +87,20 @@ def show_public_meeting(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_meeting_minutes(request: Request, number: str) -> HttpResponse:
     """Show the posted minutes with objections, added notes and the means to verify them."""
-    row = get_meeting_or_404(request, number)
-    state = queries.load_meeting_state(row)
-    text = row.minutes.order_by("-version").first()
-    if text is None and not row.summary:
+    meeting = get_meeting_or_404(request, number)
+    state = queries.load_meeting_state(meeting)
+    minutes = meeting.minutes.order_by("-version").first()
+    if minutes is None and not meeting.summary:
         raise Http404
+
     viewer = request.viewer
-    objections = gate.filter_visible(row.objections.all(), viewer, "read").select_related("text").order_by("pk")
+    objections = gate.filter_visible(meeting.objections.all(), viewer, "read").select_related("text").order_by("pk")
     context = {
-        "meeting": row,
+        "meeting": meeting,
         "state": state,
-        "minutes": text,
+        "minutes": minutes,
         "standing": describe_minutes_status(state),
-        "text": parse_minutes(text.text if text else row.summary),
+        "text": parse_minutes(minutes.text if minutes else meeting.summary),
         "objections": objections,
     }
     return render(request, "deliberation/minutes.html", context)

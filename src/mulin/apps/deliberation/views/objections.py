@@ -31,20 +31,21 @@ MAX_OBJECTIONS_PER_DAY = 30  # from one sender; the Wi-Fi of a hall gives many n
 @declare_page_access(everybody=True, post=True)
 def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     """Show and process the form for objecting to a resolution; a local worker fills it in for somebody else."""
-    row = get_resolution_or_404(request, number)
+    resolution = get_resolution_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    worker = by.can("voice.record", row.place_path)
-    kind = CounterObjectionForm if worker else OwnObjectionForm if by.person else VisitorObjectionForm
+    is_worker = by.can("voice.record", resolution.place_path)
+    form_class = CounterObjectionForm if is_worker else OwnObjectionForm if by.person else VisitorObjectionForm
 
     def save_objection(form: OwnObjectionForm) -> None:
         data = form.cleaned_data
         sender = by.ref or rate_limits.get_client_ip(request)
-        if not worker and not rate_limits.consume_rate_limit_attempt(
+        if not is_worker and not rate_limits.consume_rate_limit_attempt(
             f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
         ):
             raise Refusal(_("今日提交次数已达上限。请明天再试，或拨打值班电话，由我们为您登记。"))
-        made = actions.object_to_resolution(
+
+        objection = actions.object_to_resolution(
             number=number,
             text=data["text"],
             channel=data.get("channel", ResolutionObjection.Channel.WEB.value),
@@ -55,16 +56,23 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
             by=by,
             now=now,
         )
-        said = _("已收到，这是第 %(n)s 条异议。我们将在%(day)s前在本页答复，答复前决议不会生效。")
-        messages.success(request, said % {"n": made.order, "day": format_short_date(made.due_on)})
 
-    if worker and (row.state == Resolution.State.POSTED or request.method == "POST"):
-        back = "deliberation:resolution_desk" if gate.has_permission(by, "keep", row) else "deliberation:resolution"
-        subject = ActionSubject(title=Truncator(row.text).chars(40), url=reverse(back, args=[number]), number=number)
+        message = _("已收到，这是第 %(n)s 条异议。我们将在%(day)s前在本页答复，答复前决议不会生效。")
+        messages.success(request, message % {"n": objection.order, "day": format_short_date(objection.due_on)})
+
+    if is_worker and (resolution.state == Resolution.State.POSTED or request.method == "POST"):
+        back_url_name = (
+            "deliberation:resolution_desk" if gate.has_permission(by, "keep", resolution) else "deliberation:resolution"
+        )
+        subject = ActionSubject(
+            title=Truncator(resolution.text).chars(40), url=reverse(back_url_name, args=[number]), number=number
+        )
         note = _("异议原文和姓名不公开，答复公开。答复前决议不能生效。")
-        return serve_action(request, subject, Action(_("登记异议"), save_objection, kind, note=note, success=""))
-    form = kind(request.POST or None)
+        return serve_action(request, subject, Action(_("登记异议"), save_objection, form_class, note=note, success=""))
+
+    form = form_class(request.POST or None)
     if submit_form_action(form, lambda _data: save_objection(form)):
         return redirect("deliberation:resolution", number)
-    context = {"resolution": row, "form": form}
+
+    context = {"resolution": resolution, "form": form}
     return render(request, "deliberation/object.html", context, status=INVALID_FORM_STATUS if form.is_bound else 200)

@@ -50,7 +50,7 @@ class PrintoutRequest:
     query: Any
 
     def get_copy_count(self, usual: int) -> int:
-        """Return the number of copies in the query string, within limits, or `usual` if it is not a number."""
+        """Return the number of copies in the query string, within limits, or the default if it is not a number."""
         text = self.query.get("n", "")
         return min(max(int(text), 1), MAX_COPIES) if text.isascii() and text.isdecimal() and len(text) < 6 else usual
 
@@ -69,14 +69,16 @@ class PrintoutRequest:
 
         Ballots printed before any motion exists name the agenda item; the motion is then read out.
         """
-        rows = list(Motion.objects.filter(meeting=self.page.meeting).order_by("-moved_at", "-pk"))
-        found = [row.text for row in rows if str(row.uuid) == self.query.get("motion")]
-        found += [row.text for row in rows if row.state in OPEN]  # a change stands before what it changes
-        found += [row.text for row in rows if row.amends_id is None]
-        found += [topic.item.title for topic in self.page.topics if topic.item.purpose == "decide"]
-        if not found:
+        motions = list(Motion.objects.filter(meeting=self.page.meeting).order_by("-moved_at", "-pk"))
+        candidate_texts = [motion.text for motion in motions if str(motion.uuid) == self.query.get("motion")]
+        # Newest first, so an amendment precedes its motion.
+        candidate_texts += [motion.text for motion in motions if motion.state in OPEN]
+        candidate_texts += [motion.text for motion in motions if motion.amends_id is None]
+        candidate_texts += [topic.item.title for topic in self.page.topics if topic.item.purpose == "decide"]
+
+        if not candidate_texts:
             raise Http404
-        return found[0]
+        return candidate_texts[0]
 
 
 PrintoutPieces = typeset.Piece | Sequence[typeset.Piece]
@@ -102,18 +104,19 @@ def _build_requested_meeting_notice(asked: PrintoutRequest) -> PrintoutPieces:
 
 def _build_latest_minutes(asked: PrintoutRequest) -> PrintoutPieces:
     meeting = asked.page.meeting
-    row = meeting.minutes.order_by("-version").first()
-    if row is None and not meeting.summary:
+    minutes = meeting.minutes.order_by("-version").first()
+    if minutes is None and not meeting.summary:
         raise Http404
-    return build_minutes_printout(meeting, asked.page.state, row.text if row else meeting.summary, asked.frame)
+
+    return build_minutes_printout(meeting, asked.page.state, minutes.text if minutes else meeting.summary, asked.frame)
 
 
 def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
     """Build option ballots for the agenda item in the query string, else for the last item with options."""
-    lists = {str(topic.order): topic.ticked for topic in asked.page.topics if topic.ticked}
-    if not lists:
+    polls_by_item = {str(topic.order): topic.ticked for topic in asked.page.topics if topic.ticked}
+    if not polls_by_item:
         raise Http404
-    ticked = lists.get(asked.query.get("item"), [*lists.values()][-1])
+    ticked = polls_by_item.get(asked.query.get("item"), [*polls_by_item.values()][-1])
     return room.build_option_ballots(
         asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MAX_COPIES, asked.count_voters() or 24))
     )
@@ -127,13 +130,17 @@ def _build_sign_in_sheet_disclosure(asked: PrintoutRequest) -> Disclosure:
 PAPERS: dict[str, MeetingPrintoutType] = {
     "notice": MeetingPrintoutType(_("通知"), "poster", _build_requested_meeting_notice),
     "agenda": MeetingPrintoutType(
-        _("议程和材料"), "record", lambda asked: pre_meeting.build_agenda_printout(asked.page, asked.frame)
+        _("议程和材料"),
+        "record",
+        lambda print_request: pre_meeting.build_agenda_printout(print_request.page, print_request.frame),
     ),
     "sign-in": MeetingPrintoutType(
         _("签到表"),
         "list",
-        lambda asked: pre_meeting.build_sign_in_sheet(
-            asked.page, asked.frame, list(list_visible_meeting_roll(asked.page.meeting, asked.viewer))
+        lambda print_request: pre_meeting.build_sign_in_sheet(
+            print_request.page,
+            print_request.frame,
+            list(list_visible_meeting_roll(print_request.page.meeting, print_request.viewer)),
         ),
         kept=True,
         discloses=_build_sign_in_sheet_disclosure,
@@ -141,31 +148,45 @@ PAPERS: dict[str, MeetingPrintoutType] = {
     "slips": MeetingPrintoutType(
         _("发言条"),
         "small_form",
-        lambda asked: room.build_speaking_request_forms(asked.page, asked.frame, count=asked.get_copy_count(12)),
+        lambda print_request: room.build_speaking_request_forms(
+            print_request.page, print_request.frame, count=print_request.get_copy_count(12)
+        ),
         kept=True,
     ),
     "ballots": MeetingPrintoutType(
         _("表决票"),
         "ballot",
-        lambda asked: room.build_motion_ballots(
-            asked.page, asked.frame, asked.motion(), count=asked.get_copy_count(asked.count_voters() or 24)
+        lambda print_request: room.build_motion_ballots(
+            print_request.page,
+            print_request.frame,
+            print_request.motion(),
+            count=print_request.get_copy_count(print_request.count_voters() or 24),
         ),
         kept=True,
     ),
     "tally": MeetingPrintoutType(
-        _("计票单"), "record", lambda asked: room.build_tally_sheet(asked.page, asked.frame, asked.motion()), kept=True
+        _("计票单"),
+        "record",
+        lambda print_request: room.build_tally_sheet(print_request.page, print_request.frame, print_request.motion()),
+        kept=True,
     ),
     "options": MeetingPrintoutType(_("勾选票"), "large_print", _build_requested_option_ballots, kept=True),
     "result": MeetingPrintoutType(
-        _("结果"), "poster", lambda asked: post_meeting.build_meeting_result_poster(asked.page, asked.frame)
+        _("结果"),
+        "poster",
+        lambda print_request: post_meeting.build_meeting_result_poster(print_request.page, print_request.frame),
     ),
     "objections": MeetingPrintoutType(
         _("异议条"),
         "small_form",
-        lambda asked: post_meeting.build_objection_forms(asked.page, asked.frame, count=asked.get_copy_count(4)),
+        lambda print_request: post_meeting.build_objection_forms(
+            print_request.page, print_request.frame, count=print_request.get_copy_count(4)
+        ),
     ),
     "promises": MeetingPrintoutType(
-        _("承诺落实情况"), "poster", lambda asked: post_meeting.build_commitments_poster(asked.page, asked.frame)
+        _("承诺落实情况"),
+        "poster",
+        lambda print_request: post_meeting.build_commitments_poster(print_request.page, print_request.frame),
     ),
     "minutes": MeetingPrintoutType(_("会议纪要"), "record", _build_latest_minutes),
 }
@@ -175,20 +196,33 @@ def _prepare_printout(
     request: Request, number: str, name: str, now: datetime
 ) -> tuple[MeetingPrintoutType, PrintoutPieces, str, Disclosure]:
     """Return a printout's type, content, place path and the people it names, checking the viewer's access."""
-    paper = PAPERS.get(name)
-    row = get_meeting_or_404(request, number)
-    if paper is None:
+    printout_type = PAPERS.get(name)
+    meeting = get_meeting_or_404(request, number)
+    if printout_type is None:
         raise Http404
+
     viewer = request.viewer
-    if paper.kept:
-        gate.require_permission(viewer, "keep", row)
-    day = find_latest_day_with_checksum()
+    if printout_type.kept:
+        gate.require_permission(viewer, "keep", meeting)
+
+    checksum_day = find_latest_day_with_checksum()
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
-    around = build_meeting_letterhead(row, link=link, day=to_local_date(now), day_code=day.code if day else "")
-    asked = PrintoutRequest(
-        build_meeting_page(load_meeting_record(row), viewer, now=now, alone=True), around, viewer, now, request.GET
+    letterhead = build_meeting_letterhead(
+        meeting, link=link, day=to_local_date(now), day_code=checksum_day.code if checksum_day else ""
     )
-    return paper, paper.make(asked), row.thread.place_path, paper.discloses(asked)
+    print_request = PrintoutRequest(
+        build_meeting_page(load_meeting_record(meeting), viewer, now=now, alone=True),
+        letterhead,
+        viewer,
+        now,
+        request.GET,
+    )
+    return (
+        printout_type,
+        printout_type.make(print_request),
+        meeting.thread.place_path,
+        printout_type.discloses(print_request),
+    )
 
 
 @declare_page_access(everybody=True)
@@ -207,13 +241,15 @@ def show_meeting_printout(request: Request, number: str, name: str) -> HttpRespo
 def _build_html_print_context(piece: typeset.Piece) -> dict[str, Any]:
     """Return a printout's content as a template context, so that the browser lays it out instead of Typst."""
     content = piece.content()
-    drawn = qr.render_qr_svg(piece.link, str(_("二维码"))) if content.get("qr") else ""  # type: ignore[attr-defined]
-    return {**content, "heading": piece.heading, "blank": range(content.get("blank_rows", 0)), "drawn": drawn}
+    qr_svg = qr.render_qr_svg(piece.link, str(_("二维码"))) if content.get("qr") else ""  # type: ignore[attr-defined]
+    return {**content, "heading": piece.heading, "blank": range(content.get("blank_rows", 0)), "drawn": qr_svg}
 
 
 @declare_page_access(everybody=True)
 def download_meeting_printout(request: Request, number: str, name: str) -> HttpResponse:
     """Return a meeting's printout as PDF, or redirect to the printable page if the server has no Chinese font."""
-    kind, made, whose, discloses = _prepare_printout(request, number, name, timezone.now())
-    answer = render_pdf_response(kind.kind, made, file=f"{number}-{name}", place_path=whose, discloses=discloses)
-    return answer if answer.status_code == HTTPStatus.OK else redirect("deliberation:paper", number, name)
+    printout_type, pieces, place_path, disclosure = _prepare_printout(request, number, name, timezone.now())
+    response = render_pdf_response(
+        printout_type.kind, pieces, file=f"{number}-{name}", place_path=place_path, discloses=disclosure
+    )
+    return response if response.status_code == HTTPStatus.OK else redirect("deliberation:paper", number, name)

@@ -18,8 +18,8 @@ PAGE_SIZE = 20
 
 def get_resolution_or_404(request: Request, number: str) -> Resolution:
     """Return the resolution with this number if the viewer may read it."""
-    rows = Resolution.objects.select_related(*queries.RESOLUTION_RELATIONS)
-    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    resolutions = Resolution.objects.select_related(*queries.RESOLUTION_RELATIONS)
+    return gate.get_visible_or_404(resolutions, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
@@ -28,19 +28,20 @@ def list_public_resolutions(request: Request) -> HttpResponse:
     now = timezone.now()
     places = list(list_communities())
     state = request.GET.get("state", "")
-    within = request.GET.get("place", "")
-    rows = queries.list_visible_resolutions(
+    place_path = request.GET.get("place", "")
+    resolutions = queries.list_visible_resolutions(
         request.viewer,
         now=now,
         state=state if state in {*Resolution.State.values, queries.LATE} else "",
-        within=within if within in {place.path for place in places} else "",
+        within=place_path if place_path in {place.path for place in places} else "",
     )
+
     context = {
-        "page": Paginator(rows, PAGE_SIZE).get_page(request.GET.get("page")),
+        "page": Paginator(resolutions, PAGE_SIZE).get_page(request.GET.get("page")),
         "states": Resolution.State.choices,
         "places": places,
         "state": state,
-        "within": within,
+        "within": place_path,
         "now": now,
     }
     return render(request, "deliberation/resolutions.html", context)
@@ -49,10 +50,10 @@ def list_public_resolutions(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_public_resolution(request: Request, number: str) -> HttpResponse:
     """Show a resolution's public page."""
-    row = get_resolution_or_404(request, number)
+    resolution = get_resolution_or_404(request, number)
     viewer = request.viewer
     context = {
-        "page": queries.build_resolution_page(row, viewer, now=timezone.now()),
-        "may_keep": gate.has_permission(viewer, "keep", row),
+        "page": queries.build_resolution_page(resolution, viewer, now=timezone.now()),
+        "may_keep": gate.has_permission(viewer, "keep", resolution),
     }
     return render(request, "deliberation/resolution.html", context)

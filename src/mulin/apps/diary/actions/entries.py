@@ -93,14 +93,15 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     the version it was written over, within the first day. A stored version that the writer had not seen is
     never overwritten: the new text becomes an addition instead. Writes no register entry.
     """
-    typed = note.text.strip() or (RECORDING_PLACEHOLDER if note.recording else "")
-    text = rules.clean_entry_text(typed) if typed or not note.photos else ""
+    typed_text = note.text.strip() or (RECORDING_PLACEHOLDER if note.recording else "")
+    text = rules.clean_entry_text(typed_text) if typed_text or not note.photos else ""
     pictures = _clean_photos(note.photos)
     rules.validate_diary_entry_time(note.heard_at, now)
     if note.settled:
         rules.validate_diary_issue_resolution(note.settled.way, note.settled.whom, note.settled.due_on)
     if not by.can("voice.record", note.community.path):
         raise Http404
+
     door, place = _resolve_diary_entry_address(note.community, note.door, text)
     with transaction.atomic():
         try:
@@ -121,6 +122,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
         # The uuid has arrived before; the inner savepoint keeps the outer transaction usable.
         except IntegrityError:
             return _merge_resubmitted_diary_entry(note, text, by=by, now=now)
+
         DiaryPhoto.objects.bulk_create(DiaryPhoto(entry=entry, picture=picture) for picture in pictures)
         if note.recording:
             store_diary_recording(entry, note.recording, now)
@@ -129,15 +131,17 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
         if note.is_visit:
             tag_visited_people(entry, note.visited)
             update_entry_contacts(entry, now)
+
         search.refresh_search_index(DIARY, [entry.pk])
+
     return entry
 
 
 def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
-    cleaned = [attachments.sanitize_upload(data) for data in photos]
-    if any(content_type != "image/jpeg" for _picture, content_type, *_size in cleaned):
+    sanitized_uploads = [attachments.sanitize_upload(photo) for photo in photos]
+    if any(content_type != "image/jpeg" for _picture, content_type, *_size in sanitized_uploads):
         raise attachments.BadFile(_("请上传 JPG、PNG 或 WebP 格式的照片。"))
-    return [picture for picture, *_rest in cleaned]
+    return [picture for picture, *_rest in sanitized_uploads]
 
 
 def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tuple[str, Place]:
@@ -151,40 +155,44 @@ def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tupl
     return typed or (begins if place else ""), place or community
 
 
-def _create_diary_issue_resolution(entry: DiaryEntry, settled: Resolution, now: datetime) -> DiaryThing:
+def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, now: datetime) -> DiaryThing:
     return DiaryThing.objects.create(
         entry=entry,
-        way=settled.way,
-        what=settled.what.strip()[:300],
-        whom=settled.whom.strip()[:120],
-        due_on=settled.due_on if settled.way == Way.WATCHED else None,
+        way=resolution.way,
+        what=resolution.what.strip()[:300],
+        whom=resolution.whom.strip()[:120],
+        due_on=resolution.due_on if resolution.way == Way.WATCHED else None,
         at=now,
-        done_at=None if settled.way == Way.WATCHED else now,
+        done_at=None if resolution.way == Way.WATCHED else now,
     )
 
 
 def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
     entry = lock_own_diary_entry(note.uuid, by=by)
-    known = entry.versions.split() or [rules.format_diary_version_id(entry.written_at)]
-    mine = _list_diary_entry_version_ids(note)
-    if mine[-1] in known:
+    stored_versions = entry.versions.split() or [rules.format_diary_version_id(entry.written_at)]
+    submitted_versions = _list_diary_entry_version_ids(note)
+    if submitted_versions[-1] in stored_versions:
         return entry
-    if known[-1] in mine and rules.can_edit_entry_text(entry.received_at, now):
+
+    if stored_versions[-1] in submitted_versions and rules.can_edit_entry_text(entry.received_at, now):
         entry.text = text
         (entry.door, entry.place) = _resolve_diary_entry_address(note.community, note.door, text)
         entry.heard_at = note.heard_at
         entry.written_at = min(note.written_at, now)
-        entry.versions = " ".join(dict.fromkeys([*known, *mine]))
+        entry.versions = " ".join(dict.fromkeys([*stored_versions, *submitted_versions]))
     else:
         if text != entry.text and not entry.additions.filter(text=text).exists():
             DiaryAddition.objects.create(entry=entry, text=text, at=now)
-        entry.versions = " ".join(dict.fromkeys([*mine, *known]))  # what stood, stands
+        # The stored text stays the latest version.
+        entry.versions = " ".join(dict.fromkeys([*submitted_versions, *stored_versions]))
+
     entry.follow_on = note.follow_on or entry.follow_on
     entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions", "follow_on"])
     if (way := note.settled) and not entry.things.filter(
         way=way.way, whom=way.whom.strip(), due_on=way.due_on
     ).exists():
         _create_diary_issue_resolution(entry, way, now)
+
     search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
@@ -207,34 +215,42 @@ def update_diary_entry(
 
     `seen` is the digest of the text that the form was opened with. Writes no register entry.
     """
-    kept = rules.clean_entry_text(text)
+    cleaned_text = rules.clean_entry_text(text)
     rules.validate_diary_entry_time(heard_at, now)
+
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         if not rules.can_edit_entry_text(entry.received_at, now):
             raise Refusal(_("保存已超过一天，不能再修改，请使用补记。"))
         if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("该日记刚在其他设备上修改过，本次未保存。请打开查看后再修改。"))
-        before = entry.written_at
+
+        former_written_at = entry.written_at
         former_place = entry.place
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
             record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
-        entry.text = kept
+
+        entry.text = cleaned_text
         entry.heard_at = heard_at
         entry.written_at = now
         entry.versions = " ".join(
-            [*(entry.versions.split() or [rules.format_diary_version_id(before)]), rules.format_diary_version_id(now)]
+            [
+                *(entry.versions.split() or [rules.format_diary_version_id(former_written_at)]),
+                rules.format_diary_version_id(now),
+            ]
         )
-        entry.door, entry.place = _resolve_diary_entry_address(community, door, kept)
+        entry.door, entry.place = _resolve_diary_entry_address(community, door, cleaned_text)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
+
         if entry.visit_result:
             _follow_changed_door(entry, former_place)
             update_entry_contacts(entry, now)
+
         search.refresh_search_index(DIARY, [entry.pk])
 
 
 def _follow_changed_door(entry: DiaryEntry, former_place: Place) -> None:
-    """Give a visit that was written for the wrong door to those who live at the right one."""
+    """If a visit's door was corrected, tag the residents of the new door instead of those of the old one."""
     if entry.place != former_place:
         entry.people.remove(*entry.people.filter(place=former_place))
         tag_visited_people(entry, None)
@@ -256,11 +272,11 @@ def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> N
 
 def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Append a later addition to a diary entry, at any time. Writes no register entry."""
-    kept = rules.clean_entry_text(text)
+    cleaned_text = rules.clean_entry_text(text)
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         if idempotency.claim_form_token(key, now=now) is None:
-            DiaryAddition.objects.create(entry=entry, text=kept, at=now)
+            DiaryAddition.objects.create(entry=entry, text=cleaned_text, at=now)
             search.refresh_search_index(DIARY, [entry.pk])
 
 
@@ -268,11 +284,12 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
     """Link a diary entry to the people and household it is about, if visible. Writes no register entry."""
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        wanted = set(people)
-        found = list(gate.filter_visible(list_current_residents().filter(uuid__in=wanted), by, "read"))
-        if len(found) != len(wanted):
+        person_uuids = set(people)
+        visible_people = list(gate.filter_visible(list_current_residents().filter(uuid__in=person_uuids), by, "read"))
+        if len(visible_people) != len(person_uuids):
             raise Http404
-        entry.people.set(found)
+
+        entry.people.set(visible_people)
         entry.household = (
             gate.get_visible_or_404(Household.objects.all(), by, "read", uuid=household) if household else None
         )
@@ -337,27 +354,30 @@ def create_voice_from_diary_entry(
     """
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        recorded = DiaryRecording.objects.filter(entry=entry)
-        aloud = recorded.first() if with_recording else None
-        slip = intake.record_voice(
+        recordings = DiaryRecording.objects.filter(entry=entry)
+        recording = recordings.first() if with_recording else None
+
+        receipt = intake.record_voice(
             by=by,
             now=now,
             words="" if words.strip() == RECORDING_PLACEHOLDER else words,
-            recording=ValidatedRecording(bytes(aloud.sound), aloud.content_type) if aloud else None,
+            recording=ValidatedRecording(bytes(recording.sound), recording.content_type) if recording else None,
             channel=Channel.DIARY,
             kind=kind,
             place=place,
             speaker=Speaker(person=person) if person else ANONYMOUS,
             where=where,
-            photos=[Photo(bytes(row.picture)) for row in entry.photos.order_by("pk")] if with_photos else (),
+            photos=[Photo(bytes(photo.picture)) for photo in entry.photos.order_by("pk")] if with_photos else (),
             heard_at=entry.heard_at,
             with_slip=False,
             key=key,
         )
-        if aloud and aloud.drawn_as_id is None:
-            recorded.update(drawn_as=slip.voice.thread.attachments.filter(role=REPORT_RECORDING).first())
-        DiaryVoice.objects.get_or_create(voice=slip.voice, defaults={"entry": entry, "at": now})
-    return slip
+        if recording and recording.drawn_as_id is None:
+            recordings.update(drawn_as=receipt.voice.thread.attachments.filter(role=REPORT_RECORDING).first())
+
+        DiaryVoice.objects.get_or_create(voice=receipt.voice, defaults={"entry": entry, "at": now})
+
+    return receipt
 
 
 def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
@@ -367,13 +387,14 @@ def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
         entry = lock_own_diary_entry(save_diary_entry(note=note, by=by, now=now).uuid, by=by)
         if earlier := entry.drawn.select_related("voice__thread").order_by("pk").first():
             return earlier.voice
-        where = parse_problem_location(entry.door, home=entry.place)
+
+        location = parse_problem_location(entry.door, home=entry.place)
         return create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=words,
             place=entry.place,
             person=None,
-            where=where,
+            where=location,
             with_photos=True,
             with_recording=True,
             by=by,

@@ -25,11 +25,15 @@ def hand_over_diary(*, successor: UUID, by: Viewer, now: datetime) -> None:
     login = Login.objects.filter(uuid=successor, kind=Login.Kind.STAFF, is_active=True).first()
     if login is None or not by.ref:
         raise Http404
+
     reader = Viewer(ref=f"login:{login.uuid}", name=login.display_name)
     if reader.ref == by.ref:
         raise Refusal(_("不能交接给自己。"))
-    people = Person.objects.filter(diary_entries__author=by.ref).distinct().values_list("uuid", flat=True)
-    with log_access(subjects=list(people), field="diary", purpose=gettext_noop("民情日记交接"), by=reader, now=now):
+
+    person_uuids = Person.objects.filter(diary_entries__author=by.ref).distinct().values_list("uuid", flat=True)
+    with log_access(
+        subjects=list(person_uuids), field="diary", purpose=gettext_noop("民情日记交接"), by=reader, now=now
+    ):
         if not DiaryHandOver.objects.filter(author=by.ref, successor=reader.ref, ended_at=None).update(at=now):
             DiaryHandOver.objects.create(author=by.ref, successor=reader.ref, at=now)
 

@@ -18,20 +18,24 @@ CONVERT = "diary.convert_recording"
 
 def store_diary_recording(entry: DiaryEntry, recording: ValidatedRecording, now: datetime) -> None:
     """Store a new diary entry's recording and queue its conversion."""
-    row = DiaryRecording.objects.create(entry=entry, sound=recording.data, content_type=recording.content_type)
-    jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(row.uuid)})
+    stored_recording = DiaryRecording.objects.create(
+        entry=entry, sound=recording.data, content_type=recording.content_type
+    )
+    jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(stored_recording.uuid)})
 
 
 def _run_audio_conversion_job(work: JobRun) -> None:
-    rows = DiaryRecording.objects.filter(uuid=work.facts["recording"])
-    row = rows.first()
-    if row is None or work.cursor.get("converted"):
+    recordings = DiaryRecording.objects.filter(uuid=work.facts["recording"])
+    recording = recordings.first()
+    if recording is None or work.cursor.get("converted"):
         return
+
     with work.keep_lease_alive():
-        converted = audio.convert_to_aac(bytes(row.sound))
-    if converted:
+        converted_audio = audio.convert_to_aac(bytes(recording.sound))
+
+    if converted_audio:
         with work.step(converted=True):
-            rows.update(sound=converted.data, content_type=converted.content_type)
+            recordings.update(sound=converted_audio.data, content_type=converted_audio.content_type)
 
 
 def register_audio_conversion_job() -> None:

@@ -29,8 +29,8 @@ def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
         entry.people.add(person)
     elif is_at_door:
         residents = list(list_current_residents().filter(place=entry.place))
-        named = [resident for resident in residents if resident.name in entry.text]
-        entry.people.add(*(named or residents))
+        named_residents = [resident for resident in residents if resident.name in entry.text]
+        entry.people.add(*(named_residents or residents))
 
 
 def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
@@ -52,4 +52,5 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
             )
             if finding == Finding.NEEDS_HELP:  # one alarm for a household
                 finding = Finding.REACHED
+
     replace_contacts([entry.uuid], records, now)

@@ -54,7 +54,7 @@ def get_default_community_path(viewer: Viewer) -> str:
 
 def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
     """Convert the diary form's cleaned data into the input for saving an entry."""
-    settled = Resolution(data["way"], whom=data["whom"], due_on=data["due_on"]) if data["way"] else None
+    resolution = Resolution(data["way"], whom=data["whom"], due_on=data["due_on"]) if data["way"] else None
     return DiaryInput(
         uuid=data["uuid"],
         text=data["text"],
@@ -64,7 +64,7 @@ def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
         written_at=data["written_at"] or now,
         replaces=data["after"],
         follow_on=data["follow_on"],
-        settled=settled,
+        settled=resolution,
     )
 
 
@@ -79,8 +79,10 @@ def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
         late = not thing.done_at and thing.due_on and thing.due_on < today
         due = "" if thing.done_at else build_due_cell(thing.due_on, today).text
         tags.append((f"{thing.get_way_display()} {due}".strip(), "warm" if late else "gold" if due else ""))
+
     if entry.follow_on and not entry.followed_at:
         tags.append((_("%(day)s跟进") % {"day": format_short_date(entry.follow_on, today)}, "gold"))
+
     numbers = " ".join(one.voice.thread.number for one in entry.drawn.all())
     return Cell(tags=tuple(tags), note=_("已转诉求 %(number)s") % {"number": numbers} if numbers else "")
 
@@ -89,7 +91,7 @@ def build_diary_list_columns(today: date) -> list[Column]:
     """Build the list columns of a diary, the viewer's own or a colleague's."""
 
     def build_place_cell(entry: DiaryEntry) -> Cell:
-        return Cell(entry.door or entry.place.title, note=_("、").join(one.name for one in entry.people.all()))
+        return Cell(entry.door or entry.place.title, note=_("、").join(person.name for person in entry.people.all()))
 
     return [
         Column(_("情况记录"), _build_diary_entry_link_cell),
@@ -116,12 +118,13 @@ def list_diary_entries(request: Request) -> HttpResponse:
     """List the viewer's diary below the form for a new entry; a diary can be printed but never exported."""
     viewer = request.viewer
     now = timezone.now()
-    first = {
+
+    initial = {
         "community": get_default_community_path(viewer),
         "heard_at": timezone.localtime(now),
         "uuid": uuid.uuid4(),
     }
-    form = DiaryForm(request.POST or None, communities=list_communities_allowed_for_intake(viewer), initial=first)
+    form = DiaryForm(request.POST or None, communities=list_communities_allowed_for_intake(viewer), initial=initial)
     if form.is_valid():
         with refusal_as_form_error(form):
             actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
@@ -129,17 +132,18 @@ def list_diary_entries(request: Request) -> HttpResponse:
             if warning := describe_unreported_danger(form.cleaned_data["text"], form.cleaned_data["community"].path):
                 messages.warning(request, warning)
             return redirect("diary:diary")
+
     today = to_local_date(now)
-    bound = list_diary_volumes(viewer)
-    years = sorted({today.year, *(book.year for book in bound)}, reverse=True)
-    open_count, late = queries.count_open_diary_items(viewer, today=today)
+    volumes = list_diary_volumes(viewer)
+    years = sorted({today.year, *(volume.year for volume in volumes)}, reverse=True)
+    open_count, overdue_count = queries.count_open_diary_items(viewer, today=today)
     listing = Listing(
         title=_("民情日记"),
         subtitle=_("仅自己可见"),
         rows=queries.select_diary_entries(viewer),
         views=_list_diary_tabs(open_count),
         filters=[
-            # First, because the search index gives the rows that the other filters narrow.
+            # This comes first, because the search index supplies the rows that the other filters narrow.
             SearchFilter(_("搜索日记"), apply=lambda _rows, words: queries.search_diary_entries(viewer, words)),
             ChoiceFilter("way", _("处理方式"), Way.choices, apply=_filter_diary_by_resolution_type),
             DateFilter(_("日期"), "heard_at__date"),
@@ -150,7 +154,8 @@ def list_diary_entries(request: Request) -> HttpResponse:
         empty=_("暂无日记"),
         per_page=queries.ROWS,
     )
-    context = {"form": form, "books": bound, "late": late, "owner": viewer.ref.removeprefix("login:")}
+
+    context = {"form": form, "books": volumes, "late": overdue_count, "owner": viewer.ref.removeprefix("login:")}
     return render_list(request, listing, "diary/diary.html", context)
 
 
@@ -159,7 +164,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
     """List the viewer's diary issues with a deadline and planned follow-ups, overdue ones first."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    rows = queries.select_open_diary_items(viewer)
+    open_items = queries.select_open_diary_items(viewer)
 
     def build_done_button(row: queries.DueDiaryItem) -> Cell:
         if row.thing:
@@ -169,9 +174,9 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("待跟进"),
         parent=Link(_("民情日记"), reverse("diary:diary")),
-        rows=rows,
+        rows=open_items,
         prepare=partial(queries.load_due_diary_items, today=today),
-        views=_list_diary_tabs(rows.count()),
+        views=_list_diary_tabs(open_items.count()),
         columns=[
             Column(
                 pgettext("kind", "事项"),

@@ -56,54 +56,64 @@ def _submit_voice_from_diary_entry(
     if data["door"].strip():
         community = Place.objects.get(path=get_community_path(entry.place.path))
         place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
-    slip = actions.create_voice_from_diary_entry(
+
+    receipt = actions.create_voice_from_diary_entry(
         uuid=entry.uuid,
         words=data["words"],
         kind=data["kind"],
         place=place,
         where=location.parse_problem_location(data["where"], home=place),
-        person=next((one for one in people if str(one.uuid) == data["person"]), None),
+        person=next((person for person in people if str(person.uuid) == data["person"]), None),
         with_photos=data.get("with_photos", False),
         with_recording=data.get("with_recording", False),
         key=data["key"],
         by=by,
         now=now,
     )
-    messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": slip.voice.thread.number})
-    warn_of_new_danger(request, slip.voice.thread.number)
+
+    messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": receipt.voice.thread.number})
+    warn_of_new_danger(request, receipt.voice.thread.number)
 
 
 def _parse_uuid_or_404(typed: str) -> str:
     try:
         return str(UUID(typed))
-    except ValueError as bad:
-        raise Http404 from bad
+    except ValueError as error:
+        raise Http404 from error
 
 
 def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[str, Action]:
     viewer = request.viewer
-    own: dict[str, Any] = {"uuid": entry.uuid, "by": viewer, "now": now}
+    action_arguments: dict[str, Any] = {"uuid": entry.uuid, "by": viewer, "now": now}
     households, people = queries.list_residents_at_diary_address(entry, viewer)
-    likely = [str(one.uuid) for one in list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)]
-    to_draw = {"words": entry.text, "person": likely[0] if len(likely) == 1 else ""}
-    to_draw["door" if extract_leading_address(entry.door) else "where"] = entry.door  # 北门车棚 is a place, but no door
-    written = {"community": get_community_path(entry.place.path), "door": entry.door, "text": entry.text}
-    written |= {"heard_at": to_local_time(entry.heard_at), "seen": compute_text_digest(entry.text)}  # type: ignore[dict-item]
-    tagged = {"person": likely, "household": str(entry.household.uuid) if entry.household else ""}
+    likely_person_uuids = [
+        str(one.uuid) for one in list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)
+    ]
+    voice_initial = {"words": entry.text, "person": likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""}
+    voice_initial["door" if extract_leading_address(entry.door) else "where"] = (
+        entry.door
+    )  # 北门车棚 is a place, but no door
+    edit_initial = {"community": get_community_path(entry.place.path), "door": entry.door, "text": entry.text}
+    edit_initial |= {"heard_at": to_local_time(entry.heard_at), "seen": compute_text_digest(entry.text)}  # type: ignore[dict-item]
+    tag_initial = {"person": likely_person_uuids, "household": str(entry.household.uuid) if entry.household else ""}
 
-    recorded = DiaryRecording.objects.filter(entry=entry)
+    recordings = DiaryRecording.objects.filter(entry=entry)
 
     def record_issue_resolution(form: ResolutionForm) -> None:
         data = form.cleaned_data
         actions.record_diary_issue_resolution(
-            settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own
+            settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]),
+            key=data["key"],
+            **action_arguments,
         )
 
     def tag_people(form: TagPeopleForm) -> None:
         chosen = form.cleaned_data["person"]
         household = form.cleaned_data["household"]
         actions.tag_diary_entry(
-            people=map(_parse_uuid_or_404, chosen or ()), household=household and _parse_uuid_or_404(household), **own
+            people=map(_parse_uuid_or_404, chosen or ()),
+            household=household and _parse_uuid_or_404(household),
+            **action_arguments,
         )
 
     return {
@@ -114,8 +124,8 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
                 VoiceFromEntryForm,
                 people=people,
                 has_photos=entry.photos.exists(),
-                has_recording=recorded.exists(),
-                initial=to_draw,
+                has_recording=recordings.exists(),
+                initial=voice_initial,
             ),
             note=_("请改为反映人的原话。日记不公开；登记后的诉求同事可见，并开始计时。"),
             success="",
@@ -123,7 +133,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         ),
         "add": Action(
             pgettext("diary", "补记"),
-            lambda form: actions.append_to_diary_entry(**form.cleaned_data, **own),
+            lambda form: actions.append_to_diary_entry(**form.cleaned_data, **action_arguments),
             AdditionForm,
             button=_("保存补记"),
             icon="pencil-line",
@@ -138,7 +148,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         ),
         "follow": Action(
             _("设置跟进日期"),
-            lambda form: actions.set_follow_up_date(on=form.cleaned_data["on"], **own),
+            lambda form: actions.set_follow_up_date(on=form.cleaned_data["on"], **action_arguments),
             partial(FollowUpDateForm, initial={"on": entry.follow_on}),
             note=_("到期后列入您的待办。日期留空表示不再跟进。"),
             icon="calendar-days",
@@ -147,7 +157,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         "tag": Action(
             _("关联居民"),
             tag_people,
-            partial(TagPeopleForm, people=people, households=households, initial=tagged),
+            partial(TagPeopleForm, people=people, households=households, initial=tag_initial),
             offered=bool(people or households),
             note=_("居民可查到日记提及了本人，但看不到内容。"),
             icon="user-round",
@@ -155,7 +165,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         ),
         "visit": Action(
             _("登记走访结果"),
-            lambda form: actions.set_visit_result(result=form.cleaned_data["result"], **own),
+            lambda form: actions.set_visit_result(result=form.cleaned_data["result"], **action_arguments),
             partial(VisitResultForm, initial={"result": entry.visit_result}),
             note=_("同事可查看日期和结果，看不到日记内容。"),
             button=_("保存"),
@@ -165,8 +175,8 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         ),
         "change": Action(
             _("修改"),
-            lambda form: actions.update_diary_entry(**form.cleaned_data, **own),
-            partial(EditEntryForm, communities=list_communities_allowed_for_intake(viewer), initial=written),
+            lambda form: actions.update_diary_entry(**form.cleaned_data, **action_arguments),
+            partial(EditEntryForm, communities=list_communities_allowed_for_intake(viewer), initial=edit_initial),
             offered=can_edit_entry_text(entry.received_at, now),
             note=_("保存后一天内可修改，之后只能补记。"),
             button=_("保存修改"),
@@ -176,16 +186,17 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
     }
 
 
-def _list_diary_entry_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
-    for thing in parts["things"]:
-        yield TimelineItem(thing.at, thing.get_way_display(), thing.whom, thing.what)
-        if thing.due_on and thing.done_at:
-            yield TimelineItem(thing.done_at, _("已办好"), thing.whom, thing.what)
-    for drawn in parts["drawn"]:
-        number = drawn.voice.thread.number
+def _list_diary_entry_history(related_rows: dict[str, Any]) -> Iterator[TimelineItem]:
+    for issue in related_rows["things"]:
+        yield TimelineItem(issue.at, issue.get_way_display(), issue.whom, issue.what)
+        if issue.due_on and issue.done_at:
+            yield TimelineItem(issue.done_at, _("已办好"), issue.whom, issue.what)
+
+    for link in related_rows["drawn"]:
+        number = link.voice.thread.number
         title = _("已转诉求 %(number)s") % {"number": number}
         href = reverse("voice:voice_desk", args=[number])
-        yield TimelineItem(drawn.at, title, quote=drawn.voice.words.text, href=href, icon="send")
+        yield TimelineItem(link.at, title, quote=link.voice.words.text, href=href, icon="send")
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -194,16 +205,16 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
     viewer = request.viewer
     now = timezone.now()
     entry = gate.get_visible_or_404(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
-    own = gate.has_permission(viewer, "own", entry)
+    is_own = gate.has_permission(viewer, "own", entry)
 
     def build_context() -> dict[str, Any]:
         parts = queries.select_diary_entry_related_rows(
-            entry, None if own else queries.get_diary_handover_time(viewer, entry.author)
+            entry, None if is_own else queries.get_diary_handover_time(viewer, entry.author)
         )
         today = to_local_date(now)
         return {
             "entry": entry,
-            "own": own,
+            "own": is_own,
             "additions": parts["additions"],
             "photos": entry.photos.order_by("pk").values_list("uuid", flat=True),
             "recording": DiaryRecording.objects.filter(entry=entry).values_list("uuid", flat=True).first(),
@@ -223,20 +234,22 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
         dated=entry,
         context=build_context,
     )
-    offered = _build_diary_entry_actions(request, entry, now) if own else {}
+
+    entry_actions = _build_diary_entry_actions(request, entry, now) if is_own else {}
     if not what:
         next_step = "draw" if entry.text and not entry.drawn.exists() else "add"
-        return serve_record(request, record, offered, next_step=next_step)
-    if what not in offered:
+        return serve_record(request, record, entry_actions, next_step=next_step)
+
+    if what not in entry_actions:
         raise Http404
-    return serve_action(request, record, offered[what], what)
+    return serve_action(request, record, entry_actions[what], what)
 
 
 @declare_page_access(verb="voice.record")
 def show_diary_photo(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary photo to anybody who may read its entry."""
-    readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
-    photo = get_object_or_404(DiaryPhoto, uuid=uuid, entry__in=readable)
+    readable_entries = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
+    photo = get_object_or_404(DiaryPhoto, uuid=uuid, entry__in=readable_entries)
     response = HttpResponse(bytes(photo.picture), content_type="image/jpeg")
     patch_cache_control(response, private=True, no_store=True)
     return response
@@ -245,9 +258,9 @@ def show_diary_photo(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="voice.record")
 def play_diary_recording(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary recording to anybody who may read its entry."""
-    readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
-    row = get_object_or_404(DiaryRecording, uuid=uuid, entry__in=readable)
-    return audio.serve_audio_recording(request, bytes(row.sound), row.content_type)
+    readable_entries = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
+    recording = get_object_or_404(DiaryRecording, uuid=uuid, entry__in=readable_entries)
+    return audio.serve_audio_recording(request, bytes(recording.sound), recording.content_type)
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)

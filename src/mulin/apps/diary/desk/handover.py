@@ -53,16 +53,16 @@ def list_diary_handovers(request: Request) -> HttpResponse:
     )
     if request.method == "POST":
         return serve_action(request, ActionSubject(title=title, url=request.path, parent=parent), action, "give")
-    rows = list(
+    handovers = list(
         DiaryHandOver.objects.filter(Q(author=viewer.ref) | Q(successor=viewer.ref), ended_at=None).order_by("pk")
     )
-    told = get_public_actor_names([ref for row in rows for ref in (row.author, row.successor)])
+    actor_names = get_public_actor_names([ref for row in handovers for ref in (row.author, row.successor)])
 
     def build_diary_cell(row: DiaryHandOver) -> Cell:
         if row.author == viewer.ref:
             return Cell(_("我的日记"))
         href = reverse("diary:handed", args=[row.author.removeprefix("login:")])
-        return Cell(_("%(name)s 的日记") % {"name": told.get(row.author, "")}, href=href)
+        return Cell(_("%(name)s 的日记") % {"name": actor_names.get(row.author, "")}, href=href)
 
     def build_revoke_button(row: DiaryHandOver) -> Cell:
         return Cell(_("撤回"), post=reverse("diary:back", args=[row.uuid])) if row.author == viewer.ref else Cell()
@@ -70,10 +70,10 @@ def list_diary_handovers(request: Request) -> HttpResponse:
     listing = Listing(
         title=title,
         parent=parent,
-        rows=rows,
+        rows=handovers,
         columns=[
             Column(_("日记"), build_diary_cell),
-            Column(_("接收人"), lambda row: told.get(row.successor, "")),
+            Column(_("接收人"), lambda handover: actor_names.get(handover.successor, "")),
             Column(_("交接时间"), "at", sort="at"),
             Column(_("操作"), build_revoke_button),
         ],
@@ -98,12 +98,13 @@ def show_handed_over_diary(request: Request, uuid: UUID) -> HttpResponse:
     """Show, read-only, a colleague's diary that was handed over to the viewer."""
     viewer = request.viewer
     author = f"login:{uuid}"
-    until = queries.get_diary_handover_time(viewer, author)
+    handed_over_at = queries.get_diary_handover_time(viewer, author)
+
     listing = Listing(
         title=_("%(name)s 的日记") % {"name": get_public_actor_names([author]).get(author, "")},
         subtitle=_("他人交接，仅可查看"),
         parent=Link(_("日记交接"), reverse("diary:handover")),
-        rows=queries.select_diary_entries(viewer, author=author, until=until),
+        rows=queries.select_diary_entries(viewer, author=author, until=handed_over_at),
         filters=[DateFilter(_("日期"), "heard_at__date")],
         columns=build_diary_list_columns(to_local_date(timezone.now())),
         export=None,

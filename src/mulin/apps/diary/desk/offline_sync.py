@@ -35,12 +35,12 @@ SHELL = OfflineShell(
 
 def build_form_error_response(form: Form) -> JsonResponse:
     """Return a 422 JSON response with each field's error."""
-    wrong = [
+    field_errors = [
         _("%(field)s：%(wrong)s") % {"field": form.fields[name].label, "wrong": errors[0]}
         for name, errors in form.errors.items()
         if name in form.fields
     ]
-    return JsonResponse({"error": " ".join(wrong)}, status=422)
+    return JsonResponse({"error": " ".join(field_errors)}, status=422)
 
 
 @declare_page_access(everybody=True)
@@ -48,9 +48,9 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
     """Tell the phone who is signed in before it shows or sends drafts; the owner is empty if no worker is."""
     viewer = request.viewer
     if not viewer.can_somewhere("voice.record"):
-        answer = JsonResponse({"owner": ""})
+        response = JsonResponse({"owner": ""})
     else:
-        answer = JsonResponse(
+        response = JsonResponse(
             {
                 "owner": offline.get_draft_owner(viewer.ref),
                 "name": viewer.name,
@@ -59,8 +59,9 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
                 "community": get_default_community_path(viewer),
             }
         )
-    patch_cache_control(answer, private=True, no_store=True)
-    return answer
+
+    patch_cache_control(response, private=True, no_store=True)
+    return response
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
@@ -70,13 +71,16 @@ def receive_diary_entry(request: Request) -> HttpResponse:
     now = timezone.now()
     if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
         return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
+
     form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         return build_form_error_response(form)
+
     try:
         entry = actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
-    except Refusal as no:
-        return JsonResponse({"error": str(no)}, status=422)
+    except Refusal as refusal:
+        return JsonResponse({"error": str(refusal)}, status=422)
+
     return JsonResponse({"uuid": str(entry.uuid)})
 
 

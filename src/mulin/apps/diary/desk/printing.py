@@ -31,12 +31,13 @@ def download_diary_volume(request: Request, year: int, part: int = 0, uuid: UUID
     """Return the PDF of a year's diary: the viewer's own or, with `uuid`, one that a colleague handed over."""
     viewer = request.viewer
     author = f"login:{uuid}" if uuid else viewer.ref
-    until = get_diary_handover_time(viewer, author) if author != viewer.ref else None
+    handed_over_at = get_diary_handover_time(viewer, author) if author != viewer.ref else None
     if year not in YEARS:
         raise Http404
-    rows = queries.list_diary_volume_entries(viewer, year, part, author=author, until=until)
+
+    entries = queries.list_diary_volume_entries(viewer, year, part, author=author, until=handed_over_at)
     writer = get_public_actor_names([author]).get(author, "") or _("已离职的社工")
-    return render_diary_volume(rows, writer=writer, year=year, part=part, until=until)
+    return render_diary_volume(entries, writer=writer, year=year, part=part, until=handed_over_at)
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -44,19 +45,21 @@ def list_diary_entries_about_person(request: Request, uuid: UUID) -> HttpRespons
     """List the viewer's entries about one person, to select and print for that person; each access is logged."""
     viewer = request.viewer
     now = timezone.now()
-    person, rows = queries.get_person_and_diary_mentions(viewer, uuid)
-    shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
-    if not shown.paginator.count:
+    person, entries = queries.get_person_and_diary_mentions(viewer, uuid)
+    page = Paginator(entries, ROWS).get_page(request.GET.get("page"))
+    if not page.paginator.count:
         raise Http404
-    wanted = (
-        queries.filter_selected_diary_entries(rows, set(request.POST.getlist("entry")))
+
+    selected_entries = (
+        queries.filter_selected_diary_entries(entries, set(request.POST.getlist("entry")))
         if request.method == "POST"
         else []
     )
-    if request.method == "POST" and not wanted:
+    if request.method == "POST" and not selected_entries:
         messages.error(request, _("请先勾选要打印的日记。"))
         return redirect("diary:about", uuid=uuid)
-    if wanted:
-        return render_diary_excerpts_for_person(person, wanted, writer=viewer.name, today=to_local_date(now))
+    if selected_entries:
+        return render_diary_excerpts_for_person(person, selected_entries, writer=viewer.name, today=to_local_date(now))
+
     with log_access(subjects=[person.uuid], field="diary", purpose=gettext_noop("把日记抄给本人"), by=viewer, now=now):
-        return render(request, "diary/about.html", {"person": person, "page": shown, "today": to_local_date(now)})
+        return render(request, "diary/about.html", {"person": person, "page": page, "today": to_local_date(now)})

@@ -46,7 +46,7 @@ SHELL = offline.OfflineShell(
 
 
 def _find_visited_person(visit: str, viewer: Viewer) -> Person | None:
-    """Return the resident from whose page a visit note was begun; her record may have been merged since."""
+    """Return the resident from whose page a visit note was begun; the record may have been merged since."""
     uuid = parse_uuid(visit)
     record = Person.records.filter(uuid=uuid).first() if uuid else None
     if record is None:
@@ -73,11 +73,12 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
     # A note that waited on the phone cannot be given another time, so a clock that runs fast must not refuse it.
     heard_at = min(data["heard_at"] or now, now)
     is_visit = bool(data["visit"] or data["result"])
-    result = data["result"] or (infer_visit_result(data["text"]) if is_visit else "")
+    visit_result = data["result"] or (infer_visit_result(data["text"]) if is_visit else "")
     is_wordless = data["result"] and not data["text"].strip() and not data["recording"]
+
     note = DiaryInput(
         uuid=data["uuid"],
-        text=str(VisitResult(result).label) if is_wordless else data["text"],
+        text=str(VisitResult(visit_result).label) if is_wordless else data["text"],
         community=data["community"],
         door=data["door"],
         heard_at=heard_at,
@@ -85,9 +86,10 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
         photos=tuple(photo.read() for photo in data["photos"]),
         recording=data["recording"],
         is_visit=is_visit,
-        visit_result=result,
+        visit_result=visit_result,
         visited=_find_visited_person(data["visit"], by),
     )
+
     if data["keep_as"] == QuickNoteForm.REPORT:
         voice = actions.save_note_as_voice(note=note, by=by, now=now)
         number = voice.thread.number
@@ -95,10 +97,11 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
         if advice := find_current_danger_advice(voice, now):
             message += advice.sentence
         return message, reverse("voice:voice_desk", args=[number])
+
     entry = actions.save_diary_entry(note=note, by=by, now=now)
     warning = describe_unreported_danger(entry.text, entry.place.path)
-    visit = _describe_saved_visit(entry, was_inferred=not data["result"]) if is_visit else ""
-    return _("已存入日记，仅自己可见。") + visit + warning, reverse("diary:entry", args=[entry.uuid])
+    visit_message = _describe_saved_visit(entry, was_inferred=not data["result"]) if is_visit else ""
+    return _("已存入日记，仅自己可见。") + visit_message + warning, reverse("diary:entry", args=[entry.uuid])
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -106,8 +109,8 @@ def take_quick_note(request: Request) -> HttpResponse:
     """Serve the quick-note form; its script stores a note on the phone first, else the form posts here."""
     viewer = request.viewer
     now = timezone.now()
-    asked = {name: request.GET[name] for name in ("door", "community", "visit") if name in request.GET}
-    initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), **asked}
+    query_values = {name: request.GET[name] for name in ("door", "community", "visit") if name in request.GET}
+    initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), **query_values}
     form = QuickNoteForm(
         request.POST or None,
         request.FILES or None,
@@ -116,9 +119,10 @@ def take_quick_note(request: Request) -> HttpResponse:
     )
     if form.is_valid():
         with refusal_as_form_error(form, files="photos"):
-            said, url = _save_note(form.cleaned_data, viewer, now)
-            messages.success(request, said)
+            message, url = _save_note(form.cleaned_data, viewer, now)
+            messages.success(request, message)
             return redirect(url)
+
     return render(request, "diary/note.html", {"form": form}, status=get_form_status_code(request))
 
 
@@ -128,14 +132,17 @@ def receive_quick_note(request: Request) -> HttpResponse:
     viewer = request.viewer
     if request.POST.get("owner") != offline.get_draft_owner(viewer.ref):
         return JsonResponse({"error": _("该记录属于其他同事，未上传。")}, status=409)
+
     form = QuickNoteForm(request.POST, request.FILES, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         return build_form_error_response(form)
+
     try:
-        said, url = _save_note(form.cleaned_data, viewer, timezone.now())
+        message, url = _save_note(form.cleaned_data, viewer, timezone.now())
     except Refusal as refusal:
         return JsonResponse({"error": str(refusal)}, status=422)
-    return JsonResponse({"said": said, "url": url})
+
+    return JsonResponse({"said": message, "url": url})
 
 
 @declare_page_access(everybody=True)

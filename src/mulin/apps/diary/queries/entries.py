@@ -25,27 +25,28 @@ ROWS = 20
 
 def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Return the entries of the viewer's own or a handed-over diary, latest first, as written up to `until`."""
-    rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
-    return prefetch_diary_entry_relations(rows, until).order_by("-heard_at", "-written_at", "-pk")
+    entries = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
+    return prefetch_diary_entry_relations(entries, until).order_by("-heard_at", "-written_at", "-pk")
 
 
 def prefetch_diary_entry_relations(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Prefetch diary entries' people, issues and voices, the last two only as written up to `until`."""
-    drawn = DiaryVoice.objects.select_related("voice__thread")
-    things = DiaryThing.objects.all()
+    voice_links = DiaryVoice.objects.select_related("voice__thread")
+    issues = DiaryThing.objects.all()
     if until:
-        drawn = drawn.filter(at__lte=until)
-        things = things.filter(at__lte=until)
-    parts = [Prefetch("drawn", drawn.order_by("pk")), Prefetch("things", things.order_by("pk"))]
-    return rows.select_related("place").prefetch_related("people", *parts)
+        voice_links = voice_links.filter(at__lte=until)
+        issues = issues.filter(at__lte=until)
+
+    prefetches = [Prefetch("drawn", voice_links.order_by("pk")), Prefetch("things", issues.order_by("pk"))]
+    return rows.select_related("place").prefetch_related("people", *prefetches)
 
 
 def get_diary_handover_time(viewer: Viewer, author: str) -> datetime:
     """Return when a diary was handed to the viewer, who may read nothing later; raise 404 if it was not."""
-    row = DiaryHandOver.objects.filter(author=author, successor=viewer.ref, ended_at=None).first()
-    if row is None or not viewer.ref:
+    handover = DiaryHandOver.objects.filter(author=author, successor=viewer.ref, ended_at=None).first()
+    if handover is None or not viewer.ref:
         raise Http404
-    return row.at
+    return handover.at
 
 
 def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
@@ -78,35 +79,35 @@ class DueDiaryItem:
 
 
 def select_open_diary_issues(viewer: Viewer) -> QuerySet[DiaryThing]:
-    """Return the open supervised issues of the viewer's diary, and of the diaries handed to her as they were then."""
-    handed = DiaryHandOver.objects.filter(
+    """Return the open supervised issues of the viewer's diary, and of handed-over diaries up to the handover."""
+    handovers = DiaryHandOver.objects.filter(
         author=OuterRef("entry__author"), successor=viewer.ref, ended_at=None, at__gte=OuterRef("at")
     )
-    readable = gate.filter_visible(DiaryEntry.objects.filter(_build_author_filter(viewer)), viewer, "list")
-    issues = DiaryThing.objects.filter(entry__in=readable, way=Way.WATCHED, done_at=None, due_on__isnull=False)
-    return issues.filter(Q(entry__author=viewer.ref) | Exists(handed))
+    readable_entries = gate.filter_visible(DiaryEntry.objects.filter(_build_author_filter(viewer)), viewer, "list")
+    issues = DiaryThing.objects.filter(entry__in=readable_entries, way=Way.WATCHED, done_at=None, due_on__isnull=False)
+    return issues.filter(Q(entry__author=viewer.ref) | Exists(handovers))
 
 
 def select_open_follow_ups(viewer: Viewer) -> QuerySet[DiaryEntry]:
-    """Return the entries still to be followed up, in the viewer's diary and in those handed to her."""
+    """Return the entries still to be followed up, in the viewer's own diary and in handed-over ones."""
     entries = DiaryEntry.objects.filter(_build_author_filter(viewer), follow_on__isnull=False, followed_at=None)
     return gate.filter_visible(entries, viewer, "list")
 
 
 def _build_author_filter(viewer: Viewer) -> Q:
-    """Return a condition that lets the database use its index by author before it asks about each entry."""
+    """Return a filter on own and handed-over diaries, so that the database can use its index by author."""
     handovers = DiaryHandOver.objects.filter(successor=viewer.ref, ended_at=None)
     return Q(author=viewer.ref) | Q(author__in=handovers.values("author"))
 
 
 def select_open_diary_items(viewer: Viewer) -> QuerySet[Any, tuple[date, datetime, int, int | None]]:
     """Return the keys of the viewer's open supervised issues and follow-ups, earliest due first."""
-    things = select_open_diary_issues(viewer)
-    again = select_open_follow_ups(viewer)
-    no_thing = again.annotate(thing=Value(None, output_field=BigIntegerField()))
-    looks = no_thing.values_list("follow_on", "heard_at", "pk", "thing").order_by()
-    pressed = things.values_list("due_on", "entry__heard_at", "entry_id", "pk").order_by()
-    return pressed.union(looks, all=True).order_by("due_on", "entry__heard_at", "entry_id", "pk")  # type: ignore[return-value]
+    issues = select_open_diary_issues(viewer)
+    follow_ups = select_open_follow_ups(viewer)
+    follow_ups_without_issue = follow_ups.annotate(thing=Value(None, output_field=BigIntegerField()))
+    follow_up_keys = follow_ups_without_issue.values_list("follow_on", "heard_at", "pk", "thing").order_by()
+    issue_keys = issues.values_list("due_on", "entry__heard_at", "entry_id", "pk").order_by()
+    return issue_keys.union(follow_up_keys, all=True).order_by("due_on", "entry__heard_at", "entry_id", "pk")  # type: ignore[return-value]
 
 
 def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]], *, today: date) -> list[DueDiaryItem]:
@@ -119,8 +120,8 @@ def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]],
 
 def count_open_diary_items(viewer: Viewer, *, today: date) -> tuple[int, int]:
     """Count the viewer's open diary items, and how many of them are overdue."""
-    days = [on for on, *_rest in select_open_diary_items(viewer)]
-    return len(days), sum(on < today for on in days)
+    due_days = [due_on for due_on, *_rest in select_open_diary_items(viewer)]
+    return len(due_days), sum(due_on < today for due_on in due_days)
 
 
 def list_residents_at_diary_address(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
@@ -136,5 +137,5 @@ def list_residents_at_diary_address(entry: DiaryEntry, viewer: Viewer) -> tuple[
 
 def guess_mentioned_person(people: Iterable[Person], text: str) -> list[Person]:
     """Return a list with the one person whom a text names; it is empty if none or several match."""
-    found = [person for person in people if is_name_mentioned(person.name, text)]
-    return found if len(found) == 1 else []
+    mentioned_people = [person for person in people if is_name_mentioned(person.name, text)]
+    return mentioned_people if len(mentioned_people) == 1 else []

@@ -49,15 +49,16 @@ def list_diary_volume_entries(
     viewer: Viewer, year: int, part: int, *, author: str = "", until: datetime | None = None
 ) -> list[DiaryEntry]:
     """Return a diary volume's entries in the order of the conversations noted; raise 404 if there are none."""
-    rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
-    rows = _prefetch_diary_entries_with_additions(filter_entries_by_year(rows, year), until).order_by(
+    entries = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
+    entries = _prefetch_diary_entries_with_additions(filter_entries_by_year(entries, year), until).order_by(
         "heard_at", "written_at", "pk"
     )
     start = max(0, part - 1) * ENTRIES_PER_VOLUME
-    found = list(rows[start : start + ENTRIES_PER_VOLUME])
-    if not found:
+    volume_entries = list(entries[start : start + ENTRIES_PER_VOLUME])
+    if not volume_entries:
         raise Http404
-    return found
+
+    return volume_entries
 
 
 def get_person_and_diary_mentions(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
@@ -74,11 +75,11 @@ def get_person_and_diary_mentions(viewer: Viewer, person: UUID) -> tuple[Person,
 
 def filter_selected_diary_entries(rows: QuerySet[DiaryEntry], wanted: Collection[str]) -> list[DiaryEntry]:
     """Return the diary entries whose uuids were selected for copying."""
-    return [row for row in rows if str(row.uuid) in wanted]
+    return [entry for entry in rows if str(entry.uuid) in wanted]
 
 
 def _prefetch_diary_entries_with_additions(
-    rows: QuerySet[DiaryEntry], until: datetime | None = None
+    entries: QuerySet[DiaryEntry], until: datetime | None = None
 ) -> QuerySet[DiaryEntry]:
-    added = _ADDED.filter(at__lte=until) if until else _ADDED
-    return prefetch_diary_entry_relations(rows, until).prefetch_related(Prefetch("additions", added))
+    additions = _ADDED.filter(at__lte=until) if until else _ADDED
+    return prefetch_diary_entry_relations(entries, until).prefetch_related(Prefetch("additions", additions))

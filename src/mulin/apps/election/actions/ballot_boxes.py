@@ -27,49 +27,54 @@ def add_ballot_box(
     *, number: str, name: str, mobile: bool, by: Viewer, now: datetime, places: Sequence[Place] = (), key: str = ""
 ) -> None:
     """Add a polling station for the given places, or a mobile box; the first station serves all other voters."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        boxes = held.row.boxes.filter(order__in=held.state.boxes)
-        said = clean_required_line(name, 40, _("请填写票箱名称。"))
-        require(not held.state.rules.in_hall, _("此类选举只在会场投票。"))
-        require(not boxes.filter(name=said).exists(), _("票箱名称已存在。"))
-        first = all(held.state.boxes.values())
-        require(mobile or first or places, _("请选择本站覆盖的楼栋或村组。"))
+
+        boxes = locked.row.boxes.filter(order__in=locked.state.boxes)
+        box_name = clean_required_line(name, 40, _("请填写票箱名称。"))
+        require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
+        require(not boxes.filter(name=box_name).exists(), _("票箱名称已存在。"))
+        is_first_station = all(locked.state.boxes.values())
+        require(mobile or is_first_station or places, _("请选择本站覆盖的楼栋或村组。"))
         require(not (mobile and places), _("流动票箱不按住址分配，请在选民名单中为需要上门的选民安排。"))
-        if other := boxes.filter(places__in=places).first():
-            raise Refusal(_("部分楼栋或村组已分配给%(box)s。") % {"box": other.name})
-        order = held.row.boxes.aggregate(last=Max("order", default=0))["last"] + 1
-        held.apply_entry("box_added", {"box": order, "mobile": mobile})
-        Box.objects.create(election=held.row, order=order, name=said, mobile=mobile).places.set(places)
+        if conflicting_box := boxes.filter(places__in=places).first():
+            raise Refusal(_("部分楼栋或村组已分配给%(box)s。") % {"box": conflicting_box.name})
+
+        order = locked.row.boxes.aggregate(last=Max("order", default=0))["last"] + 1
+        locked.apply_entry("box_added", {"box": order, "mobile": mobile})
+        Box.objects.create(election=locked.row, order=order, name=box_name, mobile=mobile).places.set(places)
 
 
 def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a ballot box and send its voters to the first polling station."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            require(not held.state.rules.in_hall, _("此类选举只在会场投票。"))
-            held.apply_entry("box_removed", {"box": box})
-            require(not held.state.running or not all(held.state.boxes.values()), _("请先设置投票站。"))
-            served = held.row.voters.filter(box__order=box)
-            held.notify_people([one.person for one in served.select_related("person")], MOBILE_BOX_CANCELLED_NOTICE)
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
+            locked.apply_entry("box_removed", {"box": box})
+            require(not locked.state.running or not all(locked.state.boxes.values()), _("请先设置投票站。"))
+            served = locked.row.voters.filter(box__order=box)
+            locked.notify_people([one.person for one in served.select_related("person")], MOBILE_BOX_CANCELLED_NOTICE)
             served.update(box=None)
 
 
 def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Fix the names on the ballot and the number of ballots printed, which begins a vote."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        against = list_ballot_candidate_name_problems(held)
-        require(not against, "".join(against))
-        listed, present = held.headcount
-        least = held.state.rules.turnout.least(listed) if present else listed
-        require(printed >= least, _("至少需印制 %(n)s 张。") % {"n": least})
-        names = {
-            post.key: held.sort_by_stroke_order(post.names) for post in ballots.build_next_ballot(held.state).posts
+
+        name_problems = list_ballot_candidate_name_problems(locked)
+        require(not name_problems, "".join(name_problems))
+
+        listed_count, present_count = locked.headcount
+        minimum_ballots = locked.state.rules.turnout.least(listed_count) if present_count else listed_count
+        require(printed >= minimum_ballots, _("至少需印制 %(n)s 张。") % {"n": minimum_ballots})
+
+        names_by_post = {
+            post.key: locked.sort_by_stroke_order(post.names) for post in ballots.build_next_ballot(locked.state).posts
         }
-        held.apply_entry("ballots_printed", {"names": names, "printed": printed, "listed": listed})
+        locked.apply_entry("ballots_printed", {"names": names_by_post, "printed": printed, "listed": listed_count})
 
 
 def _normalize_seal_number(typed: str) -> str:
@@ -88,39 +93,49 @@ def record_ballot_box_custody(
     key: str = "",
 ) -> None:
     """Record that a ballot box was shown empty and sealed, or changed hands; `keepers` names its custodians."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        vote = voting.get_running_vote(held.state, "voting")
+
+        vote = voting.get_running_vote(locked.state, "voting")
         names = ballot_marks.split_typed_names(keepers)
-        require(box in held.state.boxes and _normalize_seal_number(seal), _("请选择票箱并填写封条号。"))
+        require(box in locked.state.boxes and _normalize_seal_number(seal), _("请选择票箱并填写封条号。"))
         require(len(set(map(build_name_key, names))) == len(names) >= 2, _("请填写至少两名保管人员，姓名用顿号分隔。"))
         for name in names:
-            held.require_no_conflict(name)
-        before = held.boxes[box].custody.filter(vote=vote.number).last()
+            locked.require_no_conflict(name)
+
+        previous_custody = locked.boxes[box].custody.filter(vote=vote.number).last()
         moment = at or now
         require(moment <= now + timedelta(minutes=5), _("时间不能晚于当前时间。"))
         require(
-            before is None or before.at.replace(second=0, microsecond=0) <= moment, _("时间不能早于上一次交接时间。")
+            previous_custody is None or previous_custody.at.replace(second=0, microsecond=0) <= moment,
+            _("时间不能早于上一次交接时间。"),
         )
-        row = Custody(
-            box=held.boxes[box],
+
+        custody = Custody(
+            box=locked.boxes[box],
             vote=vote.number,
             keepers="、".join(names),
             seal=_normalize_seal_number(seal),
             at=moment,
         )
-        require(len(row.keepers) <= 400 and len(row.seal) <= 40, _("填写的内容过长。"))
+        require(len(custody.keepers) <= 400 and len(custody.seal) <= 40, _("填写的内容过长。"))
+
         # The public entry holds only the number of custodians and a digest, not their names.
-        held.apply_entry(
+        locked.apply_entry(
             "box_handed",
-            {"box": box, "seal": row.seal, "keepers": len(names), "digest": compute_ballot_box_custody_digest(row)},
+            {
+                "box": box,
+                "seal": custody.seal,
+                "keepers": len(names),
+                "digest": compute_ballot_box_custody_digest(custody),
+            },
         )
-        row.save()
+        custody.save()
 
 
-def _build_voter_attendance_payload(held: ElectionTransaction) -> dict[str, int | None]:
-    return dict(zip(("due", "present"), held.headcount, strict=True))
+def _build_voter_attendance_payload(locked: ElectionTransaction) -> dict[str, int | None]:
+    return dict(zip(("due", "present"), locked.headcount, strict=True))
 
 
 def record_ballot_box_opened(
@@ -137,44 +152,47 @@ def record_ballot_box_opened(
     key: str = "",
 ) -> None:
     """Record an opened box's ballot figures; a one-room election then starts counting, unless they void it."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        held.apply_entry(
+
+        locked.apply_entry(
             "box_opened",
             {
                 "box": box,
                 "seal": _normalize_seal_number(seal),
                 "papers": [issued, spoiled, left, returned],
-                **_build_voter_attendance_payload(held),
+                **_build_voter_attendance_payload(locked),
             },
         )
-        vote = held.state.running
-        waits = vote and vote.phase == "voting" and held.state.rules.in_hall
-        if vote and waits and not voting.compute_turnout_and_faults(held.state, vote, *held.headcount).faults:
-            held.apply_entry("count_begun", {**_build_voter_attendance_payload(held)})
+        vote = locked.state.running
+        waits = vote and vote.phase == "voting" and locked.state.rules.in_hall
+        if vote and waits and not voting.compute_turnout_and_faults(locked.state, vote, *locked.headcount).faults:
+            locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
 
 
 def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept the boxes' figures and begin the count, or void the vote if the figures require it."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        voting.get_running_vote(held.state, "voting")
-        held.apply_entry("count_begun", {**_build_voter_attendance_payload(held)})
+
+        voting.get_running_vote(locked.state, "voting")
+        locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
+
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
-        needless = len(held.state.boxes) == 1 or not held.state.running
-        require(mixed or needless, _("请先将各票箱的选票混匀，再分到各计票桌，以免泄露选民的投票情况。"))
+        is_mixing_needless = len(locked.state.boxes) == 1 or not locked.state.running
+        require(mixed or is_mixing_needless, _("请先将各票箱的选票混匀，再分到各计票桌，以免泄露选民的投票情况。"))
 
 
 def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Declare the running vote void. The reason is public."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            # Or whoever runs it could annul a published result by ordering a recount first.
-            recount = held.state.running and held.state.running.recounts
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            # Otherwise the organiser could annul a published result by ordering a recount first.
+            is_recount = locked.state.running and locked.state.running.recounts
             require(
-                not recount or by.ref == SYSTEM.ref or may_oversee_election(by, held.row),
+                not is_recount or by.ref == SYSTEM.ref or may_oversee_election(by, locked.row),
                 _("选举无效须由街道（乡镇）认定。"),
             )
-            held.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请填写原因。"))})
+            locked.apply_entry("ballots_voided", {"reason": clean_required_line(reason, 200, _("请填写原因。"))})

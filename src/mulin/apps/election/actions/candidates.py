@@ -40,59 +40,70 @@ def list_allowed_nominator_types(rules: ElectionRules) -> tuple[Candidate.Propos
     return (_BY.SELF,) if rules.nomination == "self" else PROPOSERS[rules.body]
 
 
-def _get_candidate_or_404(held: ElectionTransaction, order: int) -> Candidate:
-    if str(order) not in held.candidates:
+def _get_candidate_or_404(locked: ElectionTransaction, order: int) -> Candidate:
+    if str(order) not in locked.candidates:
         raise Http404
-    return held.candidates[str(order)]
+    return locked.candidates[str(order)]
 
 
 def list_candidates_in_same_family(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
     """Return the keys of the candidates named as a candidate's close relatives or living at the same door."""
-    rows = held.row.candidates.exclude(pk=row.pk)
-    found = rows.filter(order__in=said)
+    other_candidates = held.row.candidates.exclude(pk=row.pk)
+    relatives = other_candidates.filter(order__in=said)
     if row.person and row.person.place.kind == Kind.DOOR:
-        found |= rows.filter(person__place=row.person.place)
-    return [str(order) for order in found.values_list("order", flat=True)]
+        relatives |= other_candidates.filter(person__place=row.person.place)
+    return [str(order) for order in relatives.values_list("order", flat=True)]
 
 
-def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker: str, kin: Sequence[int] = ()) -> None:
-    row.checker = clean_required_line(checker, 80, _("请填写审查人。"))
-    row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
-    for name in ballot_marks.split_typed_names(row.checker):
-        held.require_no_conflict(name)
-    named_kin = {"kin": list_candidates_in_same_family(held, row, kin)} if kin else {}
-    held.apply_entry("candidate_checked", {"key": str(row.order), **named_kin})
+def _record_eligibility_check(
+    locked: ElectionTransaction, candidate: Candidate, checker: str, kin: Sequence[int] = ()
+) -> None:
+    candidate.checker = clean_required_line(checker, 80, _("请填写审查人。"))
+    candidate.save(
+        update_fields=["checker"]
+    )  # first: with it a name that was written in stands, and cannot check itself
+    for name in ballot_marks.split_typed_names(candidate.checker):
+        locked.require_no_conflict(name)
+
+    kin_payload = {"kin": list_candidates_in_same_family(locked, candidate, kin)} if kin else {}
+    locked.apply_entry("candidate_checked", {"key": str(candidate.order), **kin_payload})
 
 
-def _cancel_conflicted_eligibility_checks(held: ElectionTransaction, row: Candidate) -> None:
+def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate: Candidate) -> None:
     """Cancel the eligibility checks that a new candidate or their household made, except of those elected."""
-    elected = {key for keys in held.state.seated.values() for key in keys}
-    rivals = held.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
+    elected_keys = {key for keys in locked.state.seated.values() for key in keys}
+    checked_candidates = locked.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
     hers = {
         checker
-        for checker in {one.checker for one in rivals}
+        for checker in {one.checker for one in checked_candidates}
         if any(
-            list_household_candidacies(name).filter(pk=row.pk).exists()
+            list_household_candidacies(name).filter(pk=candidate.pk).exists()
             for name in ballot_marks.split_typed_names(checker)
         )
     }
-    for one in rivals:
+    for one in checked_candidates:
         key = str(one.order)
-        if one.checker in hers and held.state.runners[key].checked and key not in elected:
-            held.apply_entry("candidate_check_lapsed", {"key": key})
+        if one.checker in hers and locked.state.runners[key].checked and key not in elected_keys:
+            locked.apply_entry("candidate_check_lapsed", {"key": key})
             said = f"因审查人{one.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
-            held.notify_people([one.person], said)
+            locked.notify_people([one.person], said)
 
 
-def _enforce_candidate_conflict_rules(held: ElectionTransaction, row: Candidate) -> None:
+def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Candidate) -> None:
     """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
-    by = held.writer.by
-    election = held.row
-    hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
+    by = locked.writer.by
+    election = locked.row
+    hers = (
+        election.voters.filter(person=candidate.person)
+        if candidate.person
+        else election.voters.filter(name=candidate.name)
+    )
     holds = hers.filter(held__isnull=False)
-    require(not holds.exists(), _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": row.name})
-    said = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
-    require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), said)
+    require(
+        not holds.exists(), _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": candidate.name}
+    )
+    message = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
+    require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), message)
 
 
 def nominate_candidate(
@@ -112,48 +123,57 @@ def nominate_candidate(
     key: str = "",
 ) -> None:
     """Nominate a person for one or more posts; with `checker`, also record a passed eligibility check."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         (person, name) = get_person_record_and_name(who)
-        rules = held.state.rules
+        rules = locked.state.rules
         require(proposer in list_allowed_nominator_types(rules), _("请选择提名方式。"))
         if person:
-            why = describe_voter_ineligibility(person, held.state.day, of_age=of_age)
-            require(not why, why)
-        others = [
-            one
-            for one in held.candidates.values()
-            if not one.withdrawn and build_name_key(one.name) == build_name_key(name)
+            ineligibility = describe_voter_ineligibility(person, locked.state.day, of_age=of_age)
+            require(not ineligibility, ineligibility)
+
+        namesakes = [
+            other
+            for other in locked.candidates.values()
+            if not other.withdrawn and build_name_key(other.name) == build_name_key(name)
         ]
-        require(not any(one.person == person for one in others if person), _("%(name)s 已是候选人。") % {"name": name})
-        said = _("已有同名候选人%(name)s。如确为另一人，请填写“同名区分”，例如所住小区或出生年份。")
-        require(not others or collapse_whitespace(note), said % {"name": name})
-        row = held.row.candidates.create(
-            order=len(held.candidates) + 1,
+        require(
+            not any(other.person == person for other in namesakes if person),
+            _("%(name)s 已是候选人。") % {"name": name},
+        )
+        message = _("已有同名候选人%(name)s。如确为另一人，请填写“同名区分”，例如所住小区或出生年份。")
+        require(not namesakes or collapse_whitespace(note), message % {"name": name})
+
+        candidate = locked.row.candidates.create(
+            order=len(locked.candidates) + 1,
             person=person,
             name=name,
             note=collapse_whitespace(note)[:30],
             proposer=proposer,
             proposers=proposers or 0,
         )
-        _enforce_candidate_conflict_rules(held, row)
-        held.apply_entry(
+        _enforce_candidate_conflict_rules(locked, candidate)
+
+        locked.apply_entry(
             "candidate_nominated",
             {
-                "key": str(row.order),
+                "key": str(candidate.order),
                 "posts": [post for post in rules_text.POSTS if post in posts],
                 "woman": woman,
-                "kin": list_candidates_in_same_family(held, row, kin),
+                "kin": list_candidates_in_same_family(locked, candidate, kin),
                 "proposer": proposer,
-                "proposers": row.proposers,
-                "digest": compute_candidate_digest(row, []),
+                "proposers": candidate.proposers,
+                "digest": compute_candidate_digest(candidate, []),
             },
         )
-        _cancel_conflicted_eligibility_checks(held, row)
+
+        _cancel_conflicted_eligibility_checks(locked, candidate)
         if collapse_whitespace(checker):
-            _record_eligibility_check(held, row, checker)
-        held.notify_people([person], "您已被提名为候选人。如不愿参选，请告知选举委员会。")
+            _record_eligibility_check(locked, candidate, checker)
+
+        locked.notify_people([person], "您已被提名为候选人。如不愿参选，请告知选举委员会。")
 
 
 @dataclass(frozen=True)
@@ -178,16 +198,17 @@ def nominate_several_candidates(
     key: str = "",
 ) -> None:
     """Nominate several people with the same proposer, all or none."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         require(nominees, _("请至少填写一人。"))
-        for one in nominees:
+        for nominee in nominees:
             nominate_candidate(
                 number=number,
-                who=one.who,
-                posts=[one.post],
-                woman=one.woman,
+                who=nominee.who,
+                posts=[nominee.post],
+                woman=nominee.woman,
                 proposer=proposer,
                 proposers=proposers,
                 checker=checker,
@@ -211,70 +232,84 @@ def update_candidate_profile(
     key: str = "",
 ) -> None:
     """Update a candidate's statement, pledges, close relatives, and the note that tells namesakes apart."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        row = _get_candidate_or_404(held, order)
-        state = held.state
-        before = (row.speech, [(one.text, one.due_on) for one in row.pledges.all()])
+
+        candidate = _get_candidate_or_404(locked, order)
+        state = locked.state
+        before = (candidate.speech, [(one.text, one.due_on) for one in candidate.pledges.all()])
         said = [(clean_required_line(text, 120, _("请填写竞选承诺。")), day) for text, day in pledges[:MAX_PLEDGES]]
         last = state.day + timedelta(days=366 * state.rules.term_years)
         require(
             all(day is None or state.day < day <= last for _text, day in said),
             _("承诺的完成时限须在选举日之后、任期之内。"),
         )
-        row.note = collapse_whitespace(note)[:30]
-        row.speech = clean_long_text(speech, 1000)
-        row.save(update_fields=["note", "speech"])
-        row.pledges.all().delete()
-        rows = Pledge.objects.bulk_create(Pledge(candidate=row, text=text, due_on=day) for text, day in said)
-        relatives = list_candidates_in_same_family(held, row, kin)
+        candidate.note = collapse_whitespace(note)[:30]
+        candidate.speech = clean_long_text(speech, 1000)
+        candidate.save(update_fields=["note", "speech"])
+        candidate.pledges.all().delete()
+        rows = Pledge.objects.bulk_create(Pledge(candidate=candidate, text=text, due_on=day) for text, day in said)
+        relatives = list_candidates_in_same_family(locked, candidate, kin)
         known = {one for pair in state.relatives if str(order) in pair for one in pair} - {str(order)}
-        same = before == (row.speech, said) and woman == state.runners[str(order)].woman and known == set(relatives)
-        fact = {"woman": woman, "kin": relatives, "digest": compute_candidate_digest(row, rows), "note_only": same}
-        held.apply_entry("candidate_described", {"key": str(order), **fact})
+        same = (
+            before == (candidate.speech, said) and woman == state.runners[str(order)].woman and known == set(relatives)
+        )
+        fact = {
+            "woman": woman,
+            "kin": relatives,
+            "digest": compute_candidate_digest(candidate, rows),
+            "note_only": same,
+        }
+        locked.apply_entry("candidate_described", {"key": str(order), **fact})
 
 
 def confirm_candidate_eligible(
     *, number: str, order: int, checker: str, by: Viewer, now: datetime, kin: Sequence[int] = (), key: str = ""
 ) -> None:
     """Record that a candidate was found eligible or, in a party election, confirmed by the higher body."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        row = _get_candidate_or_404(held, order)
-        why = describe_voter_ineligibility(row.person, held.state.day, of_age=True) if row.person else ""
-        require(not why, why)
-        _record_eligibility_check(held, row, checker, kin)
+
+        candidate = _get_candidate_or_404(locked, order)
+        ineligibility = (
+            describe_voter_ineligibility(candidate.person, locked.state.day, of_age=True) if candidate.person else ""
+        )
+        require(not ineligibility, ineligibility)
+
+        _record_eligibility_check(locked, candidate, checker, kin)
         # A write-in was never nominated, so the checks made at nomination are made now.
-        if row.proposer == _BY.BALLOT:
-            _enforce_candidate_conflict_rules(held, row)
-            _cancel_conflicted_eligibility_checks(held, row)
-        held.notify_people([row.person], f"经{row.checker}审查，您已成为正式候选人。")
+        if candidate.proposer == _BY.BALLOT:
+            _enforce_candidate_conflict_rules(locked, candidate)
+            _cancel_conflicted_eligibility_checks(locked, candidate)
+
+        locked.notify_people([candidate.person], f"经{candidate.checker}审查，您已成为正式候选人。")
 
 
 def confirm_several_candidates(
     *, number: str, orders: Sequence[int], checker: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Confirm several candidates as eligible at once, the most recommended first."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
             for order in sorted(
-                orders, key=lambda one: -preparation.count_best_recommendation_votes(held.state, str(one))[0]
+                orders, key=lambda one: -preparation.count_best_recommendation_votes(locked.state, str(one))[0]
             ):
                 confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
 
 
 def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that a candidate withdrew, declined a seat or was found ineligible, with a public reason."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        row = _get_candidate_or_404(held, order)
-        held.apply_entry(
+
+        candidate = _get_candidate_or_404(locked, order)
+        locked.apply_entry(
             "candidate_withdrew", {"key": str(order), "reason": clean_required_line(reason, 120, _("请填写原因。"))}
         )
-        row.withdrawn = True
-        row.save(update_fields=["withdrawn"])
-        fill_vacancy(format_replacement_task_key(row))
-        held.notify_people([row.person], f"您已不再是候选人，原因：{collapse_whitespace(reason)}")
+        candidate.withdrawn = True
+        candidate.save(update_fields=["withdrawn"])
+        fill_vacancy(format_replacement_task_key(candidate))
+        locked.notify_people([candidate.person], f"您已不再是候选人，原因：{collapse_whitespace(reason)}")

@@ -43,21 +43,25 @@ def compute_counting_seat_access_code(seat: Seat) -> str:
     return canon.compute_check_code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
-def _create_counting_table_seat(held: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
+def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
     person, name = get_person_record_and_name(who)
-    held.require_no_conflict(who)
+    locked.require_no_conflict(who)
     if person:
         require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
-    for other in Seat.objects.filter(table__election=held.row, table__vote=table.vote).select_related("table"):
-        same = (
-            other.person_id == person.pk
-            if person and other.person_id
-            else build_name_key(other.name) == build_name_key(name)
+
+    for other_seat in Seat.objects.filter(table__election=locked.row, table__vote=table.vote).select_related("table"):
+        is_same_person = (
+            other_seat.person_id == person.pk
+            if person and other_seat.person_id
+            else build_name_key(other_seat.name) == build_name_key(name)
         )
-        # Whoever was relieved has already worked on this table's ballots, so she may only come back to her own seat.
-        if same and (not other.relieved or (other.table == table and other.role != role)):
-            said = _("%(name)s 已是第 %(table)s 桌的%(role)s，每人只能担任一个岗位。")
-            raise Refusal(said % {"name": name, "table": other.table.order, "role": other.get_role_display()})
+        # A relieved member has already worked on this table's ballots, and may return only to the same seat.
+        if is_same_person and (not other_seat.relieved or (other_seat.table == table and other_seat.role != role)):
+            message = _("%(name)s 已是第 %(table)s 桌的%(role)s，每人只能担任一个岗位。")
+            raise Refusal(
+                message % {"name": name, "table": other_seat.table.order, "role": other_seat.get_role_display()}
+            )
+
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
     seat.code_mac = tokens.compute_mac("seat-code", canon.normalize_typed_code(compute_counting_seat_access_code(seat)))
     seat.save()
@@ -77,34 +81,38 @@ def create_counting_table(
     key: str = "",
 ) -> None:
     """Seat four people at a new counting table; `declared` confirms that none has a close relative standing."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        vote = voting.get_running_vote(held.state, "voting", "counting")
-        table = held.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
+
+        vote = voting.get_running_vote(locked.state, "voting", "counting")
+        table = locked.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
         for role, who in zip(Seat.Role.values, (caller, first, second, scrutineer), strict=True):
-            _create_counting_table_seat(held, table, role, who)
+            _create_counting_table_seat(locked, table, role, who)
+
         require(declared, _("请逐一确认计票人员没有近亲属是候选人。"))
-        held.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
+        locked.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
 
 
 def replace_counting_table_member(
     *, number: str, seat: uuid.UUID, who: PersonOrName, declared: bool, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Give a counting table seat to another person, with a new access code that invalidates the old one."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        vote = voting.get_running_vote(held.state, "voting", "counting")
-        rows = Seat.objects.filter(table__election=held.row, table__vote=vote.number, uuid=seat)
-        old = rows.filter(relieved=False).first()
-        if old is None:
+
+        vote = voting.get_running_vote(locked.state, "voting", "counting")
+        seats = Seat.objects.filter(table__election=locked.row, table__vote=vote.number, uuid=seat)
+        old_seat = seats.filter(relieved=False).first()
+        if old_seat is None:
             raise Refusal(_("该岗位已更换人员。"))
+
         require(declared, _("请逐一确认计票人员没有近亲属是候选人。"))
-        rows.update(relieved=True)
-        fill_vacancy(format_replacement_task_key(old))
-        _create_counting_table_seat(held, old.table, old.role, who)
-        held.apply_entry("seat_relieved", {"table": old.table.order, "role": old.role})
+        seats.update(relieved=True)
+        fill_vacancy(format_replacement_task_key(old_seat))
+        _create_counting_table_seat(locked, old_seat.table, old_seat.role, who)
+        locked.apply_entry("seat_relieved", {"table": old_seat.table.order, "role": old_seat.role})
 
 
 @contextmanager
@@ -114,16 +122,16 @@ def _lock_election_for_counting_seat(
     """Lock the election for an active counting table member in one of these roles; the caller checks the code."""
     with election_transaction(
         seat.table.election.thread.number, by=SCRUTINEER, now=now, key=key, check_permission=False
-    ) as held:
+    ) as locked:
         if not Seat.objects.filter(pk=seat.pk, role__in=roles, relieved=False).exists():
             raise Http404
-        require(len(held.state.votes) == seat.table.vote, _("本次计票已结束。"))
-        yield held
+        require(len(locked.state.votes) == seat.table.vote, _("本次计票已结束。"))
+        yield locked
 
 
-def _require_table_types_each_ballot(held: ElectionTransaction, seat: Seat) -> None:
-    on_paper = held.state.votes[-1].on_paper
-    require(seat.table.order not in on_paper, _("本桌采用纸面计票，只需录入合计。"))
+def _require_table_types_each_ballot(locked: ElectionTransaction, seat: Seat) -> None:
+    paper_tables = locked.state.votes[-1].on_paper
+    require(seat.table.order not in paper_tables, _("本桌采用纸面计票，只需录入合计。"))
 
 
 def bind_counting_seat_to_device(*, seat: Seat, device: str) -> None:
@@ -151,8 +159,8 @@ def release_typist_device(*, seat: Seat, role: str, now: datetime) -> None:
 
 def get_last_typed_ballot_number(seat: Seat) -> int:
     """Return the number of the last ballot that a typist entered, or 0."""
-    rows = Sheet.objects.filter(table=seat.table).exclude(**{seat.role: ""}).order_by("-number")
-    return rows.values_list("number", flat=True).first() or 0
+    typed_sheets = Sheet.objects.filter(table=seat.table).exclude(**{seat.role: ""}).order_by("-number")
+    return typed_sheets.values_list("number", flat=True).first() or 0
 
 
 def _validate_and_serialize_ballot_marks(ballot: tally.Ballot, reading: tally.Reading) -> str:
@@ -168,67 +176,84 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
 
     A typist may correct a ballot until the other typist has entered it too; then only the scrutineer can.
     """
-    with _lock_election_for_counting_seat(seat, TYPISTS, now) as held:
-        _require_table_types_each_ballot(held, seat)
-        vote = voting.get_running_vote(held.state, "counting")
-        last = get_last_typed_ballot_number(seat)
-        there = {one.number: one for one in seat.table.sheets.filter(number__in=readings)}
-        typed = []
+    with _lock_election_for_counting_seat(seat, TYPISTS, now) as locked:
+        _require_table_types_each_ballot(locked, seat)
+        vote = voting.get_running_vote(locked.state, "counting")
+        last_number = get_last_typed_ballot_number(seat)
+        stored_sheets = {sheet.number: sheet for sheet in seat.table.sheets.filter(number__in=readings)}
+
+        changed_sheets = []
         for number, reading in sorted(readings.items()):
             text = _validate_and_serialize_ballot_marks(vote.ballot, reading)
-            facts = {"n": number, "next": last + 1, "all": vote.papers.returned}
-            sheet = there.get(number) or Sheet(table=seat.table, number=number)
+            message_values = {"n": number, "next": last_number + 1, "all": vote.papers.returned}
+            sheet = stored_sheets.get(number) or Sheet(table=seat.table, number=number)
             if getattr(sheet, seat.role) == text:
                 continue
-            voting.require_open_counting_table(held.state, seat.table.order)
-            require(number <= vote.papers.returned, _("共收回 %(all)s 张选票，没有第 %(n)s 张。") % facts)
-            require(0 < number <= last + 1, _("请先录入第 %(next)s 张，再录入第 %(n)s 张。") % facts)
-            require(not (sheet.first and sheet.second), _("第 %(n)s 张两人均已录入。如需修改，请联系监票人。") % facts)
+
+            voting.require_open_counting_table(locked.state, seat.table.order)
+            require(number <= vote.papers.returned, _("共收回 %(all)s 张选票，没有第 %(n)s 张。") % message_values)
+            require(0 < number <= last_number + 1, _("请先录入第 %(next)s 张，再录入第 %(n)s 张。") % message_values)
+            require(
+                not (sheet.first and sheet.second),
+                _("第 %(n)s 张两人均已录入。如需修改，请联系监票人。") % message_values,
+            )
+
             setattr(sheet, seat.role, text)
             if sheet.first and sheet.second:
-                differ = tally.differences(
+                differences = tally.differences(
                     vote.ballot,
                     ballot_marks.parse_ballot_reading(sheet.first),
                     ballot_marks.parse_ballot_reading(sheet.second),
                 )
-                sheet.agreed = "" if differ else sheet.first
-            typed.append(sheet)
-            last = max(last, number)
-        bulk_save_locked_rows([one for one in typed if one.number in there], [seat.role, "agreed"])
-        Sheet.objects.bulk_create(one for one in typed if one.number not in there)
+                sheet.agreed = "" if differences else sheet.first
+
+            changed_sheets.append(sheet)
+            last_number = max(last_number, number)
+
+        bulk_save_locked_rows(
+            [sheet for sheet in changed_sheets if sheet.number in stored_sheets], [seat.role, "agreed"]
+        )
+        Sheet.objects.bulk_create(sheet for sheet in changed_sheets if sheet.number not in stored_sheets)
 
 
 def rule_on_ballot(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, key: str = "") -> None:
     """Store the scrutineer's reading of a paper ballot, which overrides the typists even where they agree."""
-    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if held.is_replay:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as locked:
+        if locked.is_replay:
             return
-        _require_table_types_each_ballot(held, seat)
-        text = _validate_and_serialize_ballot_marks(voting.get_running_vote(held.state, "counting").ballot, reading)
-        rows = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
-        require(rows.update(agreed=text, decided=True), _("第 %(n)s 张须两人均录入后才能认定。") % {"n": number})
-        held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
+
+        _require_table_types_each_ballot(locked, seat)
+        text = _validate_and_serialize_ballot_marks(voting.get_running_vote(locked.state, "counting").ballot, reading)
+        twice_typed_sheets = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
+        require(
+            twice_typed_sheets.update(agreed=text, decided=True),
+            _("第 %(n)s 张须两人均录入后才能认定。") % {"n": number},
+        )
+        locked.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
 
 
 def delete_last_typed_ballot(*, seat: Seat, number: int, now: datetime, key: str = "") -> None:
     """Let the scrutineer delete a table's last ballot, which was typed although no such paper exists."""
-    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if held.is_replay:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as locked:
+        if locked.is_replay:
             return
-        _require_table_types_each_ballot(held, seat)
-        last = seat.table.sheets.order_by("-number").first()
-        if last is None or last.number != number:
+
+        _require_table_types_each_ballot(locked, seat)
+        last_sheet = seat.table.sheets.order_by("-number").first()
+        if last_sheet is None or last_sheet.number != number:
             raise Refusal(_("第 %(n)s 张不是最后一张。") % {"n": number})
-        held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": True})
-        last.delete()
+
+        locked.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": True})
+        last_sheet.delete()
 
 
 def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Close a counting table once every ballot has an agreed reading."""
-    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if held.is_replay:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as locked:
+        if locked.is_replay:
             return
-        _require_table_types_each_ballot(held, seat)
+
+        _require_table_types_each_ballot(locked, seat)
         if one := seat.table.sheets.filter(agreed="").order_by("number").first():
             said = (
                 _("第 %(n)s 张两人录入不一致，尚未认定。")
@@ -236,7 +261,8 @@ def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
                 else _("第 %(n)s 张仅有一人录入。")
             )
             raise Refusal(said % {"n": one.number})
-        held.apply_entry(
+
+        locked.apply_entry(
             "table_closed",
             {
                 "table": seat.table.order,
@@ -248,10 +274,11 @@ def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
 
 def reopen_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Reopen a closed counting table, because a ballot was found or a sum does not add up."""
-    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
-        if not held.is_replay:
-            held.apply_entry("table_reopened", {"table": seat.table.order})
-            seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).delete()  # both enter the sums anew
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as locked:
+        if not locked.is_replay:
+            locked.apply_entry("table_reopened", {"table": seat.table.order})
+            # Both typists must enter the totals again.
+            seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).delete()
 
 
 def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: datetime) -> None:
@@ -259,29 +286,34 @@ def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: 
 
     Until then the copy can be corrected.
     """
-    with _lock_election_for_counting_seat(seat, TYPISTS, now) as held:
-        sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_tallies.TOTALS_SHEET_NUMBER)
+    with _lock_election_for_counting_seat(seat, TYPISTS, now) as locked:
+        sheet, _created = Sheet.objects.get_or_create(table=seat.table, number=paper_tallies.TOTALS_SHEET_NUMBER)
         if getattr(sheet, seat.role) == sums.text:
             return
-        vote = voting.require_open_counting_table(held.state, seat.table.order)
+
+        vote = voting.require_open_counting_table(locked.state, seat.table.order)
         require(seat.table.order in vote.on_paper, _("本桌采用逐张录入，无需录入合计。"))
-        left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
-        said = _("除去其他各桌已计的，收回的选票只剩 %(left)s 张，本桌填写了 %(papers)s 张，请核对。")
-        require(sums.papers <= left, said % {"left": left, "papers": sums.papers})
-        paper_tallies.convert_tally_sheet_to_sums(
-            vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name
+        uncounted_papers = vote.papers.returned - sum(
+            closed_table.papers for closed_table in vote.tables.values() if closed_table
         )
+        message = _("除去其他各桌已计的，收回的选票只剩 %(left)s 张，本桌填写了 %(papers)s 张，请核对。")
+        require(sums.papers <= uncounted_papers, message % {"left": uncounted_papers, "papers": sums.papers})
+        paper_tallies.convert_tally_sheet_to_sums(
+            vote.ballot, sums, locked.build_write_in_resolver(vote), locked.get_candidate_name
+        )
+
         setattr(sheet, seat.role, sums.text)
-        entries = [
-            paper_tallies.flatten_tally_sheet_totals(vote.ballot, paper_tallies.parse_tally_sheet_totals(one))
-            for one in (sheet.first, sheet.second)
-            if one
+        typed_totals = [
+            paper_tallies.flatten_tally_sheet_totals(vote.ballot, paper_tallies.parse_tally_sheet_totals(typed_text))
+            for typed_text in (sheet.first, sheet.second)
+            if typed_text
         ]
-        if len(entries) == len(TYPISTS) and entries[0] == entries[1]:
+        if len(typed_totals) == len(TYPISTS) and typed_totals[0] == typed_totals[1]:
             sheet.agreed = sheet.first
+
         sheet.save()
         if sheet.agreed:
-            held.apply_entry(
+            locked.apply_entry(
                 "table_closed",
                 {"table": seat.table.order, "papers": sums.papers, "digest": compute_counting_table_digest(seat.table)},
             )

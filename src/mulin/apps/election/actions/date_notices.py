@@ -35,15 +35,15 @@ def get_election_time_and_room(held: ElectionTransaction) -> Slot:
     return Slot(held.state.starts_at, place=held.state.room)
 
 
-def _list_voters_with_arrangements(row: Election) -> QuerySet[Voter]:
+def _list_voters_with_arrangements(election: Election) -> QuerySet[Voter]:
     """Return the voters who give or hold a proxy, or who are assigned to a mobile ballot box."""
-    return row.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
+    return election.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
 
 
 def list_people_affected_by_rescheduling(row: Election) -> list[Person]:
     """Return the people whom a change affects: candidates, and voters with a proxy or a mobile ballot box."""
-    standing = row.candidates.filter(withdrawn=False).select_related("person")
-    people = [one.person for one in standing] + [
+    candidates = row.candidates.filter(withdrawn=False).select_related("person")
+    people = [one.person for one in candidates] + [
         one.person for one in _list_voters_with_arrangements(row).select_related("person")
     ]
     return [person for person in people if person]
@@ -62,7 +62,7 @@ def list_addressees_without_person_record(row: Election) -> list[tuple[str, Addr
 
 def list_candidate_and_voter_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     """Yield the uuid and display name of each candidate and voter with one of these uuids."""
-    yield from ((one.uuid, str(one)) for one in Candidate.objects.filter(uuid__in=lines))
+    yield from ((candidate.uuid, str(candidate)) for candidate in Candidate.objects.filter(uuid__in=lines))
     yield from Voter.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
@@ -72,9 +72,11 @@ def notify_election_date_change(held: ElectionTransaction, before: Slot, after: 
         subject = AppointmentSubject(
             held.number, DATE_WORDING, str(held.row), reverse("election:election", args=[held.number])
         )
+
     change = DateChange("vote", before, after, why)
     notices = appointments.build_notices_for_people(list_people_affected_by_rescheduling(held.row), subject, change)
     notices += [
-        DateChangeNotice(draft, subject, change, app) for app, draft in list_addressees_without_person_record(held.row)
+        DateChangeNotice(addressee, subject, change, app)
+        for app, addressee in list_addressees_without_person_record(held.row)
     ]
     appointments.announce_date_changes(notices, now=held.writer.now, bystanders=[(subject, change)])

@@ -55,16 +55,18 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
 
     def project_entry(self, _entry: EntryData, before: ElectionState, /) -> None:
         """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
-        changed = {
+        changed_values = {
             name: value
             for name, value in build_election_column_values(self.state).items()
             if getattr(self.row, name) != value
         }
-        for name, value in changed.items():
+        for name, value in changed_values.items():
             setattr(self.row, name, value)
-        self.row.save(update_fields=changed)
+
+        self.row.save(update_fields=changed_values)
         if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
             self.writer.update_thread(self.row.thread, state=self.row.phase)
+
         if before.running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
             keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
             self.notify_people(
@@ -74,13 +76,16 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
     def require_no_conflict(self, who: PersonOrName) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""
         person, name = get_person_record_and_name(who)
-        one = list_household_candidacies(name, str(person.uuid) if person else "").filter(election=self.row).first()
-        if one is None:
+        candidate = (
+            list_household_candidacies(name, str(person.uuid) if person else "").filter(election=self.row).first()
+        )
+        if candidate is None:
             return
-        if one.name == name:
+
+        if candidate.name == name:
             raise Refusal(_("%(name)s 是候选人，不能参与本次选举的工作。") % {"name": name})
-        said = _("%(name)s 与候选人%(other)s同住，不能参与本次选举的工作。")
-        raise Refusal(said % {"name": name, "other": one.name})
+        message = _("%(name)s 与候选人%(other)s同住，不能参与本次选举的工作。")
+        raise Refusal(message % {"name": name, "other": candidate.name})
 
     @property
     def convenor(self) -> Viewer:
@@ -90,16 +95,23 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
     @property
     def standing(self) -> list[Person | None]:
         """Return the person records of the candidates who have not withdrawn."""
-        return [one.person for one in self.row.candidates.filter(withdrawn=False).select_related("person")]
+        return [candidate.person for candidate in self.row.candidates.filter(withdrawn=False).select_related("person")]
 
     def notify_people(self, people: list[Person | None], text: str) -> None:
         """Send a notification about the election to these people, skipping those without a record."""
         with translation.override("zh-hans"):
-            said = f"{self.row}：{text}"
-            short = ShortMessage(text, title=str(self.row))
-        recipients = [audience.Recipient(direct_recipients.build_person_addressee(one)) for one in people if one]
+            full_text = f"{self.row}：{text}"
+            short_message = ShortMessage(text, title=str(self.row))
+
+        recipients = [
+            audience.Recipient(direct_recipients.build_person_addressee(person)) for person in people if person
+        ]
         audience.notify_recipients(
-            recipients, about=self.number, text=said, now=self.writer.now, details=MessageDetails(short=short)
+            recipients,
+            about=self.number,
+            text=full_text,
+            now=self.writer.now,
+            details=MessageDetails(short=short_message),
         )
 
 
@@ -115,8 +127,10 @@ def election_transaction(
     """Lock an election for somebody who runs it; without `check_permission` the caller checks who may act."""
 
     def lock_election(writer: RegisterWriter) -> ElectionTransaction:
-        row = lock_row_or_404(Election, *ELECTION_RELATIONS, thread__number=number)
-        return ElectionTransaction(writer, fold.compute_election_state(writer.list_thread_entries(row.thread)), row)
+        election = lock_row_or_404(Election, *ELECTION_RELATIONS, thread__number=number)
+        return ElectionTransaction(
+            writer, fold.compute_election_state(writer.list_thread_entries(election.thread)), election
+        )
 
     def require_run_permission(held: ElectionTransaction) -> None:
         if by.ref != SYSTEM.ref:
@@ -124,8 +138,8 @@ def election_transaction(
 
     with action_transaction(
         lock_election, require_run_permission if check_permission else None, by=by, now=now, key=key
-    ) as held:
-        yield held
+    ) as locked:
+        yield locked
 
 
 def require_election_ongoing(held: ElectionTransaction) -> None:

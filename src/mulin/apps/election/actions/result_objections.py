@@ -37,138 +37,159 @@ def object_to_result(
     *, number: str, person: Person | None, text: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
 ) -> None:
     """Record an objection to an election result, from a resident or taken down by staff; its text is private."""
-    herself = person is not None and str(person.uuid) == by.person
-    with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
-        if held.is_replay:
+    is_own_objection = person is not None and str(person.uuid) == by.person
+    with election_transaction(number, by=by, now=now, key=key, check_permission=not is_own_objection) as locked:
+        if locked.is_replay:
             return
+
         words = clean_long_text(text, 1000)
         day = on or to_local_date(now)
         require(words, _("请填写具体内容。"))
-        if person and herself:
+        if person and is_own_objection:
             require(
-                may_object_to_result(held.row, person),
+                may_object_to_result(locked.row, person),
                 _("本次选举不在您所在的社区。如有问题线索，请向街道（乡镇）反映。"),
             )
-            waiting = held.row.objections.filter(person=person, ruling=None)
-            require(not waiting.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
-        row, sealed = store_sealed_text(words)
-        held.apply_entry("result_objected", {"text": sealed, "on": day.isoformat()})
-        held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
+            pending_objections = locked.row.objections.filter(person=person, ruling=None)
+            require(not pending_objections.exists(), _("您有一件申诉正在处理，请等待处理结果。"))
+
+        sealed_text, sealed_payload = store_sealed_text(words)
+        locked.apply_entry("result_objected", {"text": sealed_payload, "on": day.isoformat()})
+        locked.row.objections.create(order=len(locked.state.objections), person=person, text=sealed_text, on=day)
 
 
-def _get_viewer_election_authority(held: ElectionTransaction) -> str:
+def _get_viewer_election_authority(locked: ElectionTransaction) -> str:
     """Return the authority for which the viewer acts: the supervising higher body or the election committee."""
-    by = held.writer.by
-    return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, held.row) else COMMITTEE
+    by = locked.writer.by
+    return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, locked.row) else COMMITTEE
 
 
 def rule_on_result_objection(
     *, number: str, order: int, upheld: bool, reason: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Uphold or reject an objection to an election result, with a public reason."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        objection = held.row.objections.filter(order=order).first()
-        said = clean_required_line(reason, 200, _("请填写原因。"))
+
+        objection = locked.row.objections.filter(order=order).first()
+        cleaned_reason = clean_required_line(reason, 200, _("请填写原因。"))
         if objection is None:
             raise Http404
-        objection.ruling, sealed = store_sealed_text(said)
-        held.apply_entry(
+
+        objection.ruling, sealed_payload = store_sealed_text(cleaned_reason)
+        locked.apply_entry(
             "result_ruled",
             {
                 "order": order,
                 "upheld": upheld,
-                "reason": said,
-                "text": sealed,
-                "body": _get_viewer_election_authority(held),
+                "reason": cleaned_reason,
+                "text": sealed_payload,
+                "body": _get_viewer_election_authority(locked),
             },
         )
         objection.save(update_fields=["ruling"])
-        held.notify_people([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{said}")
+        locked.notify_people([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{cleaned_reason}")
 
 
-def _end_newly_elected_terms(held: ElectionTransaction, today: date) -> list[int]:
+def _end_newly_elected_terms(locked: ElectionTransaction, today: date) -> list[int]:
     """End the newly elected's terms as of yesterday; one too recent is deleted unless a record refers to it."""
-    offices = [one.office for one in held.candidates.values() if one.office]
-    keys = [one.pk for one in offices]
-    held.row.candidates.update(office=None)
+    offices = [candidate.office for candidate in locked.candidates.values() if candidate.office]
+    office_ids = [office.pk for office in offices]
+    locked.row.candidates.update(office=None)
+
     for office in offices:
-        last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
+        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)
         if office.ends_on and office.ends_on < today:
             continue
-        held.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
-        Office.objects.filter(pk=office.pk).update(ends_on=last)
-        if last >= today:
+
+        locked.notify_people([office.person], f"选举结果已撤销，您的{office.title}职务从今天起终止。")
+        Office.objects.filter(pk=office.pk).update(ends_on=last_day)
+        if last_day >= today:
             with suppress(ProtectedError):
                 office.delete()
-    return keys
+
+    return office_ids
 
 
 def _list_replaced_terms_of_office(
-    held: ElectionTransaction, begun_on: date, new: list[int]
+    locked: ElectionTransaction, begun_on: date, new_office_ids: list[int]
 ) -> list[tuple[Office, str]]:
     """Return the offices that were ended for the newly elected, each with its previous last day.
 
     Older entries do not list these offices, so they are then found by their end date.
     """
-    begun = next(
-        one for one in reversed(held.writer.list_thread_entries(held.row.thread)) if one.verb == "offices_begun"
+    installation_entry = next(
+        one for one in reversed(locked.writer.list_thread_entries(locked.row.thread)) if one.verb == "offices_begun"
     )
-    rows = held.row.group.offices.select_related("person").order_by("pk")
-    ended = begun.payload.get("ended")
-    if ended is None:
-        return [(one, "") for one in rows.filter(ends_on=begun_on - ONE_DAY).exclude(pk__in=new)]
-    return [(one, ended[str(one.uuid)]) for one in rows.filter(uuid__in=list(ended))]
+    offices = locked.row.group.offices.select_related("person").order_by("pk")
+    previous_end_dates = installation_entry.payload.get("ended")
+    if previous_end_dates is None:
+        return [(office, "") for office in offices.filter(ends_on=begun_on - ONE_DAY).exclude(pk__in=new_office_ids)]
+    return [
+        (office, previous_end_dates[str(office.uuid)]) for office in offices.filter(uuid__in=list(previous_end_dates))
+    ]
 
 
-def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date) -> None:
+def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
-    group = held.row.group
-    today = to_local_date(held.writer.now)
+    group = locked.row.group
+    today = to_local_date(locked.writer.now)
     lock_row(Group, pk=group.pk)
-    later = Election.objects.filter(group=group, pk__gt=held.row.pk).exclude(phase=Election.Phase.CANCELLED)
-    require(not later.exists(), _("该组织此后已另行选举，本次结果不能撤销。"))
-    for office, before in _list_replaced_terms_of_office(held, begun_on, _end_newly_elected_terms(held, today)):
+    later_elections = Election.objects.filter(group=group, pk__gt=locked.row.pk).exclude(phase=Election.Phase.CANCELLED)
+    require(not later_elections.exists(), _("该组织此后已另行选举，本次结果不能撤销。"))
+    for office, previous_end in _list_replaced_terms_of_office(
+        locked, begun_on, _end_newly_elected_terms(locked, today)
+    ):
         try:
             require_eligible_for_office(group, office.person, today)
             require_supervisor_independence(group, office.person, office.holder_name, today)
         except Refusal:
             continue
-        Office.objects.filter(pk=office.pk).update(ends_on=before if before >= today.isoformat() else None)
-        held.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
-    if not held.state.rules.party:
-        still_in = group.memberships.filter(ends_on=None).values("person")
-        ended = group.memberships.filter(ends_on=begun_on - ONE_DAY, person__left_on=None).exclude(person__in=still_in)
-        for member in ended.select_related("person"):
+
+        Office.objects.filter(pk=office.pk).update(ends_on=previous_end if previous_end >= today.isoformat() else None)
+        locked.notify_people([office.person], f"选举结果已撤销，新一届任职前，请您继续担任{office.title}。")
+
+    if not locked.state.rules.party:
+        current_member_ids = group.memberships.filter(ends_on=None).values("person")
+        ended_memberships = group.memberships.filter(ends_on=begun_on - ONE_DAY, person__left_on=None).exclude(
+            person__in=current_member_ids
+        )
+        for membership in ended_memberships.select_related("person"):
             with suppress(Refusal):
-                require_supervisor_independence(group, member.person, member.person.name, today)
-                group.memberships.filter(pk=member.pk).update(ends_on=None)
+                require_supervisor_independence(group, membership.person, membership.person.name, today)
+                group.memberships.filter(pk=membership.pk).update(ends_on=None)
 
 
-def _invalidate_election_result(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
-    said = clean_required_line(reason, 200, _("请填写原因。"))
-    begun_on = held.state.begun_on
-    held.apply_entry(verb, {"reason": said, "body": _get_viewer_election_authority(held), **fact})
-    elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
-    told = [one.person for key, one in held.candidates.items() if one.stands or key in elected]
-    told += [one.person for one in held.row.objections.filter(order__in=held.state.result_objections)]
-    held.notify_people(list(dict.fromkeys(told)), f"{news}：{said}")
+def _invalidate_election_result(
+    locked: ElectionTransaction, verb: str, reason: str, news: str, **extra_payload: int
+) -> None:
+    cleaned_reason = clean_required_line(reason, 200, _("请填写原因。"))
+    begun_on = locked.state.begun_on
+    locked.apply_entry(
+        verb, {"reason": cleaned_reason, "body": _get_viewer_election_authority(locked), **extra_payload}
+    )
+    elected = {
+        key for vote in locked.state.votes if vote.result for keys in vote.result.seated.values() for key in keys
+    }
+    told = [one.person for key, one in locked.candidates.items() if one.stands or key in elected]
+    told += [one.person for one in locked.row.objections.filter(order__in=locked.state.result_objections)]
+    locked.notify_people(list(dict.fromkeys(told)), f"{news}：{cleaned_reason}")
     if begun_on:
-        _reinstate_previous_office_holders(held, begun_on)
+        _reinstate_previous_office_holders(locked, begun_on)
 
 
 def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Order a recount of one vote; once the elected have taken office, only the higher body may."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            _invalidate_election_result(held, "recount_ordered", reason, "将重新计票，原公布的票数作废", vote=vote)
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            _invalidate_election_result(locked, "recount_ordered", reason, "将重新计票，原公布的票数作废", vote=vote)
 
 
 def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Annul an election, which only the higher body may do."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if _get_viewer_election_authority(held) != HIGHER:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if _get_viewer_election_authority(locked) != HIGHER:
             raise Http404
-        if not held.is_replay:
-            _invalidate_election_result(held, "election_annulled", reason, "选举被认定无效，将重新投票")
+        if not locked.is_replay:
+            _invalidate_election_result(locked, "election_annulled", reason, "选举被认定无效，将重新投票")

@@ -43,42 +43,49 @@ from mulin.core.refusals import require
 ONE_DAY = timedelta(days=1)
 
 
-def _create_write_in_candidate(held: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
+def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman: bool, barred: bool) -> dict[str, Any]:
     """Create a candidate for a name written on ballots; a name shared with a candidate elects nobody.
 
     If exactly one voter or resident has the name, the candidate is linked to that person, who is then
     notified, is checked for age and household like any candidate, and gets any office won.
     """
-    shared = any(build_name_key(one.name) == build_name_key(name) for one in held.candidates.values())
-    person = None if shared else find_write_in_person(held, name)
-    why = (
+    is_name_shared = any(build_name_key(other.name) == build_name_key(name) for other in locked.candidates.values())
+    person = None if is_name_shared else find_write_in_person(locked, name)
+    ineligibility = (
         "无法确认是哪一位"
-        if shared
+        if is_name_shared
         else "没有被选举权"
-        if barred or describe_ineligibility_for_office(person, held.state.day)
+        if barred or describe_ineligibility_for_office(person, locked.state.day)
         else ""
     )
-    row = held.row.candidates.create(
-        order=len(held.candidates) + 1,
+    candidate = locked.row.candidates.create(
+        order=len(locked.candidates) + 1,
         person=person,
         name=name,
-        note=why if shared else "",
+        note=ineligibility if is_name_shared else "",
         proposer=Candidate.Proposer.BALLOT,
-        withdrawn=bool(why),
+        withdrawn=bool(ineligibility),
     )
-    held.candidates[str(row.order)] = row
-    fact = {"key": str(row.order), "woman": woman, "barred": why, "digest": compute_candidate_digest(row, [])}
-    return fact | ({"kin": kin} if (kin := list_candidates_in_same_family(held, row, ())) else {})
+    locked.candidates[str(candidate.order)] = candidate
+
+    payload = {
+        "key": str(candidate.order),
+        "woman": woman,
+        "barred": ineligibility,
+        "digest": compute_candidate_digest(candidate, []),
+    }
+    return payload | ({"kin": kin} if (kin := list_candidates_in_same_family(locked, candidate, ())) else {})
 
 
 def _clean_write_in_spelling_merges(
-    held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]
+    locked: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]
 ) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
     joined = dict(joins)
-    key_of = held.build_write_in_resolver(vote)
+    key_of = locked.build_write_in_resolver(vote)
     alike = {
-        (one.name, one.target) for one in suggest_write_in_spelling_merges(held, count.compute_vote_totals(held, vote))
+        (one.name, one.target)
+        for one in suggest_write_in_spelling_merges(locked, count.compute_vote_totals(locked, vote))
     }
     require(alike.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
     apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
@@ -86,16 +93,16 @@ def _clean_write_in_spelling_merges(
     return {compute_write_in_spelling_digest(name): target for name, target in joined.items()}
 
 
-def _store_tally_sheet_photos(held: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
+def _store_tally_sheet_photos(locked: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
     """Store the tally sheets' photos; a very small table's is for staff only, as it nearly reveals single ballots."""
-    kept = {}
-    alone = {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
+    digests_by_table = {}
+    unpooled_tables = {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
-        audience = Attachment.PUBLIC if table in alone else Attachment.STAFF
-        kept[str(table)] = create_attachment(
-            held.row.thread, photos[table], role="sheet", audience=audience, now=held.writer.now
+        audience = Attachment.PUBLIC if table in unpooled_tables else Attachment.STAFF
+        digests_by_table[str(table)] = create_attachment(
+            locked.row.thread, photos[table], role="sheet", audience=audience, now=locked.writer.now
         ).sha256
-    return kept
+    return digests_by_table
 
 
 def announce_vote_result(
@@ -114,39 +121,43 @@ def announce_vote_result(
     `women` and `barred` list the write-in names known to be women or ineligible. `joins` pairs spellings
     with the key of the name for which they count. `photos` shows the signed tally sheets, by table.
     """
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        vote = voting.get_running_vote(held.state, "counting")
+
+        vote = voting.get_running_vote(locked.state, "counting")
         require(
             not voting.describe_obstacle_to_announcing_result(vote), voting.describe_obstacle_to_announcing_result(vote)
         )
-        vote = replace(vote, joined=_clean_write_in_spelling_merges(held, vote, joins) if joins else {})
+        vote = replace(vote, joined=_clean_write_in_spelling_merges(locked, vote, joins) if joins else {})
         names = sorted(
             {
-                held.get_candidate_name(one.name)
-                for one in count.compute_vote_totals(held, vote).lines
+                locked.get_candidate_name(one.name)
+                for one in count.compute_vote_totals(locked, vote).lines
                 if one.name.startswith(WRITE_IN_PREFIX)
             }
         )
-        typed = count.list_write_in_spellings(held, vote) if names else {}
+        typed = count.list_write_in_spellings(locked, vote) if names else {}
         written = [
-            _create_write_in_candidate(held, typed[name], woman=name in women, barred=name in barred) for name in names
+            _create_write_in_candidate(locked, typed[name], woman=name in women, barred=name in barred)
+            for name in names
         ]
         keys = {WRITE_IN_PREFIX + name: one["key"] for name, one in zip(names, written, strict=True)}
         vote = replace(vote, joined={digest: keys.get(target, target) for digest, target in vote.joined.items()})
         piles = [
-            voting.serialize_table_group_totals(TableGroupTotals(tables, count.compute_vote_totals(held, vote, tables)))
+            voting.serialize_table_group_totals(
+                TableGroupTotals(tables, count.compute_vote_totals(locked, vote, tables))
+            )
             for tables in voting.pool_small_counting_tables(vote)
         ]
-        more = {"joined": vote.joined, "photos": _store_tally_sheet_photos(held, vote, photos or {})}
-        held.apply_entry(
+        more = {"joined": vote.joined, "photos": _store_tally_sheet_photos(locked, vote, photos or {})}
+        locked.apply_entry(
             "result_announced", {"piles": piles, "written": written, **{name: one for name, one in more.items() if one}}
         )
-        if held.state.open_seats and not vote.recommending:
-            again = {key for _post, key in ballots.build_next_ballot(held.state).lines}
-            held.notify_people(
-                [held.candidates[key].person for key in sorted(again)], "名额未选满，您仍是下一次投票的候选人。"
+        if locked.state.open_seats and not vote.recommending:
+            again = {key for _post, key in ballots.build_next_ballot(locked.state).lines}
+            locked.notify_people(
+                [locked.candidates[key].person for key in sorted(again)], "名额未选满，您仍是下一次投票的候选人。"
             )
 
 
@@ -156,38 +167,42 @@ def compute_last_day_in_office(day: date, years: int) -> date:
     >>> compute_last_day_in_office(date(2026, 12, 25), 5), compute_last_day_in_office(date(2028, 2, 29), 5)
     (datetime.date(2031, 12, 24), datetime.date(2033, 2, 28))
     """
+    # Counted from the first of the month, because 29 February may not exist in the last year.
     return day.replace(year=day.year + years, day=1) + timedelta(days=day.day - 2)
 
 
-def _list_current_terms_of_office(held: ElectionTransaction, today: date) -> list[Office]:
-    rows = held.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
-    return list(rows.select_related("group", "person").order_by("pk"))
+def _list_current_terms_of_office(locked: ElectionTransaction, today: date) -> list[Office]:
+    offices = locked.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
+    return list(offices.select_related("group", "person").order_by("pk"))
 
 
-def _end_previous_terms_of_office(held: ElectionTransaction, today: date, now: datetime) -> None:
+def _end_previous_terms_of_office(locked: ElectionTransaction, today: date, now: datetime) -> None:
     """End the previous term's offices as of yesterday, since an office is still held on its last day."""
-    group = held.row.group
-    for office in _list_current_terms_of_office(held, today):
-        last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
-        if office.ends_on is None or office.ends_on > last:
-            end_office_term(office=office, on=last, by=SYSTEM, now=now)
-            held.notify_people([office.person], f"新一届已任职，您的{office.title}任期至 {last} 结束。")
-    if held.state.rules.body == "committee":  # a branch keeps its members
-        for one in group.memberships.filter(ends_on=None).select_related("person"):
+    group = locked.row.group
+    for office in _list_current_terms_of_office(locked, today):
+        last_day = max(today - ONE_DAY, office.starts_on + ONE_DAY)
+        if office.ends_on is None or office.ends_on > last_day:
+            end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
+            locked.notify_people([office.person], f"新一届已任职，您的{office.title}任期至 {last_day} 结束。")
+
+    if locked.state.rules.body == "committee":  # a branch keeps its members
+        for membership in group.memberships.filter(ends_on=None).select_related("person"):
             end_group_membership(
-                group=group, person=one.person, on=max(today - ONE_DAY, one.starts_on), by=SYSTEM, now=now
+                group=group, person=membership.person, on=max(today - ONE_DAY, membership.starts_on), by=SYSTEM, now=now
             )
 
 
-def _record_winners_in_meeting_agenda(held: ElectionTransaction, now: datetime) -> None:
-    meeting = held.row.meeting
+def _record_winners_in_meeting_agenda(locked: ElectionTransaction, now: datetime) -> None:
+    meeting = locked.row.meeting
     if meeting is None or meeting.state != Meeting.State.OPEN:
         return
+
     with translation.override("zh-hans"):
-        text = "当选：" + "；".join(f"{post}{names}" for post, names in schedule.list_winners_by_office(held)) + "。"
-    for item in meeting.agenda.filter(about=held.number, disposition=""):
+        text = "当选：" + "；".join(f"{post}{names}" for post, names in schedule.list_winners_by_office(locked)) + "。"
+
+    for item in meeting.agenda.filter(about=locked.number, disposition=""):
         meetings.record_agenda_item_result(
-            number=meeting.thread.number, order=item.order, text=text, by=held.convenor, now=now
+            number=meeting.thread.number, order=item.order, text=text, by=locked.convenor, now=now
         )
 
 
@@ -203,57 +218,68 @@ def install_elected_officers(
     key: str = "",
 ) -> None:
     """Post the result, end the old offices, start the new ones today and turn dated pledges into matters."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         today = to_local_date(now)
-        group = held.row.group
-        rules = held.state.rules
-        record_posted_notice(held, "result", today, where, photo)
+        group = locked.row.group
+        rules = locked.state.rules
+        record_posted_notice(locked, "result", today, where, photo)
+
         # The terms that end now are written down, so that they can go on if the result is set aside.
-        fact: dict[str, Any] = {
-            "ended": {str(one.uuid): str(one.ends_on or "") for one in _list_current_terms_of_office(held, today)}
+        payload: dict[str, Any] = {
+            "ended": {str(one.uuid): str(one.ends_on or "") for one in _list_current_terms_of_office(locked, today)}
         }
         if rules.party:
-            fact["approved_by"] = clean_required_line(
+            payload["approved_by"] = clean_required_line(
                 approved_by, 80, _("党组织的选举结果须经上级党委批准，请填写批准单位和文号。")
             )
-        held.apply_entry("offices_begun", {"vacant": vacant, **fact})
-        against = list(list_obstacles_to_taking_office(held, today))
-        require(not against, "".join(against))
-        _record_winners_in_meeting_agenda(held, now)
-        _end_previous_terms_of_office(held, today, now)
+
+        locked.apply_entry("offices_begun", {"vacant": vacant, **payload})
+        obstacles = list(list_obstacles_to_taking_office(locked, today))
+        require(not obstacles, "".join(obstacles))
+
+        _record_winners_in_meeting_agenda(locked, now)
+        _end_previous_terms_of_office(locked, today, now)
+
         term: dict[str, Any] = {"starts_on": today, "ends_on": compute_last_day_in_office(today, rules.term_years)}
-        names = Counter(
-            build_name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys
+        name_counts = Counter(
+            build_name_key(locked.candidates[candidate_key].name)
+            for keys in locked.state.seated.values()
+            for candidate_key in keys
         )
-        for post, keys in held.state.seated.items():
+        for post, keys in locked.state.seated.items():
             title = rules_text.OFFICES[rules.body][post]
-            for row in (held.candidates[one] for one in keys):
-                note = row.note if names[build_name_key(row.name)] > 1 else ""
-                if rules.party and row.person and group.memberships.exists():  # the register has shown her a member
-                    add_group_member(group=group, person=row.person, by=SYSTEM, now=now)
-                row.office = office = appoint_to_office(
+            for candidate in (locked.candidates[candidate_key] for candidate_key in keys):
+                note = candidate.note if name_counts[build_name_key(candidate.name)] > 1 else ""
+                # The voter register proves the membership.
+                if rules.party and candidate.person and group.memberships.exists():
+                    add_group_member(group=group, person=candidate.person, by=SYSTEM, now=now)
+
+                candidate.office = office = appoint_to_office(
                     group=group,
                     title=title,
-                    person=row.person,
-                    holder_name=row.name,
+                    person=candidate.person,
+                    holder_name=candidate.name,
                     note=note,
                     by=SYSTEM,
                     now=now,
                     **term,
                 )
-                row.save(update_fields=["office"])
-                held.notify_people([row.person], f"您已当选{title}，任期至 {term['ends_on']}。")
-                for one in held.pledges.get(row.pk, []):
-                    if one.due_on and not one.number:
+                candidate.save(update_fields=["office"])
+                locked.notify_people([candidate.person], f"您已当选{title}，任期至 {term['ends_on']}。")
+
+                for pledge in locked.pledges.get(candidate.pk, []):
+                    if pledge.due_on and not pledge.number:
                         holder = f"{title}{office.holder_name}"
-                        due = max(one.due_on, today)
+                        due = max(pledge.due_on, today)
                         publish_event(
-                            PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now)
+                            PledgeMade(number, str(pledge.uuid), str(group.uuid), holder, pledge.text, due, by.ref, now)
                         )
-        held.notify_people(
-            [one.person for one in held.candidates.values() if one.stands and not one.office],
+
+        locked.notify_people(
+            [candidate.person for candidate in locked.candidates.values() if candidate.stands and not candidate.office],
             "您本次未当选，感谢参选。",
         )
 
@@ -265,6 +291,6 @@ def on_pledge_became_matter(event: PledgeTaken) -> None:
 
 def record_committee_handover(*, number: str, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the outgoing body handed its seals, files and accounts to the new one."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            held.apply_entry("work_handed_over", {"on": on.isoformat()})
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            locked.apply_entry("work_handed_over", {"on": on.isoformat()})

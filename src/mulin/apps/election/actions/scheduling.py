@@ -46,51 +46,64 @@ from mulin.core.refusals import Refusal, require
 
 def _clean_election_date_and_venue(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
     require(abs((starts_at - now).days) <= 366, _("选举日须在今天前后一年以内，请核对年份。"))
-    name = clean_required_line(room, 80, _("请填写投票地点。"))
+    room_name = clean_required_line(room, 80, _("请填写投票地点。"))
     if starts_at > now:
-        require_room_open(name, place_path, to_local_date(starts_at))
-    return {"starts_at": starts_at.isoformat(), "room": name}
+        require_room_open(room_name, place_path, to_local_date(starts_at))
+    return {"starts_at": starts_at.isoformat(), "room": room_name}
 
 
-def _convene_representatives(held: ElectionTransaction, now: datetime) -> None:
+def _convene_representatives(locked: ElectionTransaction, now: datetime) -> None:
     """Call the representatives' meeting, inviting those of this election's last meeting, else their group."""
-    row = held.row
-    before = held.row.meeting
-    how: dict[str, Any] = {"by": held.convenor, "now": now}
+    election = locked.row
+    previous_meeting = locked.row.meeting
+    action_arguments: dict[str, Any] = {"by": locked.convenor, "now": now}
+
     meeting = meetings.create_meeting(
-        title=row.thread.title, place=row.place, procedure="delegates", convenor=row.group, **how
+        title=election.thread.title,
+        place=election.place,
+        procedure="delegates",
+        convenor=election.group,
+        **action_arguments,
     )
-    how["number"] = meeting.thread.number
-    meetings.add_agenda_item(title="选举新一届居委会", about=held.number, purpose="hear", **how)
-    meetings.call_meeting(starts_at=row.starts_at, room=row.room, **how)
-    if before:
-        people = [(one.person, one.name) for one in before.roll.filter(capacity=Capacity.REPRESENTATIVE)]
+    action_arguments["number"] = meeting.thread.number
+    meetings.add_agenda_item(title="选举新一届居委会", about=locked.number, purpose="hear", **action_arguments)
+    meetings.call_meeting(starts_at=election.starts_at, room=election.room, **action_arguments)
+
+    if previous_meeting:
+        people = [
+            (roll_entry.person, roll_entry.name)
+            for roll_entry in previous_meeting.roll.filter(capacity=Capacity.REPRESENTATIVE)
+        ]
     else:
         people = [
-            (one.person, one.name) for one in list_serving_members(GroupKind.DELEGATES, row.place.path, held.state.day)
+            (member.person, member.name)
+            for member in list_serving_members(GroupKind.DELEGATES, election.place.path, locked.state.day)
         ]
-    seated = set(meeting.roll.exclude(person=None).values_list("person", flat=True))
+
+    listed_person_ids = set(meeting.roll.exclude(person=None).values_list("person", flat=True))
     lines = [
         meetings.NewRollLine(Capacity.REPRESENTATIVE, person, name=name, of_age=True)
         for person, name in people
-        if not person or not (person.left_on or person.pk in seated)
+        if not person or not (person.left_on or person.pk in listed_person_ids)
     ]
     if lines:
-        meetings.add_to_meeting_roll(lines=lines, **how)
-    row.meeting = meeting
-    row.save(update_fields=["meeting"])
+        meetings.add_to_meeting_roll(lines=lines, **action_arguments)
+
+    election.meeting = meeting
+    election.save(update_fields=["meeting"])
 
 
-def _register_party_members_as_voters(held: ElectionTransaction) -> None:
+def _register_party_members_as_voters(locked: ElectionTransaction) -> None:
     """Start a party election's voter register with the adults who belong to the branch on election day."""
-    day = held.state.day
-    rows = filter_memberships_on(held.row.group.memberships.all(), day)
-    people = dict.fromkeys(one.person for one in rows.select_related("person").order_by("pk"))
-    taken = find_already_registered_voters(held, list(people))
+    day = locked.state.day
+    memberships = filter_memberships_on(locked.row.group.memberships.all(), day)
+    people = dict.fromkeys(membership.person for membership in memberships.select_related("person").order_by("pk"))
+    already_registered = find_already_registered_voters(locked, list(people))
+
     Voter.objects.bulk_create(
-        Voter(election=held.row, person=one, name=one.name, ground=Voter.Ground.MEMBER)
-        for one in people
-        if one.pk not in taken and not describe_voter_ineligibility(one, day, of_age=True)
+        Voter(election=locked.row, person=person, name=person.name, ground=Voter.Ground.MEMBER)
+        for person in people
+        if person.pk not in already_registered and not describe_voter_ineligibility(person, day, of_age=True)
     )
 
 
@@ -112,117 +125,135 @@ def open_election(
     rules: ElectionRules = get_rules_in_force(code, to_local_date(starts_at), place.path if place else "")
     if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
         raise Refusal(_("%(group)s不适用“%(rules)s”。") % {"group": group.title, "rules": rules.name})
-    fact: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
-    fact |= _clean_election_date_and_venue(starts_at, room, place.path, now)
+
+    payload: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
+    payload |= _clean_election_date_and_venue(starts_at, room, place.path, now)
     if rules.recommends:
-        fact["blank_lines"] = True
-    state = preparation.build_initial_election_state(fact)
+        payload["blank_lines"] = True
+
+    state = preparation.build_initial_election_state(payload)
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Election.objects.get(thread__number=earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return Election.objects.get(thread__number=earlier_number)
+
         # The group's lock keeps two requests from both passing the check for a running election.
         lock_row(Group, pk=group.pk)
-        if other := Election.objects.filter(group=group).exclude(phase__in=ENDED_PHASES).first():
-            raise Refusal(_("%(title)s正在进行中：%(number)s。") % {"title": other, "number": other.thread.number})
-        row = Election(place=place, group=group, **build_election_column_values(state))
+        if running_election := Election.objects.filter(group=group).exclude(phase__in=ENDED_PHASES).first():
+            raise Refusal(
+                _("%(title)s正在进行中：%(number)s。")
+                % {"title": running_election, "number": running_election.thread.number}
+            )
+
+        election = Election(place=place, group=group, **build_election_column_values(state))
         with translation.override("zh-hans"):
-            title = str(row)
-        row.thread = writer.open_thread(
+            title = str(election)
+
+        election.thread = writer.open_thread(
             kind="election",
             place_code=place.code,
             place_path=place.path,
-            state=row.phase,
+            state=election.phase,
             year=to_local_date(now).year,
             title=title,
             public=True,
         )
-        row.save()
-        writer.add_entry(row.thread, "election_opened", {**fact, "group": str(group.uuid)})
-        held = ElectionTransaction(writer, state, row)
+        election.save()
+        writer.add_entry(election.thread, "election_opened", {**payload, "group": str(group.uuid)})
+        locked = ElectionTransaction(writer, state, election)
+
         if rules.in_hall:
-            row.boxes.create(order=1, name="会场票箱")
-            held.apply_entry("box_added", {"box": 1, "mobile": False})
+            election.boxes.create(order=1, name="会场票箱")
+            locked.apply_entry("box_added", {"box": 1, "mobile": False})
         if rules.by_meeting:
-            _convene_representatives(held, now)
+            _convene_representatives(locked, now)
         if rules.party:
-            _register_party_members_as_voters(held)
-        idempotency.store_form_token_result(key, held.number)
-    return row
+            _register_party_members_as_voters(locked)
+
+        idempotency.store_form_token_result(key, locked.number)
+
+    return election
 
 
-def _record_and_announce_election_move(held: ElectionTransaction, when: dict[str, str]) -> None:
-    before = get_election_time_and_room(held)
-    held.apply_entry("election_moved", when)
-    notify_election_date_change(held, before, get_election_time_and_room(held))
+def _record_and_announce_election_move(locked: ElectionTransaction, payload: dict[str, str]) -> None:
+    old_slot = get_election_time_and_room(locked)
+    locked.apply_entry("election_moved", payload)
+    notify_election_date_change(locked, old_slot, get_election_time_and_room(locked))
 
 
 def reschedule_election(
     *, number: str, starts_at: datetime, room: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Change an election's time or room; its meeting moves too, or is called anew if already over."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         _record_and_announce_election_move(
-            held, _clean_election_date_and_venue(starts_at, room, held.row.place.path, now)
+            locked, _clean_election_date_and_venue(starts_at, room, locked.row.place.path, now)
         )
-        if (meeting := held.row.meeting) is None:
+        if (meeting := locked.row.meeting) is None:
             return
+
         if meeting.state in (*HELD_STATES, Meeting.State.CANCELLED):
-            _convene_representatives(held, now)
+            _convene_representatives(locked, now)
         else:
             meetings.call_meeting(
                 number=meeting.thread.number,
                 starts_at=starts_at,
                 room=room,
                 notice=meeting.notice,
-                by=held.convenor,
+                by=locked.convenor,
                 now=now,
             )
 
 
 def on_meeting_called(event: MeetingCalled) -> None:
     """Move an election along when its meeting gets another time or room."""
-    row = Election.objects.filter(meeting__thread__number=event.meeting).exclude(phase__in=ENDED_PHASES).first()
-    if row is None or row.meeting is None:
+    election = Election.objects.filter(meeting__thread__number=event.meeting).exclude(phase__in=ENDED_PHASES).first()
+    if election is None or election.meeting is None:
         return
-    with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
-        called = meeting_rules.replay_meeting_entries(
-            held.writer.list_thread_entries(row.meeting.thread)
+
+    with election_transaction(election.thread.number, by=SYSTEM, now=event.at) as locked:
+        meeting_state = meeting_rules.replay_meeting_entries(
+            locked.writer.list_thread_entries(election.meeting.thread)
         )  # its columns are not written yet
-        if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
-            _record_and_announce_election_move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
+        if meeting_state and (locked.state.starts_at, locked.state.room) != (event.starts_at, meeting_state.room):
+            _record_and_announce_election_move(
+                locked, {"starts_at": event.starts_at.isoformat(), "room": meeting_state.room}
+            )
 
 
 def require_organiser_not_candidate(meeting: Meeting, by: Viewer) -> None:
     """Keep a candidate's household from running the election's meeting, whose list and sign-in decide who votes."""
-    for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
-        stands = list_candidacies_forcing_recusal(by).filter(election=election).exists()
-        require(not stands, _("您或同住人员是候选人，本次选举须由街道办或其他工作人员办理。"))
+    for election_id in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
+        must_recuse = list_candidacies_forcing_recusal(by).filter(election=election_id).exists()
+        require(not must_recuse, _("您或同住人员是候选人，本次选举须由街道办或其他工作人员办理。"))
 
 
 def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel an election, and its meeting too if that has not begun and has no other agenda item."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请填写取消原因。"))})
+
+        locked.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请填写取消原因。"))})
         private_notices.cancel_pending_private_notices(
             [number], now=now
         )  # nominations, proxies and the mobile box have ended with it
-        if held.state.starts_at > now:
-            notify_election_date_change(held, get_election_time_and_room(held), None, held.state.cancelled)
+        if locked.state.starts_at > now:
+            notify_election_date_change(locked, get_election_time_and_room(locked), None, locked.state.cancelled)
         else:
             appointments.cancel_pending_date_messages([number], now=now)
-            held.notify_people(held.standing, f"已取消：{held.state.cancelled}")
-        meeting = held.row.meeting
+            locked.notify_people(locked.standing, f"已取消：{locked.state.cancelled}")
+
+        meeting = locked.row.meeting
         if meeting and meeting.state == Meeting.State.NOTICED and meeting.agenda.count() == 1:
-            meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=held.convenor, now=now)
+            meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=locked.convenor, now=now)
 
 
 def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
-    said = clean_required_line(where, 200, _("请填写张贴位置。"))
+    location = clean_required_line(where, 200, _("请填写张贴位置。"))
     sha256 = ""
     if photo:
         # The photo of a notice that names people is kept off the public web.
@@ -233,8 +264,11 @@ def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: 
             ).sha256
         except BadFile as error:
             raise Refusal(str(error)) from error
-    listed = {"listed": held.headcount[0]} if kind == "list" else {}
-    held.apply_entry("notice_hung", {"kind": kind, "on": on.isoformat(), "where": said, "photo": sha256, **listed})
+
+    list_payload = {"listed": held.headcount[0]} if kind == "list" else {}
+    held.apply_entry(
+        "notice_hung", {"kind": kind, "on": on.isoformat(), "where": location, "photo": sha256, **list_payload}
+    )
 
 
 def post_election_notices(
@@ -250,10 +284,10 @@ def post_election_notices(
     key: str = "",
 ) -> None:
     """Record where and when an election notice was posted, along with any notices posted with it."""
-    with election_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
+    with election_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
             kinds = list(dict.fromkeys([kind, *also]))
             # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
             shown = next((one for one in kinds if one in preparation.NOTICES_NAMING_VOTERS), kind)
             for one in kinds:
-                record_posted_notice(held, one, on, where, photo if one == shown else None)
+                record_posted_notice(locked, one, on, where, photo if one == shown else None)

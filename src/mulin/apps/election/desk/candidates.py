@@ -46,9 +46,9 @@ def _get_candidate_state(one: schedule.CandidateRow) -> str:
     return next((name for name, holds in states.items() if holds), "unchecked")
 
 
-def _build_candidate_state_cell(one: schedule.CandidateRow) -> Cell:
-    word, style = STATES[_get_candidate_state(one)]
-    return Cell(word, note=one.withdrawn or one.won, style=style)
+def _build_candidate_state_cell(candidate: schedule.CandidateRow) -> Cell:
+    label, style = STATES[_get_candidate_state(candidate)]
+    return Cell(label, note=candidate.withdrawn or candidate.won, style=style)
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
@@ -57,53 +57,58 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, request.viewer, "run")
     desk = ElectionDesk(request, file)
     state = file.state
-    wanted = not state.over and not state.running and state.open_seats > 0
+    needs_candidates = not state.over and not state.running and state.open_seats > 0
     note = _(
         "姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。"
     ) + rules_text.describe_eligibility_criteria(state.rules)
-    rows = schedule.list_candidate_rows(file)
-    several = desk.build_action(
+    candidates = schedule.list_candidate_rows(file)
+
+    nominate_several = desk.build_action(
         _("批量登记提名"),
         forms.NominationsForm,
         candidate_actions.nominate_several_candidates,
         then=desk.build_page_url("keep"),
-        offered=wanted,
+        offered=needs_candidates,
         note=note + _("如有同名或互为近亲属的，请在登记后点击姓名补充。"),
         fields="election/nominations_fields.html",
         icon="users-round",
     )
-    approve = desk.build_action(
+    confirm_several = desk.build_action(
         _("确定正式候选人"),
         forms.ConfirmCandidatesForm,
         candidate_actions.confirm_several_candidates,
         then=desk.build_page_url("keep"),
-        offered=wanted and not state.recommending and any(not (one.checked or one.withdrawn) for one in rows),
+        offered=needs_candidates
+        and not state.recommending
+        and any(not (one.checked or one.withdrawn) for one in candidates),
         note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
         + rules_text.describe_eligibility_criteria(state.rules),
         icon="shield-check",
     )
-    nominate = desk.build_action(
+    nominate_one = desk.build_action(
         _("登记提名"),
         forms.NominationForm,
         candidate_actions.nominate_candidate,
-        offered=wanted,
+        offered=needs_candidates,
         note=note,
         icon="plus",
     )
+
     listing = Listing(
         title=gettext_lazy("候选人"),
         subtitle=schedule.describe_election_seats(state),
         parent=desk.parent,
-        rows=rows,
+        rows=candidates,
         columns=[
             Column(
-                gettext_lazy("姓名"), lambda one: Cell(str(one.row), desk.build_page_url("candidate", one.row.order))
+                gettext_lazy("姓名"),
+                lambda candidate: Cell(str(candidate.row), desk.build_page_url("candidate", candidate.row.order)),
             ),
             Column(gettext_lazy("状态"), _build_candidate_state_cell),
             Column(gettext_lazy("参选职务"), "posts"),
-            Column(gettext_lazy("性别"), lambda one: _("女") if one.woman else _("男"), sort="woman"),
+            Column(gettext_lazy("性别"), lambda candidate: _("女") if candidate.woman else _("男"), sort="woman"),
             Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
-            Column(gettext_lazy("审查人"), lambda one: one.row.checker if one.checked else ""),
+            Column(gettext_lazy("审查人"), lambda candidate: candidate.row.checker if candidate.checked else ""),
         ],
         views=[ListTab(_("全部")), ListTab(_("待审查"), "?state=unchecked&state=lapsed")],
         filters=[
@@ -111,13 +116,20 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
             ChoiceFilter(
                 "state",
                 _("状态"),
-                [(name, word) for name, (word, _style) in STATES.items()],
-                apply=lambda rows, ticked: [one for one in rows if _get_candidate_state(one) in ticked],
+                [(name, label) for name, (label, _style) in STATES.items()],
+                apply=lambda rows, ticked: [
+                    candidate for candidate in rows if _get_candidate_state(candidate) in ticked
+                ],
             ),
         ],
         export=Export(NOBODY),
-        actions={"notice": desk.build_notice_action(), "approve": approve, "several": several, "nominate": nominate},
-        primary="nominate" if rows else "several",
+        actions={
+            "notice": desk.build_notice_action(),
+            "approve": confirm_several,
+            "several": nominate_several,
+            "nominate": nominate_one,
+        },
+        primary="nominate" if candidates else "several",
         empty=_("暂无候选人。"),
     )
     context = desk.build_context("candidates") | {
@@ -125,7 +137,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
             *ballots.list_candidate_problems_blocking_vote(state),
             *schedule.list_ballot_candidate_name_problems(file),
         ]
-        if wanted
+        if needs_candidates
         else []
         if state.over
         else list(list_obstacles_to_taking_office(file, timezone.localdate())),
@@ -138,20 +150,23 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
 def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     """Show one candidate's staff page, with the eligibility check, pledges and withdrawal."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    one = next((one for one in schedule.list_candidate_rows(file) if one.row.order == order), None)
-    if one is None:
+    candidate = next(
+        (candidate for candidate in schedule.list_candidate_rows(file) if candidate.row.order == order), None
+    )
+    if candidate is None:
         raise Http404
+
     desk = ElectionDesk(request, file)
     state = file.state
-    live = not state.over and not one.withdrawn
+    is_standing = not state.over and not candidate.withdrawn
     actions = {
         "check": desk.build_action(
             _("登记资格审查"),
             forms.EligibilityCheckForm,
             candidate_actions.confirm_candidate_eligible,
-            about=one.row,
+            about=candidate.row,
             then=desk.build_page_url("candidates"),
-            offered=live and not (state.running or one.checked or state.recommending),
+            offered=is_standing and not (state.running or candidate.checked or state.recommending),
             note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
             + rules_text.describe_eligibility_criteria(state.rules),
             button=_("资格审查通过"),
@@ -161,8 +176,8 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             _("编辑竞选承诺"),
             forms.CandidateProfileForm,
             candidate_actions.update_candidate_profile,
-            about=one.row,
-            offered=live and not state.running,
+            about=candidate.row,
+            offered=is_standing and not state.running,
             note=_("任职设想和承诺会公开，并印在候选人公告上。"),
             button=_("保存"),
             icon="pencil-line",
@@ -172,14 +187,14 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             _("退出或取消资格"),
             forms.WithdrawalForm,
             candidate_actions.withdraw_candidate,
-            about=one.row,
-            offered=live,
+            about=candidate.row,
+            offered=is_standing,
             note=_("原因会公开，不能撤回。选票已印制的，该候选人的得票不再计入。"),
             icon="log-out",
         ),
     }
     record = Record(
-        title=str(one.row),
+        title=str(candidate.row),
         url=request.path,
         parent=Link(_("候选人"), desk.build_page_url("candidates")),
         template="election/candidate.html",
@@ -187,8 +202,8 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
         context=lambda: (
             desk.build_context("candidates")
             | {
-                "one": one,
-                "status": _build_candidate_state_cell(one),
+                "one": candidate,
+                "status": _build_candidate_state_cell(candidate),
                 "to_check": actions["check"].offered,
                 "history": list_election_history(file, order),
             }

@@ -43,8 +43,10 @@ def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
         firsts = range(1, vote.printed + 1, BALLOTS_PER_FILE)
         context["runs"] = [(first, min(vote.printed, first + BALLOTS_PER_FILE - 1)) for first in firsts]
         context["vote_title"] = result_text.format_vote_title(state, vote)
+
     if state.votes and state.votes[-1].phase == "void":
         context["voided"] = result_text.describe_void_vote(state, state.votes[-1])
+
     return context
 
 

@@ -43,14 +43,14 @@ TITLES = {
 
 
 def _describe_history_entry(file: ElectionFile, line: EntryData) -> str:
-    facts = line.payload
+    payload = line.payload
     if line.verb == "notice_hung":
-        parts = [str(NOTICES[facts["kind"]]), facts["where"]]
+        parts = [str(NOTICES[payload["kind"]]), payload["where"]]
     elif line.verb.startswith("candidate_"):
-        parts = [file.get_candidate_name(facts["key"])]
+        parts = [file.get_candidate_name(payload["key"])]
     else:
-        parts = [file.boxes[facts["box"]].name] if line.verb.startswith("box_") else []
-    return " · ".join(filter(None, [*parts, facts.get("reason"), facts.get("approved_by")]))
+        parts = [file.boxes[payload["box"]].name] if line.verb.startswith("box_") else []
+    return " · ".join(filter(None, [*parts, payload.get("reason"), payload.get("approved_by")]))
 
 
 def list_election_history(file: ElectionFile, candidate: int | None = None) -> list[TimelineItem]:

@@ -25,24 +25,27 @@ class NextStep:
 def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
     file = desk.file
     state = desk.file.state
-    if any(one.upheld is None for one in state.list_objections.values()):
+    if any(objection.upheld is None for objection in state.list_objections.values()):
         return NextStep(
             _("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
         )
+
     if file.headcount[0] and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
-        said = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
-        return NextStep(said, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
+        text = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
+        return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
+
     page = "register" if file.headcount[0] or file.row.meeting or state.rules.party else "many"
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
 def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
-    waiting = any(not (one.checked or one.withdrawn) for one in state.runners.values())
-    if waiting and state.rules.recommends and state.counted and not state.decided:
-        party = _("将推荐结果报上级党委，登记经批准的正式候选人。")
+    has_unchecked = any(not (runner.checked or runner.withdrawn) for runner in state.runners.values())
+    if has_unchecked and state.rules.recommends and state.counted and not state.decided:
+        party_text = _("将推荐结果报上级党委，登记经批准的正式候选人。")
         link = Link(_("确定正式候选人"), desk.build_page_url("candidates", do="approve"), "shield-check")
-        return NextStep(party if state.rules.party else _("按得票顺序审查，确定正式候选人。"), link)
+        return NextStep(party_text if state.rules.party else _("按得票顺序审查，确定正式候选人。"), link)
+
     return NextStep(
         _("登记提名，完成资格审查。"), Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round")
     )
@@ -61,31 +64,36 @@ def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
         return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")
     if not state.rules.in_hall and len(vote.seals) < len(state.boxes):
         return NextStep(_("当众验箱、封箱，登记封条号。"), "custody")
-    said = _("发放并填写推荐票，然后开箱清点。") if vote.recommending else _("发放选票、投票，然后开箱清点。")
-    return NextStep(said, "papers")
+    text = _("发放并填写推荐票，然后开箱清点。") if vote.recommending else _("发放选票、投票，然后开箱清点。")
+    return NextStep(text, "papers")
 
 
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
     if vote.tables and all(vote.tables.values()):
         return NextStep(_("还有选票未计。请增设计票桌，或由监票人重新开启计票有误的计票桌。"), "table")
-    said = _("唱票、计票，每桌计完由监票人确认。")
-    at_tables = Link(_("投屏"), desk.build_page_url("wall"), "monitor")
+
+    text = _("唱票、计票，每桌计完由监票人确认。")
+    tables_page_link = Link(_("投屏"), desk.build_page_url("wall"), "monitor")
     if any(vote.tables[order] is None for order in vote.on_paper):
-        said = _("唱票、画“正”字，并在计票单上签字。两名计票人凭各自的口令，在本人手机上录入合计。")
-        at_tables = Link(_("口令单（每人一张）"), desk.build_page_url("paper", "seats"), "printer")
-    watch = at_tables if section == "tables" else Link(_("查看计票进度"), desk.build_page_url("tables"), "eye")
-    return NextStep(said, watch if vote.tables else "table")
+        text = _("唱票、画“正”字，并在计票单上签字。两名计票人凭各自的口令，在本人手机上录入合计。")
+        tables_page_link = Link(_("口令单（每人一张）"), desk.build_page_url("paper", "seats"), "printer")
+
+    progress_link = (
+        tables_page_link if section == "tables" else Link(_("查看计票进度"), desk.build_page_url("tables"), "eye")
+    )
+    return NextStep(text, progress_link if vote.tables else "table")
 
 
 def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
     if any(list_obstacles_to_taking_office(desk.file, timezone.localdate())):
-        said = _("有当选人暂不能任职，请审查资格或登记退出。")
-        return NextStep(said, Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round"))
+        text = _("有当选人暂不能任职，请审查资格或登记退出。")
+        return NextStep(text, Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round"))
     if state.open_seats:
         return NextStep(_("另行选举后仍有缺额。已当选人员可先任职，缺额以后补选；也可以再次选举。"), "offices")
-    party = _("将选举结果报上级党委，批准后张贴。")
-    return NextStep(party if state.rules.party else _("打印并张贴选举结果公告。"), "offices")
+
+    party_text = _("将选举结果报上级党委，批准后张贴。")
+    return NextStep(party_text if state.rules.party else _("打印并张贴选举结果公告。"), "offices")
 
 
 def _find_next_objection_step(desk: ElectionDesk) -> NextStep:
@@ -105,11 +113,13 @@ def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep"
             if step == "boxes"
             else _find_next_vote_counting_step(desk, vote, section)
         )
+
     if state.contested:
         return _find_next_objection_step(desk)
     if state.over:
         return NextStep(_("上一届向新一届移交工作。"), "handed") if state.awaits_handover else NextStep("")
     if step == "offices" or (state.may_leave_vacant and any(state.seated.values())):
         return _find_next_inauguration_step(desk)
-    preparing = {"list": _find_next_voter_list_step, "candidates": _find_next_candidate_step}
-    return preparing[step](desk) if step in preparing else _find_next_ballot_printing_step(state)
+
+    step_finders = {"list": _find_next_voter_list_step, "candidates": _find_next_candidate_step}
+    return step_finders[step](desk) if step in step_finders else _find_next_ballot_printing_step(state)

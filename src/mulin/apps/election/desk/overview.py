@@ -57,17 +57,18 @@ def _build_election_cell(row: Election, hers: set[int]) -> Cell:
 
 
 def _build_committee_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
+    # `hers` holds the ids of the elections that the viewer may run.
     by = request.viewer
     today = timezone.localdate()
-    held = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
+    is_current_office = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
     groups = Group.objects.filter(by.build_scope_filter(RUN_PERMISSION), kind=GroupKind.COMMITTEE, ended_on=None)
-    latest = {
+    latest_by_group = {
         row.group_id: row
         for row in list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")).reverse()
     }
 
     def build_latest_election_cell(group: Group) -> Cell:
-        row = latest.get(group.pk)
+        row = latest_by_group.get(group.pk)
         return (
             Cell(timezone.localdate(row.starts_at), _build_election_cell(row, hers).href)
             if row
@@ -75,12 +76,12 @@ def _build_committee_terms_listing(request: Request, hers: set[int], **common: A
         )
 
     return Listing(
-        rows=groups.annotate(until=Min("offices__ends_on", filter=held)).order_by("place_path", "pk"),
+        rows=groups.annotate(until=Min("offices__ends_on", filter=is_current_office)).order_by("place_path", "pk"),
         columns=[
             Column(_("组织名称"), "title", sort="place_path"),
             Column(_("任期到"), lambda group: group.until or _("未登记"), sort="until"),
             Column(_("最近的选举"), build_latest_election_cell),
-            Column(_("状态"), lambda group: _build_election_phase_cell(latest.get(group.pk))),
+            Column(_("状态"), lambda group: _build_election_phase_cell(latest_by_group.get(group.pk))),
         ],
         filters=[SearchFilter(_("组织名称"), ["name"], storable=True)],
         **common,
@@ -91,13 +92,13 @@ def _build_committee_terms_listing(request: Request, hers: set[int], **common: A
 def list_managed_elections(request: Request) -> HttpResponse:
     """List the elections in the viewer's places or, with `?view=terms`, each committee's end of term."""
     by = request.viewer
-    hers = set(list_elections_viewer_may_run(by).values_list("pk", flat=True))
-    running = "&".join(f"phase={phase}" for phase in Election.Phase.values if phase not in ENDED_PHASES)
+    runnable_ids = set(list_elections_viewer_may_run(by).values_list("pk", flat=True))
+    running_query = "&".join(f"phase={phase}" for phase in Election.Phase.values if phase not in ENDED_PHASES)
     common: dict[str, Any] = {
         "title": _("换届选举"),
         "views": [
             ListTab(_("全部")),
-            ListTab(_("进行中"), f"?{running}"),
+            ListTab(_("进行中"), f"?{running_query}"),
             ListTab(_("已结束"), "?phase=done"),
             ListTab(_("各居（村）委会任期"), "?view=terms"),
         ],
@@ -105,23 +106,31 @@ def list_managed_elections(request: Request) -> HttpResponse:
         "links": [Link(_("选举规则"), reverse("election:elections") + "#kinds", "scale")],
         "primary": Link(_("发起换届选举"), reverse("election:new"), "plus"),
     }
+
     if request.GET.get("view") == "terms":
-        return serve_list(request, _build_committee_terms_listing(request, hers, **common))
-    places = [(one.code, one.title) for one in list_permitted_communities(by, RUN_PERMISSION)]
+        return serve_list(request, _build_committee_terms_listing(request, runnable_ids, **common))
+
+    community_choices = [
+        (community.code, community.title) for community in list_permitted_communities(by, RUN_PERMISSION)
+    ]
     listing = Listing(
         rows=list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")),
         columns=[
-            Column(_("选举"), partial(_build_election_cell, hers=hers)),
+            Column(_("选举"), partial(_build_election_cell, hers=runnable_ids)),
             Column(_("编号"), "thread__number", shown=False),
             Column(_("状态"), _build_election_phase_cell, sort="phase"),
             Column(_("投票时间"), "starts_at", sort="starts_at"),
             Column(_("地点"), "room"),
-            Column(_("下一步时限"), lambda row: build_due_cell(row.due_on, timezone.localdate()), sort="due_on"),
+            Column(
+                _("下一步时限"), lambda election: build_due_cell(election.due_on, timezone.localdate()), sort="due_on"
+            ),
         ],
         filters=[
             SearchFilter(_("组织名称或编号"), ["group__name", "thread__number"], storable=True),
             ChoiceFilter("phase", _("状态"), Election.Phase.choices),
-            ChoiceFilter("community", _("社区"), places if len(places) > 1 else [], "place__code"),
+            ChoiceFilter(
+                "community", _("社区"), community_choices if len(community_choices) > 1 else [], "place__code"
+            ),
             DateFilter(_("投票时间"), "starts_at__date"),
         ],
         empty=_("暂无选举记录。"),
@@ -139,8 +148,8 @@ def start_election(request: Request) -> HttpResponse:
     )
 
     def open_election(form: ElectionForm) -> str:
-        made = scheduling.open_election(by=by, now=timezone.now(), **form.cleaned_data)
-        return reverse("election:keep", args=[made.thread.number])
+        election = scheduling.open_election(by=by, now=timezone.now(), **form.cleaned_data)
+        return reverse("election:keep", args=[election.thread.number])
 
     action = Action(
         _("发起换届选举"),

@@ -44,21 +44,24 @@ def download_election_printout(request: Request, number: str, name: str) -> Http
 def download_election_ballots(request: Request, number: str, order: int) -> HttpResponse:
     """Return a batch of ballots from stub number `order` as PDF, warning first if the font lacks a character."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    made = voting.build_election_ballots(build_letterhead(request, file), order)
-    if not made:
+    ballots = voting.build_election_ballots(build_letterhead(request, file), order)
+    if not ballots:
         raise Http404
+
     try:
-        missing = typeset_with_local_theme("election_ballot", made[0], file.row.place.path).missing
+        missing_glyphs = typeset_with_local_theme("election_ballot", ballots[0], file.row.place.path).missing
     except typeset.NoFont:
-        missing = ()  # `render_pdf_response` reports the missing font
-    if missing and "anyway" not in request.GET:
-        signs = "、".join(chr(int(one.split()[0].replace("U+", ""), 16)) for one in missing)
-        said = _(
+        missing_glyphs = ()  # `render_pdf_response` reports the missing font
+
+    if missing_glyphs and "anyway" not in request.GET:
+        characters = "、".join(chr(int(one.split()[0].replace("U+", ""), 16)) for one in missing_glyphs)
+        message = _(
             "本机字体缺少“%(signs)s”，选票上将印成编码。请管理员安装包含该字的字体；如时间来不及，"
             "可照常打印后逐张手写。"
         )
-        messages.warning(request, said % {"signs": signs})
+        messages.warning(request, message % {"signs": characters})
         return redirect(reverse("election:day", args=[number]) + "?anyway=1")
+
     return render_pdf_response(
-        "election_ballot", made, file=f"{number}-ballots-{order}", place_path=file.row.place.path, discloses=NOBODY
+        "election_ballot", ballots, file=f"{number}-ballots-{order}", place_path=file.row.place.path, discloses=NOBODY
     )

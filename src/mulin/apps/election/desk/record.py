@@ -32,8 +32,8 @@ def list_counting_seats(file: ElectionFile) -> list[Seat]:
     """Return the occupied seats at the running vote's counting tables, ordered by role."""
     if not file.state.running:
         return []
-    rows = Seat.objects.filter(table__election=file.row, table__vote=len(file.state.votes), relieved=False)
-    return sorted(rows.select_related("table"), key=lambda one: Seat.Role.values.index(one.role))
+    seats = Seat.objects.filter(table__election=file.row, table__vote=len(file.state.votes), relieved=False)
+    return sorted(seats.select_related("table"), key=lambda seat: Seat.Role.values.index(seat.role))
 
 
 def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
@@ -41,6 +41,7 @@ def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int
     state = file.state
     if state.over or state.running or not state.open_seats:
         return []
+
     return [
         (
             rules_text.get_elected_office_title(state.rules, post.key),
@@ -55,16 +56,17 @@ def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int
 def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
     state = desk.file.state
     group = _("选举安排")
-    keep = desk.build_page_url("keep")
-    live = not state.over
-    seated = any(state.seated.values())
+    main_url = desk.build_page_url("keep")
+    is_ongoing = not state.over
+    has_winners = any(state.seated.values())
+
     return {
         "notice": desk.build_notice_action(group=group),
         "move": desk.build_action(
             _("变更时间地点"),
             forms.RescheduleElectionForm,
             scheduling.reschedule_election,
-            offered=live and not (state.running and state.running.boxes),
+            offered=is_ongoing and not (state.running and state.running.boxes),
             note=_("候选人会收到通知。已张贴的相关公告需要重新张贴。"),
             icon="calendar-days",
             group=group,
@@ -74,7 +76,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("公布推荐结果") if state.recommending else _("公布票数"),
             forms.AnnounceResultForm,
             results.announce_vote_result,
-            then=keep,
+            then=main_url,
             offered=step == "result",
             paper=_("各票箱的选票和计票单"),
             note=_("每人的得票数会立即公开，并记入公开台账。此后只能通过公开重新计票或认定无效来变更。"),
@@ -85,8 +87,8 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("确认新班子上任"),
             forms.InstallOfficersForm,
             results.install_elected_officers,
-            then=keep,
-            offered=step == "offices" or (state.phase == "open" and seated and state.may_leave_vacant),
+            then=main_url,
+            offered=step == "offices" or (state.phase == "open" and has_winners and state.may_leave_vacant),
             note=_("张贴后，上一届职务终止，新一届任期从今天算起；有完成时限的承诺将转为事项。"),
             intro="election/offices_intro.html",
             icon="users-round",
@@ -105,7 +107,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("取消选举"),
             ReasonForm,
             scheduling.cancel_election,
-            offered=live and not seated and not state.running,
+            offered=is_ongoing and not has_winners and not state.running,
             note=_("原因公开，候选人会收到通知。取消后不能恢复。"),
             icon="circle-x",
             group=group,
@@ -115,20 +117,22 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
 
 def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> dict[str, Action]:
     state = desk.file.state
-    day = desk.build_page_url("day")
-    tables = desk.build_page_url("tables")
+    day_url = desk.build_page_url("day")
+    tables_url = desk.build_page_url("tables")
     vote = state.running
-    stations = not state.rules.in_hall
-    collecting = vote is not None and vote.phase == "voting"
-    all_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
-    arranging = stations and (not vote.boxes if vote else not state.over and state.open_seats > 0)
+    has_stations = not state.rules.in_hall
+    is_voting = vote is not None and vote.phase == "voting"
+    all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
+    can_arrange_boxes = has_stations and (not vote.boxes if vote else not state.over and state.open_seats > 0)
 
     def choose_url_after_box_opened() -> str:
         return (
-            tables if get_election_file_or_404(desk.file.number, desk.request.viewer).state.phase == "counting" else day
+            tables_url
+            if get_election_file_or_404(desk.file.number, desk.request.viewer).state.phase == "counting"
+            else day_url
         )
 
-    def build_voting_action(*args: Any, then: str | Callable[[], str] = day, **options: Any) -> Action:
+    def build_voting_action(*args: Any, then: str | Callable[[], str] = day_url, **options: Any) -> Action:
         return desk.build_action(*args, then=then, group=_("投票和计票"), **options)
 
     return {
@@ -136,7 +140,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("新增投票站或流动票箱"),
             election_day_forms.BoxForm,
             ballot_boxes.add_ballot_box,
-            offered=arranging,
+            offered=can_arrange_boxes,
             note=_("投票站会印在投票公告上。"),
             icon="plus",
         ),
@@ -144,7 +148,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("撤销票箱"),
             election_day_forms.BoxChoiceForm,
             ballot_boxes.remove_ballot_box,
-            offered=arranging and bool(state.boxes),
+            offered=can_arrange_boxes and bool(state.boxes),
             note=_("已安排使用该流动票箱的选民将改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
@@ -163,7 +167,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("登记封箱或交接"),
             election_day_forms.CustodyForm,
             ballot_boxes.record_ballot_box_custody,
-            offered=stations and collecting and not all_open,
+            offered=has_stations and is_voting and not all_boxes_open,
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
         ),
@@ -181,7 +185,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.BeginCountForm,
             ballot_boxes.begin_ballot_count,
             then=choose_url_after_box_opened,
-            offered=collecting and all_open,
+            offered=is_voting and all_boxes_open,
             note=_("确认后开始计票。收回的票多于发出的，或参加人数不足的，本次投票无效。"),
             intro="election/papers_intro.html",
             icon="check",
@@ -190,7 +194,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("设置计票桌"),
             election_day_forms.CountingTableForm,
             counting.create_counting_table,
-            then=tables,
+            then=tables_url,
             offered=vote is not None,
             note=_("计票人和监票人各有一个口令，无需账号即可登录。候选人及其同住人员不能参加。"),
             icon="users-round",
@@ -200,7 +204,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.ReplaceTableMemberForm,
             counting.replace_counting_table_member,
             about=seats,
-            then=tables,
+            then=tables_url,
             offered=bool(seats),
             note=_("原口令立即失效，已录入的票保留。"),
             icon="user-round",
@@ -217,22 +221,25 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     }
 
 
-def _list_election_step_obstacles(file: ElectionFile, ahead: schedule.ElectionPlan) -> list[str]:
+def _list_election_step_obstacles(file: ElectionFile, plan: schedule.ElectionPlan) -> list[str]:
     state = file.state
     vote = file.state.running
-    found = list(ahead.against)
+    obstacles = list(plan.against)
     if vote is None:
-        due = not state.over and (not state.open_seats or state.may_leave_vacant)
-        return [*found, *(list_obstacles_to_taking_office(file, timezone.localdate()) if due else ())]
-    all_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
-    if all_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
-        found.append(
+        may_take_office = not state.over and (not state.open_seats or state.may_leave_vacant)
+        return [*obstacles, *(list_obstacles_to_taking_office(file, timezone.localdate()) if may_take_office else ())]
+
+    all_boxes_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
+    if all_boxes_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
+        obstacles.append(
             result_text.describe_void_vote(state, judged)
             + _("如清点有误，请重新登记开箱票数；如无误，请点击“确认票数”。")
         )
+
     if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
-        found.append(_("代表会议尚未开始。请进入会场，签到后点击“宣布开会”。"))
-    return found
+        obstacles.append(_("代表会议尚未开始。请进入会场，签到后点击“宣布开会”。"))
+
+    return obstacles
 
 
 def serve_election_staff_page_section(
@@ -240,9 +247,9 @@ def serve_election_staff_page_section(
 ) -> HttpResponse:
     """Serve one section of an election's staff page, or any of the election's actions."""
     file = desk.file
-    ahead = schedule.build_election_plan(desk.file)
+    plan = schedule.build_election_plan(desk.file)
     seats = list_counting_seats(desk.file)
-    next_step = find_election_next_step(desk, ahead.step, section)
+    next_step = find_election_next_step(desk, plan.step, section)
     group = _("查看")
 
     contest_actions = build_result_challenge_actions(desk)
@@ -250,13 +257,13 @@ def serve_election_staff_page_section(
     def build_context() -> dict[str, Any]:
         return {
             **desk.build_context(section),
-            "plan": ahead,
+            "plan": plan,
             "next_step": next_step,
-            "against": _list_election_step_obstacles(file, ahead),
+            "against": _list_election_step_obstacles(file, plan),
             "seats_to_fill": schedule.describe_election_seats(file.state),
             "lines": list_ballot_posts_with_candidates(file),
             "due": build_due_cell(file.state.due_on, timezone.localdate()),
-            "remedies": [(name, one.label) for name, one in contest_actions.items() if one.offered],
+            "remedies": [(name, action.label) for name, action in contest_actions.items() if action.offered],
             "waiting": list_result_objections(file).filter(ruling=None),
             **context(seats),
         }
@@ -277,5 +284,6 @@ def serve_election_staff_page_section(
         Link(_("打印申诉、提名、委托空白表"), desk.build_page_url("paper", "forms"), "printer", group),
         Link(_("预览公开页面"), desk.build_page_url("election"), "eye", group),
     ]
-    actions = _build_election_result_actions(desk, ahead.step) | _build_voting_actions(desk, ahead.step, seats)
+
+    actions = _build_election_result_actions(desk, plan.step) | _build_voting_actions(desk, plan.step, seats)
     return serve_record(desk.request, record, actions | contest_actions, next_step=next_step.target, links=links)

@@ -16,10 +16,11 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     """Return the staff actions on an election result: object, rule, recount and, for the higher body, annul."""
     state = desk.file.state
     group = _("异议和纠正")
-    higher = may_oversee_election(desk.request.viewer, desk.file.row)
-    hers = higher or not state.begun_on
-    resting = not state.running and not state.cancelled
-    offices = _("新一届的职务随即终止，上一届继续任职至新的结果确认；双方都会收到通知。") if state.begun_on else ""
+    is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
+    may_rule = is_higher_body or not state.begun_on
+    is_between_votes = not state.running and not state.cancelled
+    offices_note = _("新一届的职务随即终止，上一届继续任职至新的结果确认；双方都会收到通知。") if state.begun_on else ""
+
     actions = {
         "contest": desk.build_action(
             _("登记对结果的异议"),
@@ -36,7 +37,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ResultRulingForm,
             result_objections.rule_on_result_objection,
             then=desk.build_page_url("keep"),
-            offered=state.contested and hers,
+            offered=state.contested and may_rule,
             note=_("结果和原因会公开，异议人会收到通知。如需重新计票或认定无效，请先在“更多操作”中办理，再答复。"),
             intro="election/ruling_intro.html",
             icon="scale",
@@ -47,21 +48,22 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RecountForm,
             result_objections.order_recount,
             then=desk.build_page_url("tables"),
-            offered=bool(state.counted) and resting and hers,
-            note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices,
+            offered=bool(state.counted) and is_between_votes and may_rule,
+            note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices_note,
             icon="rotate-ccw",
             group=group,
         ),
     }
-    if higher:
+    if is_higher_body:
         actions["annul"] = desk.build_action(
             _("认定选举无效"),
             ReasonForm,
             result_objections.annul_election,
             then=desk.build_page_url("keep"),
-            offered=bool(state.decided) and resting,
-            note=_("原因会公开，不能撤回。原票数仍然公布；选民名单和候选人保留，须重新印票、投票。") + offices,
+            offered=bool(state.decided) and is_between_votes,
+            note=_("原因会公开，不能撤回。原票数仍然公布；选民名单和候选人保留，须重新印票、投票。") + offices_note,
             icon="circle-x",
             group=group,
         )
+
     return actions

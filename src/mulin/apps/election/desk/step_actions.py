@@ -51,10 +51,10 @@ class ElectionDesk:
         file = self.file
 
         def run_election_step(sent: StepForm) -> str:
-            undone = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.build_action_arguments())
-            if undone:
-                said = _("%(n)s 人未能登记：") % {"n": len(undone)}
-                messages.warning(request, said + "".join(undone[:MAX_WARNINGS_SHOWN]))
+            refusals = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.build_action_arguments())
+            if refusals:
+                heading = _("%(n)s 人未能登记：") % {"n": len(refusals)}
+                messages.warning(request, heading + "".join(refusals[:MAX_WARNINGS_SHOWN]))
             return then() if callable(then) else then
 
         return Action(label, run_election_step, partial(form, file=file, viewer=request.viewer, about=about), **options)

@@ -61,13 +61,13 @@ def _is_voter_register_open(file: ElectionFile) -> bool:
 
 def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
     state = desk.file.state
-    objections = desk.build_page_url("register", view="objections")
+    objections_url = desk.build_page_url("register", view="objections")
     return {
         "objection": desk.build_action(
             _("登记申诉"),
             forms.ObjectionForm,
             voters.object_to_voter_list,
-            then=objections,
+            then=objections_url,
             offered=_is_voter_register_open(desk.file) and bool(state.objections_until),
             note=_("申诉内容不公开。须在规定期限内处理，全部处理后才能确定选票。"),
         ),
@@ -85,8 +85,8 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             _("处理申诉"),
             forms.ListRulingForm,
             voters.rule_on_voter_list_objection,
-            then=objections,
-            offered=any(one.upheld is None for one in state.list_objections.values()),
+            then=objections_url,
+            offered=any(objection.upheld is None for objection in state.list_objections.values()),
             note=_("处理结果须张贴。申诉成立的，请另行在名单中登记或删除该选民。"),
             intro="election/ruling_intro.html",
             icon="scale",
@@ -94,10 +94,10 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
     }
 
 
-def _describe_how_voter_votes(row: Voter) -> str:
-    if row.holder:
-        return _("由%(name)s代投") % {"name": row.holder.name}
-    return row.box.name if row.box else _("到站投票")
+def _describe_how_voter_votes(voter: Voter) -> str:
+    if voter.holder:
+        return _("由%(name)s代投") % {"name": voter.holder.name}
+    return voter.box.name if voter.box else _("到站投票")
 
 
 def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QuerySet[Voter]:
@@ -106,20 +106,24 @@ def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QueryS
 
 def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
     file = desk.file
-    base = desk.build_page_url("register")
-    rows = file.row.voters.select_related("person__place", "holder", "box").only(*VOTER_LIST_COLUMNS).order_by("-pk")
+    register_url = desk.build_page_url("register")
+    voter_rows = (
+        file.row.voters.select_related("person__place", "holder", "box").only(*VOTER_LIST_COLUMNS).order_by("-pk")
+    )
 
     def build_name_cell(row: Voter) -> Cell:
-        gone = ((_("已迁出或去世"), "warm"),) if row.person and row.person.left_on else ()
-        return Cell(row.name, f"{base}{row.uuid}/", tags=gone)
+        tags = ((_("已迁出或去世"), "warm"),) if row.person and row.person.left_on else ()
+        return Cell(row.name, f"{register_url}{row.uuid}/", tags=tags)
 
     def build_export_disclosure(found: QuerySet[Voter]) -> Disclosure:
         people = iter_column_uuids(found, "person__uuid", "holder__person__uuid")
         return Disclosure(people, "address", gettext_noop("导出选民名单"))
 
     filters: list[SearchFilter | ChoiceFilter] = [
-        SearchFilter(_("姓名"), apply=lambda found, words: found.filter(name__contains=collapse_whitespace(words))),
-        ChoiceFilter("ground", _("登记依据"), [(one, one.label) for one in voters.GROUNDS[file.state.rules.code]]),
+        SearchFilter(_("姓名"), apply=lambda rows, words: rows.filter(name__contains=collapse_whitespace(words))),
+        ChoiceFilter(
+            "ground", _("登记依据"), [(ground, ground.label) for ground in voters.GROUNDS[file.state.rules.code]]
+        ),
         ChoiceFilter(
             "way",
             _("投票方式"),
@@ -130,16 +134,17 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
             "left",
             _("待核对"),
             [("1", _("已迁出或去世"))],
-            apply=lambda found, _ticked: found.filter(person__left_on__isnull=False),
+            apply=lambda rows, _ticked: rows.filter(person__left_on__isnull=False),
         ),
     ]
+
     by_meeting = file.state.rules.by_meeting
     return Listing(
-        rows=rows,
+        rows=voter_rows,
         columns=[
             Column(gettext_lazy("姓名"), build_name_cell, sort="name"),
             Column(gettext_lazy("门牌"), "person__place__title", sort="person__place_path"),
-            Column(gettext_lazy("登记依据"), lambda row: Voter.Ground(row.ground).label, sort="ground"),
+            Column(gettext_lazy("登记依据"), lambda voter: Voter.Ground(voter.ground).label, sort="ground"),
             Column(gettext_lazy("投票方式"), _describe_how_voter_votes),
         ],
         filters=[] if by_meeting else filters,
@@ -163,12 +168,15 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
             "text", "ruling", "person"
         ),
         columns=[
-            Column(_("申诉内容"), lambda row: Cell(row.text.text, note=_("第 %(n)s 件") % {"n": row.order})),
+            Column(
+                _("申诉内容"),
+                lambda objection: Cell(objection.text.text, note=_("第 %(n)s 件") % {"n": objection.order}),
+            ),
             Column(_("申诉人"), "person__name"),
             Column(_("收到日期"), "on", sort="on"),
             Column(_("状态"), build_objection_state_cell),
             Column(_("理由"), "ruling__text"),
-            Column(_("电话"), lambda row: build_call_cell(row.person, desk.request.viewer), exported=False),
+            Column(_("电话"), lambda objection: build_call_cell(objection.person, desk.request.viewer), exported=False),
         ],
         export=None,
         **common,
@@ -183,21 +191,25 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     state = file.state
     actions = _build_voter_register_actions(desk)
     links: list[Link] = []
-    against = [] if state.over else list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
+    obstacles = [] if state.over else list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
     primary: str | Link = next((name for name in ("ruling", "voter") if actions[name].offered), "")
     if file.row.meeting:
-        roll = Link(_("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round")
-        links, primary = ([roll], primary or "notice") if file.headcount[0] else ([], roll)
+        roll_link = Link(
+            _("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round"
+        )
+        links, primary = ([roll_link], primary or "notice") if file.headcount[0] else ([], roll_link)
     elif _is_voter_register_open(file):
         links = [Link(_("按楼栋批量登记"), desk.build_page_url("many"), "building-2")]
+
     papers = [desk.build_printout_link(_("选民名单"), "list")]
     papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
     papers += [desk.build_printout_link(_("申诉处理结果"), "rulings")] if state.list_objections else []
     views = [ListTab(_("全部"), count=file.headcount[0])]
     if not state.rules.by_meeting:
         views += [ListTab(VOTING_METHODS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
-    build = _build_objections_listing if request.GET.get("view") == "objections" else _build_voters_listing
-    listing = build(
+
+    build_listing = _build_objections_listing if request.GET.get("view") == "objections" else _build_voters_listing
+    listing = build_listing(
         desk,
         title=gettext_lazy("选民名单"),
         subtitle=_("共登记 %(n)s 人") % {"n": file.headcount[0]},
@@ -208,7 +220,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
         links=links,
     )
     context = desk.build_context("register") | {
-        "against": against,
+        "against": obstacles,
         "papers": papers,
         "left": file.row.voters.filter(person__left_on__isnull=False).count() if _is_voter_register_open(file) else 0,
         "waiting": file.row.objections.filter(ruling=None, order__in=list(state.list_objections)).select_related(
@@ -232,9 +244,10 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     """List the buildings and hamlets or, with `?place=`, register the residents of one as voters."""
     file = get_election_file_or_404(number, request.viewer, "run")
     desk = ElectionDesk(request, file)
-    parts = [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)]
-    place, title = next((pair for pair in parts if pair[0].path == request.GET.get("place")), (None, ""))
+    titled_places = [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)]
+    place, title = next((pair for pair in titled_places if pair[0].path == request.GET.get("place")), (None, ""))
     parent = Link(_("选民名单"), desk.build_page_url("register"))
+
     if place or request.method == "POST":
         action = desk.build_action(
             _("登记所选居民"),
@@ -254,14 +267,15 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
             context=lambda: context,
         )
         return serve_action(request, subject, action, "voters")
+
     counts = voter_register.count_unregistered_residents(file, request.viewer)
     listing = Listing(
         title=_("按楼栋批量登记"),
         subtitle=str(file.row),
         parent=parent,
-        rows=[UnregisteredPlaceRow(name, one.path, counts[one.path]) for one, name in parts],
+        rows=[UnregisteredPlaceRow(name, subplace.path, counts[subplace.path]) for subplace, name in titled_places],
         columns=[
-            Column(_("楼栋或村组"), lambda part: Cell(part.title, desk.build_page_url("many", place=part.path))),
+            Column(_("楼栋或村组"), lambda row: Cell(row.title, desk.build_page_url("many", place=row.path))),
             Column(_("未登记的成年人"), "unregistered", sort="unregistered", numeric=True),
         ],
         filters=[SearchFilter(_("楼栋或村组"), ["title"])],
@@ -275,19 +289,20 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
 def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     """Show one voter's staff page, with the actions for proxy, mobile box and removal."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    row = gate.get_visible_or_404(
+    voter = gate.get_visible_or_404(
         file.row.voters.select_related("person__place", "holder", "box"), request.viewer, "run", uuid=uuid
     )
     desk = ElectionDesk(request, file)
     state = file.state
-    live = _is_voter_register_open(file)
+    is_register_open = _is_voter_register_open(file)
+
     actions = {
         "proxy": desk.build_action(
             _("登记委托"),
             forms.ProxyForm,
             voters.record_proxy,
-            about=row,
-            offered=live and bool(state.rules.proxies) and not row.holder,
+            about=voter,
+            offered=is_register_open and bool(state.rules.proxies) and not voter.holder,
             note=_("须有书面委托。双方都会收到通知，委托投票名单须张贴。"),
             icon="handshake",
         ),
@@ -295,8 +310,8 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             _("撤回委托"),
             forms.VoterStepForm,
             voters.revoke_proxy,
-            about=row,
-            offered=not state.over and row.holder is not None,
+            about=voter,
+            offered=not state.over and voter.holder is not None,
             note=_("改由本人投票，双方都会收到通知。"),
             icon="undo-2",
         ),
@@ -304,7 +319,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             _("安排流动票箱"),
             forms.MobileBoxForm,
             voters.assign_mobile_ballot_box,
-            about=row,
+            about=voter,
             offered=not state.over and any(state.boxes.values()),
             note=_("本人会收到通知。"),
             icon="vote",
@@ -313,15 +328,15 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             _("从名单删除"),
             forms.VoterStepForm,
             voters.remove_voter,
-            about=row,
+            about=voter,
             then=desk.build_page_url("register"),
-            offered=live,
+            offered=is_register_open,
             note=_("相关的委托一并取消。名单已公布的，须重新张贴。"),
             icon="trash-2",
         ),
     }
     record = Record(
-        title=row.name,
+        title=voter.name,
         url=request.path,
         parent=Link(_("选民名单"), desk.build_page_url("register")),
         template="election/voter.html",
@@ -329,12 +344,12 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         context=lambda: (
             desk.build_context("register")
             | {
-                "voter": row,
-                "way": _describe_how_voter_votes(row),
-                "station": voter_register.StationAssigner(file).find_voter_box(row.holder or row),
-                "held": row.held.all(),
+                "voter": voter,
+                "way": _describe_how_voter_votes(voter),
+                "station": voter_register.StationAssigner(file).find_voter_box(voter.holder or voter),
+                "held": voter.held.all(),
             }
         ),
     )
-    gone = row.person is not None and row.person.left_on is not None
-    return serve_record(request, record, actions, next_step="strike" if gone else "proxy")
+    has_left = voter.person is not None and voter.person.left_on is not None
+    return serve_record(request, record, actions, next_step="strike" if has_left else "proxy")

@@ -20,11 +20,11 @@ from mulin.core.forms.fields import MomentField, WholeNumberField
 from mulin.engines import tally
 
 MAX_BALLOTS = 30_000
-VOTERS_PER_SPARE_BALLOT = 20  # one more ballot is printed for so many voters, and two in any case
+VOTERS_PER_SPARE_BALLOT = 20  # one spare ballot per this many voters, plus two
 
 
-def _build_ballot_count_field(label: Any, **more: Any) -> WholeNumberField:
-    return WholeNumberField(label=label, min_value=0, max_value=MAX_BALLOTS, **more)
+def _build_ballot_count_field(label: Any, **options: Any) -> WholeNumberField:
+    return WholeNumberField(label=label, min_value=0, max_value=MAX_BALLOTS, **options)
 
 
 def _build_ballot_box_choice_field() -> forms.Field:
@@ -189,13 +189,14 @@ class BallotEntryForm(BallotNumberForm):
         super().__init__(*args, **kwargs)
         self.file = file
         self.vote = vote
-        for n, (_post, key) in enumerate(vote.ballot.lines):
-            self.fields[f"m{n}"] = forms.ChoiceField(
+        for index, (_post, key) in enumerate(vote.ballot.lines):
+            self.fields[f"m{index}"] = forms.ChoiceField(
                 label=file.get_candidate_name(key),
                 choices=list(ballot_marks.MARKS.items()),
                 required=False,
                 initial=tally.BLANK,
             )
+
         for post in vote.posts:
             label = gettext("另选他人（%(post)s）") % {
                 "post": rules_text.get_elected_office_title(file.state.rules, post.key)
@@ -206,7 +207,11 @@ class BallotEntryForm(BallotNumberForm):
         """Yield each office on the ballot with its seats and candidates: position, field, whether struck out."""
         lines = list(enumerate(self.vote.ballot.lines))
         for post in self.vote.posts:
-            rows = [(n + 1, self[f"m{n}"], key in self.vote.ballot.struck) for n, (of, key) in lines if of == post.key]
+            rows = [
+                (index + 1, self[f"m{index}"], key in self.vote.ballot.struck)
+                for index, (post_key, key) in lines
+                if post_key == post.key
+            ]
             yield rules_text.get_elected_office_title(self.file.state.rules, post.key), post.seats, rows
 
     def signs(self) -> list[tuple[str, str, str]]:
@@ -220,20 +225,20 @@ class BallotEntryForm(BallotNumberForm):
     def build_reading(self) -> tally.Reading:
         """Return the ballot's marks and write-ins as a `tally.Reading`."""
         data = self.cleaned_data
-        made = "".join(data.get(f"m{n}") or tally.BLANK for n in range(len(self.vote.ballot.lines)))
-        written = tuple(
+        marks = "".join(data.get(f"m{index}") or tally.BLANK for index in range(len(self.vote.ballot.lines)))
+        write_ins = tuple(
             (post.key, name)
             for post in self.vote.posts
             for name in ballot_marks.split_typed_names(data.get(post.key, ""))
         )
-        return tally.Reading(made, written, void=data.get("whole") == ballot_marks.VOID)
+        return tally.Reading(marks, write_ins, void=data.get("whole") == ballot_marks.VOID)
 
     def clean(self) -> None:
         """Require a blank ballot to be marked as such, so that a double tap on the button does not enter one."""
         reading = self.build_reading()
-        whole = self.cleaned_data.get("whole")
-        empty = not reading.marks.strip(tally.BLANK) and not reading.written
-        if empty and not whole:
+        whole_ballot_mark = self.cleaned_data.get("whole")
+        is_empty = not reading.marks.strip(tally.BLANK) and not reading.written
+        if is_empty and not whole_ballot_mark:
             raise forms.ValidationError(ballot_marks.NOTHING)
-        if whole == "blank" and not empty:
+        if whole_ballot_mark == "blank" and not is_empty:
             raise forms.ValidationError(ballot_marks.NOT_BLANK)

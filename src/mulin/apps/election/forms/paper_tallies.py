@@ -32,17 +32,18 @@ class WriteInsField(forms.CharField):
 
     def clean(self, value: Any) -> dict[str, int]:
         """Parse the typed text into votes by name."""
-        found: dict[str, int] = {}
+        votes_by_name: dict[str, int] = {}
         for part in filter(None, (normalize_input(one).strip() for one in _BETWEEN.split(super().clean(value)))):
             match = _NAME_AND_VOTES.fullmatch(part)
             name = clean_typed_name(match[1]) if match else ""
             if not (match and build_name_key(name) and int(match[2])):
-                said = gettext("无法识别“%(typed)s”。请填写姓名和票数，例如：张三 12、李四 3。")
-                raise forms.ValidationError(said % {"typed": part})
-            if build_name_key(name) in map(build_name_key, found):
+                message = gettext("无法识别“%(typed)s”。请填写姓名和票数，例如：张三 12、李四 3。")
+                raise forms.ValidationError(message % {"typed": part})
+            if build_name_key(name) in map(build_name_key, votes_by_name):
                 raise forms.ValidationError(gettext("%(name)s 重复填写，请合并为一个合计数。") % {"name": name})
-            found[name] = int(match[2])
-        return found
+            votes_by_name[name] = int(match[2])
+
+        return votes_by_name
 
 
 class PaperTotalsForm(forms.Form):
@@ -57,54 +58,63 @@ class PaperTotalsForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.file = file
         self.vote = vote
-        for n, (_post, key) in enumerate(vote.ballot.lines):
+        for index, (_post, key) in enumerate(vote.ballot.lines):
             if key not in vote.ballot.struck:
-                self.fields[f"yes{n}"] = _build_vote_count_field(
+                self.fields[f"yes{index}"] = _build_vote_count_field(
                     gettext("%(name)s 赞成") % {"name": file.get_candidate_name(key)}, required=True
                 )
-                self.fields[f"no{n}"] = _build_vote_count_field(
+                self.fields[f"no{index}"] = _build_vote_count_field(
                     gettext("%(name)s 反对") % {"name": file.get_candidate_name(key)}
                 )
+
         for post in vote.posts:
-            facts = {"post": rules_text.get_elected_office_title(file.state.rules, post.key)}
+            label_values = {"post": rules_text.get_elected_office_title(file.state.rules, post.key)}
             self.fields[post.key] = WriteInsField(
-                label=gettext("另选他人（%(post)s）") % facts,
+                label=gettext("另选他人（%(post)s）") % label_values,
                 max_length=2000,
                 required=False,
                 help_text=_("例如：张三 12、李四 3"),
             )
             if len(vote.posts) > 1:
                 self.fields[f"spoiled_{post.key}"] = _build_vote_count_field(
-                    gettext("仅%(post)s一栏无效的张数") % facts
+                    gettext("仅%(post)s一栏无效的张数") % label_values
                 )
+
         if entered:
             self._prefill_from_totals(entered)
 
     def _prefill_from_totals(self, sums: PaperSums) -> None:
         self.initial.update(papers=sums.papers, void=sums.void)
-        for n, (yes, no) in enumerate(zip(sums.yes, sums.no, strict=True)):
-            self.initial.update({f"yes{n}": yes, f"no{n}": no})
-        self.initial.update({f"spoiled_{post}": n for post, n in sums.spoiled.items()})
+        for index, (yes, no) in enumerate(zip(sums.yes, sums.no, strict=True)):
+            self.initial.update({f"yes{index}": yes, f"no{index}": no})
+        self.initial.update({f"spoiled_{post}": spoiled_count for post, spoiled_count in sums.spoiled.items()})
         for post, names in sums.written.items():
-            self.initial[post] = "、".join(f"{name} {n}" for name, n in names.items())
+            self.initial[post] = "、".join(f"{name} {votes}" for name, votes in names.items())
 
     def posts(self) -> Iterator[tuple[str, int, list[list[forms.BoundField]], list[forms.BoundField]]]:
         """Yield each post with its seats, each candidate's for and against fields, and its other fields."""
         for post in self.vote.posts:
-            lines = [n for n, (of, _key) in enumerate(self.vote.ballot.lines) if of == post.key]
-            pairs = [[self[f"yes{n}"], self[f"no{n}"]] for n in lines if f"yes{n}" in self.fields]
-            others = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
-            yield rules_text.get_elected_office_title(self.file.state.rules, post.key), post.seats, pairs, others
+            indexes = [index for index, (post_key, _key) in enumerate(self.vote.ballot.lines) if post_key == post.key]
+            field_pairs = [
+                [self[f"yes{index}"], self[f"no{index}"]] for index in indexes if f"yes{index}" in self.fields
+            ]
+            other_fields = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
+            yield (
+                rules_text.get_elected_office_title(self.file.state.rules, post.key),
+                post.seats,
+                field_pairs,
+                other_fields,
+            )
 
     def build_paper_sums(self) -> PaperSums:
         """Return the typed figures as `PaperSums`, reading an empty field as zero."""
         data = self.cleaned_data
-        lines = range(len(self.vote.ballot.lines))
+        indexes = range(len(self.vote.ballot.lines))
         return PaperSums(
             papers=data["papers"],
             void=data["void"] or 0,
             spoiled={post.key: data.get(f"spoiled_{post.key}") or 0 for post in self.vote.posts},
-            yes=[data.get(f"yes{n}") or 0 for n in lines],
-            no=[data.get(f"no{n}") or 0 for n in lines],
+            yes=[data.get(f"yes{index}") or 0 for index in indexes],
+            no=[data.get(f"no{index}") or 0 for index in indexes],
             written={post.key: data[post.key] for post in self.vote.posts},
         )

@@ -34,7 +34,7 @@ class RegistrationGroundForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the grounds for registration that this kind of election allows."""
-        self.set_choices("ground", [(one.value, one.label) for one in GROUNDS[self.file.state.rules.code]])
+        self.set_choices("ground", [(ground.value, ground.label) for ground in GROUNDS[self.file.state.rules.code]])
 
 
 class RegisterVoterForm(RegistrationGroundForm):
@@ -63,14 +63,19 @@ class RegisterPlaceVotersForm(RegistrationGroundForm):
         """Offer the place's residents who are not yet on the voter register."""
         super().adapt_fields()
         self.rows = voter_register.list_unregistered_residents(self.file, self.about, self.viewer) if self.about else []
-        self.set_choices("chosen", [(str(one.uuid), f"{one.name} · {one.place.title}") for one in self.rows])
+        self.set_choices(
+            "chosen", [(str(resident.uuid), f"{resident.name} · {resident.place.title}") for resident in self.rows]
+        )
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the ticked residents as `people`."""
         data = dict(self.cleaned_data)
-        chosen = data.pop("chosen", [])
-        everybody = data.pop("everybody")
-        return {"people": [one for one in self.rows if everybody or str(one.uuid) in chosen], **data}
+        chosen_uuids = data.pop("chosen", [])
+        all_chosen = data.pop("everybody")
+        return {
+            "people": [resident for resident in self.rows if all_chosen or str(resident.uuid) in chosen_uuids],
+            **data,
+        }
 
 
 class VoterStepForm(StepForm):
@@ -91,18 +96,20 @@ class ProxyForm(VoterStepForm):
     def adapt_fields(self) -> None:
         """Show the deadline for proxies as help text."""
         state = self.file.state
-        last = state.day - timedelta(days=state.rules.proxy_days)
-        self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(last)}
+        deadline = state.day - timedelta(days=state.rules.proxy_days)
+        self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(deadline)}
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, refusing a proxy holder who is not on the voter register."""
         data = super().build_action_arguments()
-        who = data["holder"]
+        holder = data["holder"]
         voters = self.file.row.voters
-        line = (voters.filter(person=who) if isinstance(who, Person) else voters.filter(name=who, person=None)).first()
-        if line is None:
-            raise Refusal(gettext("%(name)s 不在选民名单中，不能接受委托。") % {"name": who})
-        return {**data, "holder": line.uuid}
+        voter = (
+            voters.filter(person=holder) if isinstance(holder, Person) else voters.filter(name=holder, person=None)
+        ).first()
+        if voter is None:
+            raise Refusal(gettext("%(name)s 不在选民名单中，不能接受委托。") % {"name": holder})
+        return {**data, "holder": voter.uuid}
 
 
 class MobileBoxForm(VoterStepForm):
@@ -112,8 +119,10 @@ class MobileBoxForm(VoterStepForm):
 
     def adapt_fields(self) -> None:
         """Offer the polling station and the mobile boxes."""
-        mobile = [(order, self.file.boxes[order].name) for order, moves in self.file.state.boxes.items() if moves]
-        self.set_choices("box", [(0, _("到投票站投票")), *mobile])
+        mobile_choices = [
+            (order, self.file.boxes[order].name) for order, is_mobile in self.file.state.boxes.items() if is_mobile
+        ]
+        self.set_choices("box", [(0, _("到投票站投票")), *mobile_choices])
         self.initial["box"] = self.about.box.order if self.about.box else 0
 
 
@@ -134,8 +143,8 @@ class ObjectionForm(OwnObjectionForm):
 
     def adapt_fields(self) -> None:
         """Show the deadline for objections as help text."""
-        if last := self.file.state.objections_until:
-            self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(last)}
+        if deadline := self.file.state.objections_until:
+            self.fields["on"].help_text = gettext("最迟 %(day)s") % {"day": format_short_date(deadline)}
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, putting an unregistered objector's name into the private text."""
@@ -154,8 +163,10 @@ class ListRulingForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
-        waiting = [n for n, one in self.file.state.list_objections.items() if one.upheld is None]
-        self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
+        pending_orders = [
+            order for order, objection in self.file.state.list_objections.items() if objection.upheld is None
+        ]
+        self.set_choices("order", [(order, gettext("第 %(n)s 件") % {"n": order}) for order in pending_orders])
 
 
 class _CandidateForm(StepForm):
@@ -171,8 +182,12 @@ class _CandidateForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the other candidates as possible close relatives."""
-        others = [one for one in self.file.candidates.values() if one != self.about and not one.withdrawn]
-        self.set_choices("kin", [(one.order, str(one)) for one in others])
+        other_candidates = [
+            candidate
+            for candidate in self.file.candidates.values()
+            if candidate != self.about and not candidate.withdrawn
+        ]
+        self.set_choices("kin", [(candidate.order, str(candidate)) for candidate in other_candidates])
 
 
 class NominationForm(_CandidateForm):
@@ -194,7 +209,9 @@ class NominationForm(_CandidateForm):
         self.set_choices(
             "posts", [(post, rules_text.get_elected_office_title(rules, post)) for post in self.file.state.seats]
         )
-        self.set_choices("proposer", [(one.value, one.label) for one in list_allowed_nominator_types(rules)])
+        self.set_choices(
+            "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(rules)]
+        )
         if rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
 
@@ -212,12 +229,20 @@ class NominationsForm(StepForm):
         """Add a name field and a sex field for each line."""
         state = self.file.state
         sexes = [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
-        self.set_choices("proposer", [(one.value, one.label) for one in list_allowed_nominator_types(state.rules)])
+        self.set_choices(
+            "proposer", [(proposer.value, proposer.label) for proposer in list_allowed_nominator_types(state.rules)]
+        )
         if state.rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
+
         self.common = list(self.fields)
-        unfilled = {post: seats - len(state.seated[post]) for post, seats in state.seats.items()}
-        self.lines = {f"{post}{n}": post for post, seats in unfilled.items() if seats for n in range(1, seats + 3)}
+        open_seats_by_post = {post: seats - len(state.seated[post]) for post, seats in state.seats.items()}
+        self.lines = {
+            f"{post}{line_number}": post
+            for post, seats in open_seats_by_post.items()
+            if seats
+            for line_number in range(1, seats + 3)
+        }
         for name, post in self.lines.items():
             label = f"{rules_text.get_elected_office_title(state.rules, post)} {name.removeprefix(post)}"
             self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
@@ -292,38 +317,41 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
     def adapt_fields(self) -> None:
         """Add fields for the candidate's pledges so far and up to two more."""
         super().adapt_fields()
-        row = self.about
+        candidate = self.about
         state = self.file.state
         key = str(self.about.order)
-        pledges = self.file.pledges.get(row.pk, [])
+        pledges = self.file.pledges.get(candidate.pk, [])
+
         self.room = range(min(MAX_PLEDGES, len(pledges) + 2))
-        for n in self.room:
-            self.fields[f"pledge{n}"] = forms.CharField(
-                label=gettext("承诺 %(n)s") % {"n": n + 1}, max_length=120, required=False
+        for index in self.room:
+            self.fields[f"pledge{index}"] = forms.CharField(
+                label=gettext("承诺 %(n)s") % {"n": index + 1}, max_length=120, required=False
             )
-            self.fields[f"day{n}"] = DayField(
-                label=gettext("承诺 %(n)s 的完成时限") % {"n": n + 1},
+            self.fields[f"day{index}"] = DayField(
+                label=gettext("承诺 %(n)s 的完成时限") % {"n": index + 1},
                 required=False,
-                help_text="" if n else _("填写时限的承诺，当选后将转为事项跟踪办理"),
+                help_text="" if index else _("填写时限的承诺，当选后将转为事项跟踪办理"),
             )
-        for n, one in enumerate(pledges):
-            self.initial.update({f"pledge{n}": one.text, f"day{n}": one.due_on})
-        kin = [other for pair in state.relatives if key in pair for other in pair if other != key]
+
+        for index, pledge in enumerate(pledges):
+            self.initial.update({f"pledge{index}": pledge.text, f"day{index}": pledge.due_on})
+
+        kin_keys = [other for pair in state.relatives if key in pair for other in pair if other != key]
         self.initial.update(
             {
-                "speech": row.speech,
-                "note": row.note,
-                "kin": kin,
+                "speech": candidate.speech,
+                "note": candidate.note,
+                "kin": kin_keys,
                 "woman": "yes" if key in state.women else "no",
             }
         )
-        self.order_fields(["speech", *(f"{name}{n}" for n in self.room for name in ("pledge", "day"))])
+        self.order_fields(["speech", *(f"{name}{index}" for index in self.room for name in ("pledge", "day"))])
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the pledges as pairs of text and deadline."""
         data = super().build_action_arguments()
-        pairs = [(data.pop(f"pledge{n}"), data.pop(f"day{n}")) for n in self.room]
-        return {**data, "pledges": [pair for pair in pairs if any(pair)]}
+        pledges = [(data.pop(f"pledge{index}"), data.pop(f"day{index}")) for index in self.room]
+        return {**data, "pledges": [pledge for pledge in pledges if any(pledge)]}
 
 
 class EligibilityCheckForm(CandidateStepForm):
@@ -337,10 +365,14 @@ class EligibilityCheckForm(CandidateStepForm):
 
     def adapt_fields(self) -> None:
         """Offer the other candidates as close relatives, for a write-in only."""
-        others = [
-            one.row for one in schedule.list_candidate_rows(self.file) if one.row != self.about and not one.withdrawn
+        other_candidates = [
+            listed_candidate.row
+            for listed_candidate in schedule.list_candidate_rows(self.file)
+            if listed_candidate.row != self.about and not listed_candidate.withdrawn
         ]
-        self.set_choices("kin", [(one.order, str(one)) for one in others if not self.about.stands])
+        self.set_choices(
+            "kin", [(candidate.order, str(candidate)) for candidate in other_candidates if not self.about.stands]
+        )
 
 
 class WithdrawalForm(CandidateStepForm):

@@ -35,8 +35,10 @@ class ResultRulingForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the objections that await a ruling."""
-        waiting = [n for n, one in self.file.state.result_objections.items() if one.upheld is None]
-        self.set_choices("order", [(n, gettext("第 %(n)s 件") % {"n": n}) for n in waiting])
+        pending_orders = [
+            order for order, objection in self.file.state.result_objections.items() if objection.upheld is None
+        ]
+        self.set_choices("order", [(order, gettext("第 %(n)s 件") % {"n": order}) for order in pending_orders])
 
 
 class RecountForm(ReasonForm):

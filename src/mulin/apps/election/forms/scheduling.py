@@ -116,6 +116,7 @@ class AnnounceResultForm(StepForm):
             )
             for table in sorted(vote.on_paper):
                 self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌已签字的计票单照片") % {"n": table})
+
         said = _("“%(written)s”的 %(votes)s 票计给%(name)s")
         self.set_choices(
             "joins",
@@ -133,8 +134,8 @@ class AnnounceResultForm(StepForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with merged spellings as pairs and the photos keyed by table."""
         data = dict(self.cleaned_data)
-        sheets = [name for name in data if name.startswith("sheet")]
-        photos = {int(name.removeprefix("sheet")): data.pop(name).read() for name in sheets}
+        sheet_fields = [name for name in data if name.startswith("sheet")]
+        photos = {int(name.removeprefix("sheet")): data.pop(name).read() for name in sheet_fields}
         return {**data, "photos": photos, "joins": [tuple(one.split(" ", 1)) for one in data.get("joins", [])]}
 
 

@@ -17,9 +17,9 @@ from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 PERSON_HELP_TEXT = _("填写姓名、门牌或卡号；无居民档案的，在姓名后加“不在册”")
 
 
-def build_multiline_field(label: Any, most: int, rows: int = 3, **more: Any) -> forms.CharField:
+def build_multiline_field(label: Any, most: int, rows: int = 3, **options: Any) -> forms.CharField:
     """Build a form field for a few lines of text."""
-    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **more)
+    return forms.CharField(label=label, max_length=most, widget=forms.Textarea(attrs={"rows": rows}), **options)
 
 
 def build_yes_no_field(label: Any, yes: Any, no: Any) -> forms.Field:

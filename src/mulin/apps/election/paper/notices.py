@@ -42,27 +42,33 @@ NAMES_PER_LINE = 6  # names in a line of the voters' list
 
 def _build_election_summary_block(frame: ElectionLetterhead) -> Facts:
     state = frame.file.state
-    who = rules_text.get_election_rule_description(state.rules, "code").words
+    electorate = rules_text.get_election_rule_description(state.rules, "code").words
     return Facts(
         [
             (_("时间"), frame.when),
             (_("地点"), state.room),
             (_("名额"), schedule.describe_election_seats(state)),
-            (_("选举人"), who),
+            (_("选举人"), electorate),
         ]
     )
 
 
 def _build_election_rules_block(frame: ElectionLetterhead, *names: str) -> Points:
-    found = [one for one in rules_text.list_election_rule_descriptions(frame.file.state.rules) if one.name in names]
-    return Points([Point(_("%(title)s：%(words)s") % vars(one), one.ground) for one in found])
+    descriptions = [
+        description
+        for description in rules_text.list_election_rule_descriptions(frame.file.state.rules)
+        if description.name in names
+    ]
+    return Points(
+        [Point(_("%(title)s：%(words)s") % vars(description), description.ground) for description in descriptions]
+    )
 
 
 def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the election day and the deadlines that precede it."""
     dates = Table(
         [Column(_("最迟日期"), 2), Column(_("事项安排"), 3)],
-        [[format_long_date(one.day), one.title] for one in schedule.list_election_dates(frame.file.state)],
+        [[format_long_date(planned.day), planned.title] for planned in schedule.list_election_dates(frame.file.state)],
     )
     return [
         frame.build_poster(
@@ -72,32 +78,41 @@ def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     ]
 
 
-def _summarize_candidate_platform(one: schedule.CandidateRow) -> str:
+def _summarize_candidate_platform(candidate: schedule.CandidateRow) -> str:
     """Return the beginning of a candidate's statement followed by all the pledges."""
-    said = [Truncator(one.row.speech).chars(200)]
-    for row in one.pledges:
-        by = _("%(day)s前") % {"day": format_long_date(row.due_on)} if row.due_on else ""
-        words = _("%(name)s（%(note)s）") % {"name": row.text, "note": by} if by else row.text
-        said.append(_("%(title)s：%(words)s") % {"title": _("竞选承诺"), "words": words})
-    return "　".join(filter(None, said))
+    parts = [Truncator(candidate.row.speech).chars(200)]
+    for pledge in candidate.pledges:
+        deadline = _("%(day)s前") % {"day": format_long_date(pledge.due_on)} if pledge.due_on else ""
+        words = _("%(name)s（%(note)s）") % {"name": pledge.text, "note": deadline} if deadline else pledge.text
+        parts.append(_("%(title)s：%(words)s") % {"title": _("竞选承诺"), "words": words})
+    return "　".join(filter(None, parts))
 
 
 def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the candidates with proposers and pledges; all names head the first page."""
-    standing = [one for one in schedule.list_candidate_rows(frame.file) if not one.withdrawn]
-    names = defaultdict(list)
+    candidates = [candidate for candidate in schedule.list_candidate_rows(frame.file) if not candidate.withdrawn]
+    names_by_post = defaultdict(list)
     rows = []
-    for one in standing:
-        names[one.posts].append(str(one.row))
-        checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("待审查")
-        rows.append([str(one.row), _("，").join([one.proposed, checked]), _summarize_candidate_platform(one)])
+    for candidate in candidates:
+        names_by_post[candidate.posts].append(str(candidate.row))
+        check_status = _("%(who)s审查") % {"who": candidate.row.checker} if candidate.checked else _("待审查")
+        rows.append(
+            [
+                str(candidate.row),
+                _("，").join([candidate.proposed, check_status]),
+                _summarize_candidate_platform(candidate),
+            ]
+        )
+
     blocks: list[Block] = [_build_election_summary_block(frame)]
     if rows:
         lines = (
-            _("%(title)s：%(words)s") % {"title": posts, "words": _("、").join(who)} for posts, who in names.items()
+            _("%(title)s：%(words)s") % {"title": posts, "words": _("、").join(names)}
+            for posts, names in names_by_post.items()
         )
         columns = [Column(_("姓名"), 3), Column(_("提名和审查"), 4), Column(_("设想和承诺"), 11)]
         blocks += [Framed("\n".join([_("候选人"), *lines]), _("候选人按姓氏笔画排列。")), Table(columns, rows)]
+
     return [frame.build_poster(NOTICES["candidates"], blocks, paper="A3")]
 
 
@@ -108,14 +123,15 @@ def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
     if not file.state.rules.in_hall and file.state.boxes:
         rows = []
         for box in file.row.boxes.filter(order__in=file.state.boxes).prefetch_related("places"):
-            served = _("、").join(one.title for one in box.places.all()) or _("其他选民")
-            rows.append([box.name, _("为行动不便的选民上门服务") if box.mobile else served])
+            served_places = _("、").join(place.title for place in box.places.all()) or _("其他选民")
+            rows.append([box.name, _("为行动不便的选民上门服务") if box.mobile else served_places])
         blocks.append(Table([Column(_("投票地点"), 2), Column(_("适用选民"), 3)], rows))
+
     blocks += [
         Paragraph(describe_ballot_marking() + _("会场设有秘密写票处。本人不便填写选票的，可以请信任的人代写。")),
         _build_election_rules_block(frame, "turnout", "majority", "void"),
         Heading(_("计票和监督说明")),
-        Points([Point(one) for one in result_text.describe_what_ballot_count_proves()]),
+        Points([Point(sentence) for sentence in result_text.describe_what_ballot_count_proves()]),
     ]
     return [frame.build_poster(NOTICES["voting"], blocks, paper="A3")]
 
@@ -129,14 +145,14 @@ def describe_ballot_marking() -> str:
 
 def _build_votes_table(report: count.VoteReport) -> Table:
     """Build a result's table with a row per name and, if several tables counted, each one's votes in favour."""
-    several = len(report.vote.piles) > 1
-    post_wide, name_wide, sum_wide, said_wide = (7, 8, 5, 12) if is_english_active() else (4, 10, 3, 10)
+    has_several_piles = len(report.vote.piles) > 1
+    post_width, name_width, sum_width, result_width = (7, 8, 5, 12) if is_english_active() else (4, 10, 3, 10)
     columns = [
-        Column(_("职务"), post_wide),
-        Column(_("姓名"), name_wide),
-        *(Column(title, sum_wide, "center") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))),
-        *([Column(_("各桌赞成"), 6, "center")] if several else []),
-        Column(_("结果"), said_wide),
+        Column(_("职务"), post_width),
+        Column(_("姓名"), name_width),
+        *(Column(title, sum_width, "center") for title in (_("赞成"), _("反对"), _("弃权"), _("无效"))),
+        *([Column(_("各桌赞成"), 6, "center")] if has_several_piles else []),
+        Column(_("结果"), result_width),
     ]
     written = _("%(name)s（%(note)s）")
     rows = [
@@ -144,7 +160,7 @@ def _build_votes_table(report: count.VoteReport) -> Table:
             post.title,
             written % {"name": row.name, "note": _("另选人")} if row.line.written else row.name,
             *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void)),
-            *([" + ".join(str(one.yes) for one in row.piles)] if several else []),
+            *([" + ".join(str(one.yes) for one in row.piles)] if has_several_piles else []),
             row.said,
         ]
         for post in report.posts
@@ -154,7 +170,7 @@ def _build_votes_table(report: count.VoteReport) -> Table:
 
 
 def _join_into_paragraph(sentences: list[str]) -> Paragraph:
-    return Paragraph((" " if is_english_active() else "").join(one.strip() for one in sentences))
+    return Paragraph((" " if is_english_active() else "").join(sentence.strip() for sentence in sentences))
 
 
 def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) -> Iterator[Block]:
@@ -162,19 +178,25 @@ def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) ->
     yield Heading(report.title)
     if report.set_aside:
         yield Paragraph(report.set_aside)
-    papers = [report.papers] if vote.due else []
+
+    sentences = [report.papers] if vote.due else []
     if report.sums:
-        facts = {"void": report.sums.void, "decided": len(vote.decided)}
-        papers += [_("其中整张无效 %(void)s 张，经监票人认定 %(decided)s 张。") % facts, report.method]
-    each = [
-        _("%(box)s发出 %(issued)s 张、收回 %(returned)s 张") % {"box": name, **vars(one)} for name, one in report.boxes
+        counts = {"void": report.sums.void, "decided": len(vote.decided)}
+        sentences += [_("其中整张无效 %(void)s 张，经监票人认定 %(decided)s 张。") % counts, report.method]
+
+    clauses = [
+        _("%(box)s发出 %(issued)s 张、收回 %(returned)s 张") % {"box": name, **vars(figures)}
+        for name, figures in report.boxes
     ]
     if len(vote.piles) > 1:
-        said = _("第 %(tables)s 桌计 %(n)s 张")
-        each += [said % {"tables": _("、").join(map(str, one.tables)), "n": one.sums.papers} for one in vote.piles]
-    if each:
-        papers.append(_("；").join(each) + _("。"))
-    yield _join_into_paragraph(papers)
+        pile_clause = _("第 %(tables)s 桌计 %(n)s 张")
+        clauses += [
+            pile_clause % {"tables": _("、").join(map(str, pile.tables)), "n": pile.sums.papers} for pile in vote.piles
+        ]
+    if clauses:
+        sentences.append(_("；").join(clauses) + _("。"))
+
+    yield _join_into_paragraph(sentences)
     if report.posts:
         yield _build_votes_table(report)
     if report.sums and any(post.void > report.sums.void for post in report.posts):
@@ -188,12 +210,15 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     file = frame.file
     state = frame.file.state
     blocks: list[Block] = []
-    if won := schedule.list_winners_by_office(file):
+    if winners := schedule.list_winners_by_office(file):
         heading = _("当选人员")
         term = _("任期 %(n)s 年。") % {"n": state.rules.term_years}
-        vacant = _("尚有 %(n)s 个缺额。") % {"n": state.open_seats} if state.open_seats else ""
-        names = "\n".join(_("%(title)s：%(words)s") % {"title": post, "words": who} for post, who in won)
-        blocks.append(Framed(f"{heading}\n{names}", term + vacant, "good"))
+        vacancy_note = _("尚有 %(n)s 个缺额。") % {"n": state.open_seats} if state.open_seats else ""
+        names = "\n".join(
+            _("%(title)s：%(words)s") % {"title": post, "words": winner_names} for post, winner_names in winners
+        )
+        blocks.append(Framed(f"{heading}\n{names}", term + vacancy_note, "good"))
+
     blocks.append(
         Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {schedule.describe_election_seats(state)}")
     )
@@ -215,20 +240,21 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
         )
     ]
     blocks.append(Signing([_("监票人"), _("主持人")]))
-    dated = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day on which it hung
-    return [dated.build_poster(NOTICES["result"], blocks, paper="A3")]
+
+    dated_frame = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day of posting
+    return [dated_frame.build_poster(NOTICES["result"], blocks, paper="A3")]
 
 
 def _list_voters_with_buildings(file: ElectionFile) -> list[tuple[str, str]]:
     """Return each voter's building or hamlet and name; door numbers are kept off the posted list."""
     titles = {place.pk: title for place, title in voter_register.list_community_subplaces(file)}
-    found = []
+    buildings_and_names = []
     for voter in voter_register.list_voters_by_door(file):
         place = voter.person.place if voter.person else None
         if place and place.kind == Kind.DOOR:
             place = place.parent
-        found.append((titles.get(place.pk, place.title) if place else "", voter.name))
-    return found
+        buildings_and_names.append((titles.get(place.pk, place.title) if place else "", voter.name))
+    return buildings_and_names
 
 
 def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
@@ -236,36 +262,42 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     file = frame.file
     rules = frame.file.state.rules
     if file.row.meeting:
-        listed = [
-            ("", one.name) for one in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
+        homes_and_names = [
+            ("", representative.name)
+            for representative in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
         ]
     else:
-        listed = _list_voters_with_buildings(file)
-    require(listed, _("名单中暂无人员。"))
+        homes_and_names = _list_voters_with_buildings(file)
+
+    require(homes_and_names, _("名单中暂无人员。"))
+
     rows = []
-    for home, pairs in groupby(listed, key=lambda pair: pair[0]):
+    for home, pairs in groupby(homes_and_names, key=lambda pair: pair[0]):
         names = [name for _home, name in pairs]
         rows += [
             [home, *(names[at : at + NAMES_PER_LINE] + [""] * NAMES_PER_LINE)[:NAMES_PER_LINE]]
             for at in range(0, len(names), NAMES_PER_LINE)
         ]
+
     columns = [Column(_("住址"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
     if file.row.meeting:
         columns = columns[1:]
         rows = [row[1:] for row in rows]
-    intro = [_("投票时间 %(when)s，选民共 %(n)s 人。") % {"when": frame.when, "n": len(listed)}]
+
+    intro = [_("投票时间 %(when)s，选民共 %(n)s 人。") % {"when": frame.when, "n": len(homes_and_names)}]
     if rules.objection_days:
-        last = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
+        deadline = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)
         intro.append(
-            _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。") % {"day": format_long_date(last)}
+            _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。") % {"day": format_long_date(deadline)}
             + rules_text.format_rule_citation(rules, "ruling_days")
         )
+
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
 
 
 def build_proxy_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the posted list of proxies and their holders."""
-    rows = [[one.name, one.holder.name] for one in voter_register.list_voters_by_door(frame.file) if one.holder]
+    rows = [[voter.name, voter.holder.name] for voter in voter_register.list_voters_by_door(frame.file) if voter.holder]
     intro = [
         _("共 %(n)s 人委托投票。") % {"n": len(rows)}
         + rules_text.format_rule_citation(frame.file.state.rules, "proxies")
@@ -279,11 +311,17 @@ def build_proxy_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
 
 def build_voter_list_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
     """Build the notice of rulings on objections to the voter list, without the objectors' names or texts."""
-    pairs = zip(frame.file.row.objections.select_related("ruling"), frame.file.state.objections, strict=True)
+    objections_with_states = zip(
+        frame.file.row.objections.select_related("ruling"), frame.file.state.objections, strict=True
+    )
     rows = [
-        [format_long_date(row.on), _("成立，更正名单") if one.upheld else _("不成立"), row.ruling.text]
-        for row, one in pairs
-        if row.ruling and not one.vote
+        [
+            format_long_date(objection.on),
+            _("成立，更正名单") if objection_state.upheld else _("不成立"),
+            objection.ruling.text,
+        ]
+        for objection, objection_state in objections_with_states
+        if objection.ruling and not objection_state.vote
     ]
     require(rows, _("暂无已处理的申诉。"))
     table = Table([Column(_("收到日期"), 3), Column(_("结果"), 3), Column(_("理由"), 6)], rows)
@@ -294,31 +332,36 @@ def build_blank_election_forms(frame: ElectionLetterhead) -> list[Record]:
     """Build the blank forms for an objection, a nomination with signatures, and a proxy."""
     rules = frame.file.state.rules
 
-    def build_blank_fields(*names: str) -> Facts:
-        return Facts([(name, "") for name in names])
+    def build_blank_fields(*labels: str) -> Facts:
+        return Facts([(name, "") for name in labels])
 
-    names = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=12)
-    words = Table([Column(_("申诉事由"))], [[""]], row_mm=70)
-    signed = Signing([_("签名"), _("日期")])
-    made = [
+    signatures_table = Table([Column(_("姓名")), Column(_("门牌")), Column(_("签名"))], [["", "", ""]] * 12, row_mm=12)
+    reason_box = Table([Column(_("申诉事由"))], [[""]], row_mm=70)
+    signing = Signing([_("签名"), _("日期")])
+
+    sheets = [
         frame.build_record_sheet(
-            _("选民名单申诉表"), [build_blank_fields(_("姓名"), _("门牌"), _("电话")), words, signed]
+            _("选民名单申诉表"), [build_blank_fields(_("姓名"), _("门牌"), _("电话")), reason_box, signing]
         ),
         frame.build_record_sheet(
             _("联名提名表"),
             [
                 build_blank_fields(_("候选人"), _("职务")),
                 Paragraph(rules_text.format_rule_citation(rules, "proposers")),
-                names,
+                signatures_table,
             ],
         ),
     ]
+
     if rules.proxies:
-        said = Paragraph(
+        declaration = Paragraph(
             _("本人因选举期间外出，委托以下选民代为投票。") + rules_text.format_rule_citation(rules, "proxies")
         )
-        who = build_blank_fields(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
-        made.append(
-            frame.build_record_sheet(_("委托投票书"), [said, who, Signing([_("委托人"), _("受托人"), _("日期")])])
+        party_fields = build_blank_fields(_("委托人"), _("门牌"), _("受托人"), _("门牌"))
+        sheets.append(
+            frame.build_record_sheet(
+                _("委托投票书"), [declaration, party_fields, Signing([_("委托人"), _("受托人"), _("日期")])]
+            )
         )
-    return made
+
+    return sheets

@@ -49,21 +49,25 @@ class ElectionLetterhead:
         state = self.file.state
         return f"{format_long_date(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
 
-    def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
+    def build_poster(self, kind: object, blocks: Sequence[Block], **options: Any) -> Poster:
         """Build a wall notice, set on one page if it stays legible."""
-        row = self.file.row
-        by = row.group.title if self.file.state.rules.party else _("%(place)s选举委员会") % {"place": row.place.title}
-        more |= {"link": self.link, "day_code": self.day_code, "number": self.file.number, "signed": by}
-        return Poster(kind=str(kind), title=str(row), blocks=blocks, dense=True, **self.head, **more)
+        election = self.file.row
+        signer = (
+            election.group.title
+            if self.file.state.rules.party
+            else _("%(place)s选举委员会") % {"place": election.place.title}
+        )
+        options |= {"link": self.link, "day_code": self.day_code, "number": self.file.number, "signed": signer}
+        return Poster(kind=str(kind), title=str(election), blocks=blocks, dense=True, **self.head, **options)
 
-    def build_record_sheet(self, title: object, blocks: Sequence[Block], **more: Any) -> Record:
+    def build_record_sheet(self, title: object, blocks: Sequence[Block], **options: Any) -> Record:
         """Build an election printout that is to be filled in by hand or filed."""
-        more.setdefault("standing", str(self.file.row))
-        return Record(title=str(title), number=self.file.number, blocks=blocks, **self.head, **more)
+        options.setdefault("standing", str(self.file.row))
+        return Record(title=str(title), number=self.file.number, blocks=blocks, **self.head, **options)
 
     def build_list_sheet(
-        self, title: object, columns: Sequence[Column], rows: list[list[str]], intro: list[str], **more: Any
+        self, title: object, columns: Sequence[Column], rows: list[list[str]], intro: list[str], **options: Any
     ) -> ListSheet:
         """Build an election printout that holds a numbered list."""
         intro = [f"{self.file.row} {self.file.number}", *intro]
-        return ListSheet(title=str(title), columns=columns, rows=rows, intro=intro, **self.head, **more)
+        return ListSheet(title=str(title), columns=columns, rows=rows, intro=intro, **self.head, **options)

@@ -31,7 +31,7 @@ from mulin.engines.typeset import (
     Table,
 )
 
-BALLOTS_PER_FILE = 200  # ballots
+BALLOTS_PER_FILE = 200
 
 
 def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[ElectionBallot]:
@@ -40,6 +40,7 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
     vote = frame.file.state.running
     if vote is None or first < 1:
         return []
+
     heading = _("%(post)s（推荐 %(n)s 名）") if vote.recommending else _("%(post)s（选 %(n)s 名）")
     contests = [
         Contest(
@@ -49,8 +50,9 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
         )
         for post in vote.posts
     ]
+
     title = _("推荐票") if vote.recommending else _("选票")
-    recommend = _(
+    recommendation_rule = _(
         "本票仅用于推荐，不是正式选举。请为您推荐的人选画 ○；推荐他人的，"
         "请在空格内写上姓名并画 ○。每个职务的推荐人数不得多于名额。"
     )
@@ -60,15 +62,15 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
             title=title,
             vote=result_text.format_vote_title(file.state, vote),
             contests=contests,
-            rule=(recommend if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking())
+            rule=(recommendation_rule if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking())
             + _("请勿签名。"),
             write_in=_("推荐他人") if vote.recommending else _("另选他人"),
             seal=_("盖章处"),
-            stub=_("存根 第 %(n)s 号") % {"n": f"{n:04}"},
+            stub=_("存根 第 %(n)s 号") % {"n": f"{stub_number:04}"},
             tear=_("发放时沿虚线撕下，存根由工作人员留存"),
             number=file.number,
         )
-        for n in range(first, min(vote.printed + 1, first + BALLOTS_PER_FILE))
+        for stub_number in range(first, min(vote.printed + 1, first + BALLOTS_PER_FILE))
     ]
 
 
@@ -76,51 +78,60 @@ def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build each box's sheet on which voters sign for ballots; a proxy is listed right below its holder."""
     stations = voter_register.StationAssigner(frame.file)
     voters = voter_register.list_voters_by_door(frame.file)
-    givers: dict[int | None, list[Voter]] = defaultdict(list)
-    for one in voters:
-        givers[one.holder_id].append(one)
-    rows: dict[Box | None, list[list[str]]] = defaultdict(list)
-    for one in givers[None]:
-        for line in (one, *givers.get(one.pk, ())):
-            proxy = _("由%(name)s代投") % {"name": one.name} if line != one else ""
-            rows[stations.find_voter_box(one)].append(
+    voters_by_holder: dict[int | None, list[Voter]] = defaultdict(list)
+    for voter in voters:
+        voters_by_holder[voter.holder_id].append(voter)
+
+    rows_by_box: dict[Box | None, list[list[str]]] = defaultdict(list)
+    for voter in voters_by_holder[None]:
+        for line in (voter, *voters_by_holder.get(voter.pk, ())):
+            proxy = _("由%(name)s代投") % {"name": voter.name} if line != voter else ""
+            rows_by_box[stations.find_voter_box(voter)].append(
                 [line.name, line.person.place.title if line.person else "", proxy, ""]
             )
-    require(rows, _("名单中暂无人员。"))
+
+    require(rows_by_box, _("名单中暂无人员。"))
     columns = [Column(_("姓名"), 3), Column(_("门牌"), 4), Column(_("委托情况"), 3), Column(_("领票签名"), 4)]
-    said = _("共 %(n)s 人。不在本表的选民不在此领票。请勿记录存根号。")
+    intro = _("共 %(n)s 人。不在本表的选民不在此领票。请勿记录存根号。")
     return [
         frame.build_list_sheet(
-            _("领票签名表 %(box)s") % {"box": box or ""}, columns, rows[box], [said % {"n": len(rows[box])}], row_mm=11
+            _("领票签名表 %(box)s") % {"box": box or ""},
+            columns,
+            rows_by_box[box],
+            [intro % {"n": len(rows_by_box[box])}],
+            row_mm=11,
         )
         for box in (*stations.boxes, None)
-        if rows[box]
+        if rows_by_box[box]
     ]
 
 
 def build_ballot_box_custody_forms(frame: ElectionLetterhead) -> list[Record]:
     """Build the sheet that travels with each ballot box, recording its custodians and ballot figures."""
     file = frame.file
-    made = []
+    sheets = []
     vote = get_running_vote(file.state, "voting", "counting")
     columns = [Column(_("时间"), 2), Column(_("封条号"), 2), Column(_("保管人员签名"), 5)]
-    names = (_("发出张数"), _("写错换回张数"), _("剩余张数"), _("收回张数"))
+    figure_labels = (_("发出张数"), _("写错换回张数"), _("剩余张数"), _("收回张数"))
+
     for order in file.state.boxes:
         box = file.boxes[order]
         papers = vote.boxes.get(order)
         rows = [
-            [f"{timezone.localtime(one.at):%m-%d %H:%M}", one.seal, one.keepers]
-            for one in box.custody.filter(vote=vote.number)
+            [f"{timezone.localtime(handover.at):%m-%d %H:%M}", handover.seal, handover.keepers]
+            for handover in box.custody.filter(vote=vote.number)
         ]
-        figures = [str(one) for one in vars(papers).values()] if papers else [""] * len(names)
+        figures = [str(figure) for figure in vars(papers).values()] if papers else [""] * len(figure_labels)
+
         blocks: list[Block] = [
             Paragraph(_("投票前当众查验空箱并加封。每次交接须查验封条，并登记一行。")),
             Table(columns, [*rows, *[["", "", ""]] * 4], row_mm=13),
-            Facts(list(zip(names, figures, strict=True))),
+            Facts(list(zip(figure_labels, figures, strict=True))),
             Signing([_("监票人")]),
         ]
-        made.append(frame.build_record_sheet(_("票箱记录 %(box)s") % {"box": box}, blocks))
-    return made
+        sheets.append(frame.build_record_sheet(_("票箱记录 %(box)s") % {"box": box}, blocks))
+
+    return sheets
 
 
 def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
@@ -128,17 +139,23 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
     file = frame.file
     vote = get_running_vote(file.state, "voting", "counting")
     rows = []
-    numbers = {line: n for n, line in enumerate(vote.ballot.lines, 1)}
+    line_numbers = {line: number for number, line in enumerate(vote.ballot.lines, 1)}
     for post in vote.posts:
         title = rules_text.get_elected_office_title(file.state.rules, post.key)
         for key in post.names:
-            struck = _("已退出") if key in vote.ballot.struck else ""
-            rows.append([title, f"{numbers[post.key, key]}　{file.get_candidate_name(key)}", struck, "", ""])
+            withdrawn_note = _("已退出") if key in vote.ballot.struck else ""
+            rows.append(
+                [title, f"{line_numbers[post.key, key]}　{file.get_candidate_name(key)}", withdrawn_note, "", ""]
+            )
         rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
-    offices = [rules_text.get_elected_office_title(file.state.rules, post.key) for post in vote.posts]
-    spoiled = [
-        (_("仅%(post)s一栏无效的张数") % {"post": one}, "") for one in offices if len(offices) > 1 and vote.on_paper
+
+    office_titles = [rules_text.get_elected_office_title(file.state.rules, post.key) for post in vote.posts]
+    spoiled_fields = [
+        (_("仅%(post)s一栏无效的张数") % {"post": office_title}, "")
+        for office_title in office_titles
+        if len(office_titles) > 1 and vote.on_paper
     ]
+
     columns = [
         Column(_("职务"), 3),
         Column(_("姓名"), 7),
@@ -149,12 +166,13 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
     blocks: list[Block] = [
         Paragraph(_("唱票人用铅笔在每张选票背面从 1 起编写序号，先念序号，再唱票。") + _("另选人请填写在空行内。")),
         Table(columns, rows, row_mm=12),
-        Facts([(_("本桌选票总数"), ""), (_("整张无效"), ""), *spoiled]),
-        Signing([str(one) for one in Seat.Role.labels]),
+        Facts([(_("本桌选票总数"), ""), (_("整张无效"), ""), *spoiled_fields]),
+        Signing([str(label) for label in Seat.Role.labels]),
     ]
+
     title = _("%(vote)s计票单 第 %(n)s 桌")
-    name = result_text.format_vote_title(file.state, vote)
-    return [frame.build_record_sheet(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
+    vote_title = result_text.format_vote_title(file.state, vote)
+    return [frame.build_record_sheet(title % {"vote": vote_title, "n": order}, blocks) for order in vote.tables or [1]]
 
 
 def list_active_counting_seats(file: ElectionFile) -> QuerySet[Seat]:
@@ -167,36 +185,40 @@ def build_counting_access_code_printouts(frame: ElectionLetterhead) -> list[Reco
     """Build a sheet per counting seat with its access code, instructions and a declaration to sign."""
     file = frame.file
     vote = get_running_vote(file.state, "voting", "counting")
-    rows = list_active_counting_seats(file).select_related("table")
-    require(rows, _("暂无计票桌。"))
-    typist = _("根据唱票，在本人设备上独立录入，不得查看另一人的录入或相互商量。断网时可继续录入。")
+    seats = list_active_counting_seats(file).select_related("table")
+    require(seats, _("暂无计票桌。"))
+
+    typist_task = _("根据唱票，在本人设备上独立录入，不得查看另一人的录入或相互商量。断网时可继续录入。")
     tasks = {
         "caller": _("唱票人用铅笔在每张选票背面从 1 起编写序号，先念序号，再唱票。"),
         "scrutineer": _("监督唱票。两名计票人录入不一致时，由您验票认定。唱票结束后，请点击“完成本桌计票”。"),
     }
-    copying = _("根据唱票，在计票单上画“正”字。全员签字后，在本人设备上独立录入合计，不得查看另一人的录入。")
+    paper_typist_task = _("根据唱票，在计票单上画“正”字。全员签字后，在本人设备上独立录入合计，不得查看另一人的录入。")
     tasks_on_paper = {
         "caller": _("当众逐张唱票。"),
         "scrutineer": _("监督唱票和计票，认定无效票。两人录入的合计不一致时，请他们对照计票单重新核对。"),
     }
-    standing = _("、").join(dict.fromkeys(file.get_candidate_name(key) for _post, key in vote.ballot.lines))
-    made = []
-    for seat in rows.order_by("table__order", "pk"):
+
+    candidate_names = _("、").join(dict.fromkeys(file.get_candidate_name(key) for _post, key in vote.ballot.lines))
+    sheets = []
+    for seat in seats.order_by("table__order", "pk"):
         on_paper = seat.table.order in vote.on_paper
-        task = tasks_on_paper.get(seat.role, copying) if on_paper else tasks.get(seat.role, typist)
+        task = tasks_on_paper.get(seat.role, paper_typist_task) if on_paper else tasks.get(seat.role, typist_task)
         blocks: list[Block] = [Facts([(_("姓名"), seat.name)]), Paragraph(task)]
-        more = {}
+        qr_options = {}
         if seat.role != Seat.Role.CALLER and not seat.device:
-            said = _("扫描右上角二维码，或打开 %(link)s 输入此口令。请勿泄露，计票结束后口令失效。") % {
+            instructions = _("扫描右上角二维码，或打开 %(link)s 输入此口令。请勿泄露，计票结束后口令失效。") % {
                 "link": frame.door
             }
-            blocks.append(Framed(compute_counting_seat_access_code(seat), said))
+            blocks.append(Framed(compute_counting_seat_access_code(seat), instructions))
             # The code is in the URL fragment, which browsers do not send to the server.
-            more = {"link": f"{frame.door}#{compute_counting_seat_access_code(seat)}", "scan": _("扫码登录")}
+            qr_options = {"link": f"{frame.door}#{compute_counting_seat_access_code(seat)}", "scan": _("扫码登录")}
+
         blocks += [
-            Paragraph(_("候选人：%(names)s。本人不是候选人，也不是候选人的近亲属。") % {"names": standing}),
+            Paragraph(_("候选人：%(names)s。本人不是候选人，也不是候选人的近亲属。") % {"names": candidate_names}),
             Signing([_("签名"), _("日期")]),
         ]
-        table = _("第 %(n)s 桌") % {"n": seat.table.order}
-        made.append(frame.build_record_sheet(f"{table} {seat.get_role_display()}", blocks, **more))
-    return made
+        table_label = _("第 %(n)s 桌") % {"n": seat.table.order}
+        sheets.append(frame.build_record_sheet(f"{table_label} {seat.get_role_display()}", blocks, **qr_options))
+
+    return sheets

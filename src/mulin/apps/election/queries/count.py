@@ -20,45 +20,51 @@ from mulin.engines import tally
 
 BOTH_TYPED = ~Q(first="") & ~Q(second="")
 STROKES = ((3, 3, "h14"), (10, 3, "v14"), (10, 10, "h6"), (5, 8, "v9"), (2, 17, "h16"))  # of 正, as it is written
-GLYPH = 20  # the side of one 正
+GLYPH = 20  # the side length of one 正
 ACROSS = 20  # how many fill a line of the wall at full size
 
 
 def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | None = None) -> tally.Sums:
     """Add up the settled ballots and paper totals of the given counting tables, or of all."""
-    rows = Sheet.objects.filter(table__election=file.row, table__vote=vote.number).exclude(agreed="")
+    sheets = Sheet.objects.filter(table__election=file.row, table__vote=vote.number).exclude(agreed="")
     if tables is not None:
-        rows = rows.filter(table__order__in=tables)
-    key_of = file.build_write_in_resolver(vote)
+        sheets = sheets.filter(table__order__in=tables)
+
+    resolve_write_in = file.build_write_in_resolver(vote)
     # Equal readings have equal texts, so the database groups them and each is parsed only once.
-    alike = list(rows.values_list("agreed", "table__order").annotate(times=Count("pk")).order_by())
-    typed = (
-        repeat(ballot_marks.parse_ballot_reading(text, key_of), times)
-        for text, table, times in alike
+    reading_counts = list(sheets.values_list("agreed", "table__order").annotate(times=Count("pk")).order_by())
+    typed_readings = (
+        repeat(ballot_marks.parse_ballot_reading(text, resolve_write_in), times)
+        for text, table, times in reading_counts
         if table not in vote.on_paper
     )
-    total = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed))
-    handed_in = [
+    typed_sums = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed_readings))
+
+    paper_sums = [
         paper_tallies.convert_tally_sheet_to_sums(
-            vote.ballot, paper_tallies.parse_tally_sheet_totals(text), key_of, file.get_candidate_name
+            vote.ballot, paper_tallies.parse_tally_sheet_totals(text), resolve_write_in, file.get_candidate_name
         )
-        for text, table, _times in alike
+        for text, table, _times in reading_counts
         if table in vote.on_paper
     ]
-    return tally.total(vote.ballot, [total, *handed_in]) if handed_in else total
+
+    return tally.total(vote.ballot, [typed_sums, *paper_sums]) if paper_sums else typed_sums
 
 
 def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
     """Return the write-in names as typed, keyed by their normalised form without dots or spaces."""
     sheets = Sheet.objects.filter(table__election=file.row, table__vote=vote.number)
     # In a ballot's stored text, each write-in is on a line of its own.
-    rows = sheets.filter(Q(agreed__contains="\n") | Q(number=paper_tallies.TOTALS_SHEET_NUMBER)).exclude(agreed="")
+    sheets_with_write_ins = sheets.filter(
+        Q(agreed__contains="\n") | Q(number=paper_tallies.TOTALS_SHEET_NUMBER)
+    ).exclude(agreed="")
     names: list[str] = []
-    for number, text in rows.order_by("pk").values_list("number", "agreed"):
+    for number, text in sheets_with_write_ins.order_by("pk").values_list("number", "agreed"):
         if number == paper_tallies.TOTALS_SHEET_NUMBER:
             names += chain.from_iterable(paper_tallies.parse_tally_sheet_totals(text).written.values())
         else:
             names += [name for _post, name in ballot_marks.parse_ballot_reading(text).written]
+
     return {build_name_key(name): name for name in names}
 
 
@@ -73,8 +79,8 @@ def _describe_write_in_spelling_merges(file: ElectionFile, vote: Vote) -> list[s
 
 def list_disputed_ballots(**where: object) -> QuerySet[Sheet]:
     """Return the ballots that the two typists entered differently and the scrutineer has not ruled on."""
-    rows = Sheet.objects.filter(BOTH_TYPED, agreed="", **where).exclude(number=paper_tallies.TOTALS_SHEET_NUMBER)
-    return rows.order_by("table__order", "number")
+    sheets = Sheet.objects.filter(BOTH_TYPED, agreed="", **where).exclude(number=paper_tallies.TOTALS_SHEET_NUMBER)
+    return sheets.order_by("table__order", "number")
 
 
 @dataclass(frozen=True)
@@ -92,43 +98,50 @@ class TableProgress:
 
 def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | None = None) -> list[TableProgress]:
     """Return the progress of every counting table of a vote, or of one."""
-    rows = Table.objects.filter(election=file.row, vote=vote.number, **({"order": order} if order else {}))
-    first = Q(sheets__first__gt="")
-    second = Q(sheets__second__gt="")
-    figures = rows.annotate(
-        one=Max("sheets__number", filter=first, default=0),
-        other=Max("sheets__number", filter=second, default=0),
+    tables = Table.objects.filter(election=file.row, vote=vote.number, **({"order": order} if order else {}))
+
+    first_typed = Q(sheets__first__gt="")
+    second_typed = Q(sheets__second__gt="")
+    figures = tables.annotate(
+        one=Max("sheets__number", filter=first_typed, default=0),
+        other=Max("sheets__number", filter=second_typed, default=0),
         settled=Count("sheets", filter=Q(sheets__agreed__gt="")),
-        disputed=Count("sheets", filter=first & second & Q(sheets__agreed="")),
+        disputed=Count("sheets", filter=first_typed & second_typed & Q(sheets__agreed="")),
     ).values_list("order", "one", "other", "settled", "disputed")
     found = [TableProgress(*row, closed=vote.tables.get(row[0]) is not None) for row in figures.order_by("order")]
     return [_adjust_progress_for_paper_tally(vote, one) if one.order in vote.on_paper else one for one in found]
 
 
-def _adjust_progress_for_paper_tally(vote: Vote, one: TableProgress) -> TableProgress:
-    closed = vote.tables[one.order]
-    return replace(one, settled=closed.papers if closed else 0, on_paper=True)
+def _adjust_progress_for_paper_tally(vote: Vote, progress: TableProgress) -> TableProgress:
+    closed_table = vote.tables[progress.order]
+    return replace(progress, settled=closed_table.papers if closed_table else 0, on_paper=True)
 
 
 def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
     """Return the lines on which a ballot's two readings differ, each with what both typists entered."""
-    found = tally.differences(
+    differences = tally.differences(
         vote.ballot, ballot_marks.parse_ballot_reading(sheet.first), ballot_marks.parse_ballot_reading(sheet.second)
     )
     rules = file.state.rules
-    printed = set(vote.ballot.lines)
+    printed_lines = set(vote.ballot.lines)
+
     rows = []
-    for one in found:
-        if one.post:
-            name = file.get_candidate_name(one.name) if (one.post, one.name) in printed else one.name
-            words = (str(ballot_marks.MARKS[one.first]), str(ballot_marks.MARKS[one.second]))
-            rows.append((f"{rules_text.get_elected_office_title(rules, one.post)} {name}", *words))
+    for difference in differences:
+        if difference.post:
+            name = (
+                file.get_candidate_name(difference.name)
+                if (difference.post, difference.name) in printed_lines
+                else difference.name
+            )
+            mark_labels = (str(ballot_marks.MARKS[difference.first]), str(ballot_marks.MARKS[difference.second]))
+            rows.append((f"{rules_text.get_elected_office_title(rules, difference.post)} {name}", *mark_labels))
         else:
             said = [
                 str(ballot_marks.WHOLE[ballot_marks.VOID if mark == tally.FOR else ""])
-                for mark in (one.first, one.second)
+                for mark in (difference.first, difference.second)
             ]
             rows.append((str(ballot_marks.PAPER), said[0], said[1]))
+
     return rows
 
 
@@ -141,7 +154,7 @@ class CandidateResultRow:
     struck: bool
     piles: list[tally.Line]
     elected: bool = False
-    said: str = ""
+    said: str = ""  # the outcome in words
 
     stacked: int = 1
 
@@ -188,11 +201,11 @@ class VoteReport:
     def papers(self) -> str:
         """Describe the ballots printed, issued and returned; an open recommendation round omits the voter total."""
         vote = self.vote
-        said = _(
+        template = _(
             "印制 %(printed)s 张，发出 %(issued)s 张，写错换回 %(spoiled)s 张，剩余 %(left)s 张；收回 %(returned)s 张。"
         )
-        due = "" if vote.recommending else _("有选举权的 %(due)s 人；") % {"due": vote.due}
-        return due + said % {**vars(vote.papers), "printed": vote.printed}
+        entitled_text = "" if vote.recommending else _("有选举权的 %(due)s 人；") % {"due": vote.due}
+        return entitled_text + template % {**vars(vote.papers), "printed": vote.printed}
 
     @property
     def method(self) -> str:
@@ -203,38 +216,46 @@ class VoteReport:
     def piles(self) -> list[tuple[TableGroupTotals, list[tuple[str, tally.Line]]]]:
         """Return each published group of counting tables with its vote totals per candidate."""
         rows = [(f"{post.title} {row.name}", row) for post in self.posts for row in post.rows]
-        return [(pile, [(name, row.piles[at]) for name, row in rows]) for at, pile in enumerate(self.vote.piles)]
+        return [(pile, [(name, row.piles[index]) for name, row in rows]) for index, pile in enumerate(self.vote.piles)]
 
 
 def _get_candidate_table_group_totals(sums: tally.Sums, line: tally.Line) -> tally.Line:
     """Return a name's totals in one group of counting tables, with no votes if it was written in only elsewhere."""
     void = sums.void_posts[line.post]
-    absent = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
-    return next((one for one in sums.lines if (one.post, one.name) == (line.post, line.name)), absent)
+    empty_line = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
+    return next((other for other in sums.lines if (other.post, other.name) == (line.post, line.name)), empty_line)
 
 
 def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
-    outcomes = {(one.post, one.name): one for one in vote.result.outcomes} if vote.result else {}
-    most = max((line.yes for line in total.lines), default=0)
-    found = []
-    stacked = isqrt(max(0, most - 1) // (5 * ACROSS)) + 1
+    outcomes = {(outcome.post, outcome.name): outcome for outcome in vote.result.outcomes} if vote.result else {}
+    most_votes = max((line.yes for line in total.lines), default=0)
+    post_results = []
+    stacked = isqrt(max(0, most_votes - 1) // (5 * ACROSS)) + 1
+
     for post in vote.posts:
         rows = []
-        for line in (one for one in total.lines if one.post == post.key):
-            one = outcomes.get((line.post, line.name))
+        for line in (total_line for total_line in total.lines if total_line.post == post.key):
+            outcome = outcomes.get((line.post, line.name))
             piles = [_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles]
-            said = result_text.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
-            elected = bool(one and one.elected and not vote.set_aside)
-            struck = line.name in vote.ballot.struck
-            if said and vote.set_aside:
-                said = _("原结果：%(outcome)s") % {"outcome": said}
-            rows.append(
-                CandidateResultRow(file.get_candidate_name(line.name), line, struck, piles, elected, said, stacked)
+            outcome_text = (
+                result_text.describe_candidate_outcome(file.state, outcome, file.get_candidate_name) if outcome else ""
             )
+            elected = bool(outcome and outcome.elected and not vote.set_aside)
+            struck = line.name in vote.ballot.struck
+            if outcome_text and vote.set_aside:
+                outcome_text = _("原结果：%(outcome)s") % {"outcome": outcome_text}
+
+            rows.append(
+                CandidateResultRow(
+                    file.get_candidate_name(line.name), line, struck, piles, elected, outcome_text, stacked
+                )
+            )
+
         if vote.piles:
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
-        found.append(
+
+        post_results.append(
             PostResult(
                 rules_text.get_elected_office_title(file.state.rules, post.key),
                 post.seats,
@@ -242,12 +263,13 @@ def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.S
                 rows,
             )
         )
-    return found
+
+    return post_results
 
 
 def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
     """Return a report on each of an election's finished votes, in order."""
-    found = []
+    reports = []
     state = file.state
     photos = list_tally_sheet_photos(file)
     for vote in state.votes:
@@ -255,7 +277,7 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
             [(file.boxes[order].name, one) for order, one in sorted(vote.boxes.items())] if len(vote.boxes) > 1 else []
         )
         if vote.phase == "void":
-            found.append(
+            reports.append(
                 VoteReport(
                     vote,
                     result_text.format_vote_title(state, vote),
@@ -271,7 +293,7 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
                 *_describe_write_in_spelling_merges(file, vote),
             ]
             aside = result_text.describe_result_invalidation(state, vote.set_aside) if vote.set_aside else ""
-            found.append(
+            reports.append(
                 VoteReport(
                     vote,
                     result_text.format_vote_title(state, vote),
@@ -283,12 +305,13 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
                     photos.get(vote.number, ()),
                 )
             )
-    return found
+
+    return reports
 
 
 def list_vote_reports_valid_first(file: ElectionFile) -> list[VoteReport]:
     """Return an election's vote reports with the results that were set aside last, so nobody reads them first."""
-    return sorted(list_vote_reports(file), key=lambda one: bool(one.set_aside))
+    return sorted(list_vote_reports(file), key=lambda report: bool(report.set_aside))
 
 
 def list_result_objections(file: ElectionFile) -> QuerySet[Objection]:
@@ -298,15 +321,22 @@ def list_result_objections(file: ElectionFile) -> QuerySet[Objection]:
 
 def describe_result_objection_rulings(file: ElectionFile) -> list[str]:
     """Return the public sentence on each objection to an election's result."""
-    return [result_text.describe_objection_ruling(file.state, one) for one in file.state.result_objections.values()]
+    return [
+        result_text.describe_objection_ruling(file.state, objection)
+        for objection in file.state.result_objections.values()
+    ]
 
 
 def list_tally_sheet_photos(file: ElectionFile) -> dict[int, list[tuple[int, Attachment]]]:
     """Return the public photos of the signed counting sheets with their tables, by vote."""
     votes = [vote for vote in file.state.votes if vote.photos]
-    rows = file.row.thread.attachments.filter(role="sheet", audience=Attachment.PUBLIC) if votes else ()
-    found = {one.sha256: one for one in rows}
+    attachments = file.row.thread.attachments.filter(role="sheet", audience=Attachment.PUBLIC) if votes else ()
+    attachments_by_digest = {attachment.sha256: attachment for attachment in attachments}
     return {
-        vote.number: [(table, found[sha256]) for table, sha256 in sorted(vote.photos.items()) if sha256 in found]
+        vote.number: [
+            (table, attachments_by_digest[sha256])
+            for table, sha256 in sorted(vote.photos.items())
+            if sha256 in attachments_by_digest
+        ]
         for vote in votes
     }

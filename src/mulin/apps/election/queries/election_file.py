@@ -42,7 +42,7 @@ class ElectionFile:
     @cached_property
     def candidates(self) -> dict[str, Candidate]:
         """Return the candidates, by the key that entries use for them."""
-        return {str(one.order): one for one in self.row.candidates.select_related("office")}
+        return {str(candidate.order): candidate for candidate in self.row.candidates.select_related("office")}
 
     def get_candidate_name(self, key: str) -> str:
         """Return a candidate's name as the ballot shows it, or the name in a write-in key."""
@@ -50,8 +50,10 @@ class ElectionFile:
 
     def sort_by_stroke_order(self, keys: Iterable[str]) -> list[str]:
         """Sort candidate keys into ballot order, by the strokes of their names."""
-        rows = self.candidates
-        return sorted(keys, key=lambda key: (get_stroke_sort_key(rows[key].name), get_stroke_sort_key(rows[key].note)))
+        candidates = self.candidates
+        return sorted(
+            keys, key=lambda key: (get_stroke_sort_key(candidates[key].name), get_stroke_sort_key(candidates[key].note))
+        )
 
     def build_write_in_resolver(self, vote: Vote) -> Callable[[str], str]:
         """Return a function from a name written in at a vote to a candidate key; a shared name matches nobody.
@@ -67,31 +69,31 @@ class ElectionFile:
             if key in printed or one.proposer == Candidate.Proposer.BALLOT or build_name_key(one.name) not in taken
         ]
         bearers = Counter(build_name_key(one.name) for _key, one in rows)
-        keys = {build_name_key(one.name + one.note): key for key, one in rows if one.note}
-        keys |= {
+        keys_by_name = {build_name_key(one.name + one.note): key for key, one in rows if one.note}
+        keys_by_name |= {
             build_name_key(one.name): key
             for key, one in rows
             if bearers[build_name_key(one.name)] == 1 or one.proposer == Candidate.Proposer.BALLOT
         }
 
         def find_candidate_key_for_write_in(name: str) -> str:
-            joined = vote.joined.get(compute_write_in_spelling_digest(name)) if vote.joined else None
-            return joined or keys.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
+            merge_target = vote.joined.get(compute_write_in_spelling_digest(name)) if vote.joined else None
+            return merge_target or keys_by_name.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
 
         return find_candidate_key_for_write_in
 
     @cached_property
     def pledges(self) -> dict[int, list[Pledge]]:
         """Return the pledges, by the primary key of their candidate."""
-        found: dict[int, list[Pledge]] = {}
-        for one in Pledge.objects.filter(candidate__election=self.row):
-            found.setdefault(one.candidate_id, []).append(one)
-        return found
+        pledges_by_candidate: dict[int, list[Pledge]] = {}
+        for pledge in Pledge.objects.filter(candidate__election=self.row):
+            pledges_by_candidate.setdefault(pledge.candidate_id, []).append(pledge)
+        return pledges_by_candidate
 
     @cached_property
     def boxes(self) -> dict[int, Box]:
         """Return all of the election's ballot boxes by number, including removed ones."""
-        return {one.order: one for one in self.row.boxes.all()}
+        return {box.order: box for box in self.row.boxes.all()}
 
     @cached_property
     def headcount(self) -> tuple[int, int | None]:
@@ -139,7 +141,7 @@ def compute_write_in_spelling_digest(name: str) -> str:
 def compute_candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:
     """Return the digest that an entry stores instead of a candidate's name, statement and pledges."""
     return _hash_canonical_json(
-        str(one.uuid), one.name, one.note, one.speech, [(row.text, str(row.due_on)) for row in pledges]
+        str(one.uuid), one.name, one.note, one.speech, [(pledge.text, str(pledge.due_on)) for pledge in pledges]
     )
 
 
@@ -150,5 +152,5 @@ def compute_ballot_box_custody_digest(one: Custody) -> str:
 
 def compute_counting_table_digest(table: Table) -> str:
     """Return the salted digest that an entry stores instead of a counting table's ballots."""
-    rows = table.sheets.order_by("number").values_list("number", "first", "second", "agreed", "decided")
-    return _hash_canonical_json(str(table.salt), list(rows))
+    sheets = table.sheets.order_by("number").values_list("number", "first", "second", "agreed", "decided")
+    return _hash_canonical_json(str(table.salt), list(sheets))

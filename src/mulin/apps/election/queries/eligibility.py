@@ -23,17 +23,19 @@ def is_party_branch_member(file: ElectionFile, row: Candidate) -> bool:
 def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator[str]:
     """Yield each reason why an elected person cannot take office yet, naming the person."""
     state = file.state
-    seated = [key for keys in state.seated.values() for key in keys]
-    rows = list(file.row.candidates.filter(order__in=seated).select_related("person__place"))
-    for row in rows:
-        facts = {"name": str(row)}
-        if why := describe_ineligibility_for_office(row.person, today):
-            yield why
-        elif state.rules.party and not is_party_branch_member(file, row):
-            yield _("%(name)s 不在本支部的党员名单上，不能任职。") % facts
-        elif not row.stands:
-            yield _("%(name)s 是另选人，任职前须审查资格。请在“候选人”中点击姓名办理。") % facts
-    related = {frozenset(pair) for pair in state.relatives}
-    for one, other in combinations(rows, 2):
-        if {str(one.order), str(other.order)} in related or are_living_together(one.person, other.person):
-            yield _("%(name)s 与 %(other)s 是近亲属或同住，任职前须有一人退出。") % {"name": one, "other": other}
+    seated_keys = [key for keys in state.seated.values() for key in keys]
+    winners = list(file.row.candidates.filter(order__in=seated_keys).select_related("person__place"))
+
+    for winner in winners:
+        message_values = {"name": str(winner)}
+        if ineligibility := describe_ineligibility_for_office(winner.person, today):
+            yield ineligibility
+        elif state.rules.party and not is_party_branch_member(file, winner):
+            yield _("%(name)s 不在本支部的党员名单上，不能任职。") % message_values
+        elif not winner.stands:
+            yield _("%(name)s 是另选人，任职前须审查资格。请在“候选人”中点击姓名办理。") % message_values
+
+    related_pairs = {frozenset(pair) for pair in state.relatives}
+    for first, second in combinations(winners, 2):
+        if {str(first.order), str(second.order)} in related_pairs or are_living_together(first.person, second.person):
+            yield _("%(name)s 与 %(other)s 是近亲属或同住，任职前须有一人退出。") % {"name": first, "other": second}

@@ -34,12 +34,13 @@ def list_elected_officers(path: str, today: date) -> list[ElectedOfficer]:
         one = found.setdefault(row[0], ElectedOfficer(*row[1:5]))
         if row[5]:
             one.pledges.append(Pledge(text=row[5], due_on=row[6], number=row[7]))
+
     return list(found.values())
 
 
 def list_elections_between(first: datetime, last: datetime, within: str) -> QuerySet[Election]:
     """Return a period's elections that have no meeting; the others appear in the calendar as meetings."""
-    rows = Election.objects.filter(
+    elections = Election.objects.filter(
         meeting=None, starts_at__gte=first, starts_at__lt=last, place__path__startswith=within
     )
-    return rows.select_related("thread", "group").order_by("starts_at", "pk")
+    return elections.select_related("thread", "group").order_by("starts_at", "pk")

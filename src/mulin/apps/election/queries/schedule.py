@@ -24,7 +24,7 @@ STEPS = {
     "result": gettext_lazy("公布结果"),
     "offices": gettext_lazy("上任"),
 }
-# customs: no national law sets these days
+# These periods are customary; no national law sets them.
 COMMITTEE_DAYS = 15
 EARLIER = 10
 CANDIDATES_DAYS = 5
@@ -60,10 +60,10 @@ def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     barred from the count.
     """
     keys = dict.fromkeys(key for _post, key in ballots.build_next_ballot(file.state).lines)
-    said = _("%(name)s 是另选人，将参加下一次投票。请先在“候选人”中点击姓名，登记资格审查或退出。")
+    message = _("%(name)s 是另选人，将参加下一次投票。请先在“候选人”中点击姓名，登记资格审查或退出。")
     return [
         *describe_ambiguous_names(file),
-        *(said % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
+        *(message % {"name": file.get_candidate_name(key)} for key in keys if not file.candidates[key].stands),
     ]
 
 
@@ -74,17 +74,19 @@ def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
             return "boxes", list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
         wrong = voting.describe_obstacle_to_announcing_result(vote)
         return ("count", [wrong] if vote.tables else []) if wrong else ("result", [])
+
     if state.over or not state.open_seats:
         return "" if state.over else "offices", []
     if against := list(ballots.list_voter_list_obstacles(state, file.headcount[0])):
         return "list", against
+
     against = [*ballots.list_candidate_problems_blocking_vote(state), *list_ballot_candidate_name_problems(file)]
     return "candidates" if against else "ballots", against
 
 
 def build_election_plan(file: ElectionFile) -> ElectionPlan:
     """Return an election's next step with its obstacles and the progress bar."""
-    step, against = _compute_next_election_step(file)
+    step, obstacles = _compute_next_election_step(file)
     at = [*STEPS, ""].index(step)
     marks = ["done" if place < at else "now" if place == at else "todo" for place in range(len(STEPS))]
     titles: dict[str, object] = dict(STEPS)
@@ -95,8 +97,9 @@ def build_election_plan(file: ElectionFile) -> ElectionPlan:
             "result": _("推荐结果"),
         }
         titles["offices"] = _("正式选举")
+
     return ElectionPlan(
-        step, against, [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
+        step, obstacles, [(str(title), "", mark) for title, mark in zip(titles.values(), marks, strict=True)]
     )
 
 
@@ -120,13 +123,13 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     """Return an election's deadlines and notice dates, in order."""
     rules = state.rules
     day = state.day
-    listed = day - timedelta(days=rules.list_days or VOTING_DAYS)
-    last = state.objections_until or listed + timedelta(days=rules.objection_days)
-    notices = {
-        "committee": None if rules.party else listed - timedelta(days=COMMITTEE_DAYS),
-        "day": listed - timedelta(days=EARLIER),
-        "list": listed,
-        "rulings": last + timedelta(days=rules.ruling_days) if state.list_objections else None,
+    list_day = day - timedelta(days=rules.list_days or VOTING_DAYS)
+    objection_deadline = state.objections_until or list_day + timedelta(days=rules.objection_days)
+    notice_days = {
+        "committee": None if rules.party else list_day - timedelta(days=COMMITTEE_DAYS),
+        "day": list_day - timedelta(days=EARLIER),
+        "list": list_day,
+        "rulings": objection_deadline + timedelta(days=rules.ruling_days) if state.list_objections else None,
         "audit": day - timedelta(days=CANDIDATES_DAYS),
         "candidates": day - timedelta(days=CANDIDATES_DAYS),
         "meeting": day - timedelta(days=CANDIDATES_DAYS),
@@ -135,34 +138,39 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
         else None,
         "voting": day - timedelta(days=VOTING_DAYS),
     }
-    found = [
-        ElectionCalendarRow(by, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale)
-        for kind, by in notices.items()
-        if by
+
+    rows = [
+        ElectionCalendarRow(
+            notice_day, str(NOTICES[kind]), kind, state.find_first_posting_date(kind), kind in state.stale
+        )
+        for kind, notice_day in notice_days.items()
+        if notice_day
     ]
     if rules.objection_days:
-        found.append(ElectionCalendarRow(last, _("选民名单申诉截止")))
+        rows.append(ElectionCalendarRow(objection_deadline, _("选民名单申诉截止")))
     if rules.proxies:
-        found.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
-    found.append(ElectionCalendarRow(day, _("投票并当场计票")))
-    found.append(
+        rows.append(ElectionCalendarRow(day - timedelta(days=rules.proxy_days), _("委托投票办理截止")))
+
+    rows.append(ElectionCalendarRow(day, _("投票并当场计票")))
+    rows.append(
         ElectionCalendarRow(
             day, str(NOTICES["result"]), "result", state.find_first_posting_date("result"), "result" in state.stale
         )
     )
     if rules.handover_days:
-        found.append(
+        rows.append(
             ElectionCalendarRow(day + timedelta(days=rules.handover_days), _("工作移交截止"), hung=state.handed_on)
         )
-    return sorted(found, key=lambda one: one.day)
+
+    return sorted(rows, key=lambda row: row.day)
 
 
 def list_overdue_notices(state: ElectionState, today: date) -> list[str]:
     """Return the titles of overdue or outdated notices; these block no step, so nothing else reports them."""
     if state.over or state.decided or (state.running and state.running.boxes):
         return []
-    waiting = (one for one in list_election_dates(state) if one.notice in {"day", "candidates", "voting"})
-    return [one.title for one in waiting if one.stale or (one.day <= today and not one.hung)]
+    notices = (notice for notice in list_election_dates(state) if notice.notice in {"day", "candidates", "voting"})
+    return [notice.title for notice in notices if notice.stale or (notice.day <= today and not notice.hung)]
 
 
 @dataclass(frozen=True)
@@ -212,6 +220,7 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
             found.append(
                 CandidateRow(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
             )
+
     return found
 
 
@@ -228,8 +237,8 @@ def list_winners_by_office(file: ElectionFile) -> list[tuple[str, str]]:
 
 def describe_election_seats(state: ElectionState) -> str:
     """Describe the posts and their numbers of seats in one line."""
-    said = _("%(post)s %(n)s 名")
+    template = _("%(post)s %(n)s 名")
     return _("、").join(
-        said % {"post": rules_text.get_elected_office_title(state.rules, post), "n": n}
-        for post, n in state.seats.items()
+        template % {"post": rules_text.get_elected_office_title(state.rules, post), "n": seats}
+        for post, seats in state.seats.items()
     )

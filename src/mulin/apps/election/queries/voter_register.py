@@ -32,11 +32,11 @@ def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
 
 def _filter_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> QuerySet[Person]:
     day = file.state.day
-    rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
-    rows = rows.exclude(build_under_age_filter(ADULT, day)).exclude(
+    residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
+    residents = residents.exclude(build_under_age_filter(ADULT, day)).exclude(
         pk__in=file.row.voters.exclude(person=None).values("person")
     )
-    return gate.filter_visible(rows, viewer, "list")
+    return gate.filter_visible(residents, viewer, "list")
 
 
 def list_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> list[Person]:
@@ -50,21 +50,22 @@ def list_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer
 
 def count_unregistered_residents(file: ElectionFile, viewer: Viewer) -> Counter[str]:
     """Count the unregistered residents of every place in the community, by path."""
-    homes = _filter_unregistered_residents(file, file.row.place, viewer).values_list("place_path", flat=True)
-    return Counter(path for home in homes for path in list_path_prefixes(home))
+    home_paths = _filter_unregistered_residents(file, file.row.place, viewer).values_list("place_path", flat=True)
+    return Counter(path for home_path in home_paths for path in list_path_prefixes(home_path))
 
 
 def list_visible_voters(file: ElectionFile, viewer: Viewer, words: str = "") -> QuerySet[Voter]:
     """Return the voters that the viewer may see, in order of registration, optionally filtered by name."""
-    rows = file.row.voters.filter(name__contains=words) if words else file.row.voters.all()
-    return gate.filter_visible(rows, viewer, "list").order_by("pk")
+    voters = file.row.voters.filter(name__contains=words) if words else file.row.voters.all()
+    return gate.filter_visible(voters, viewer, "list").order_by("pk")
 
 
 def list_voters_by_door(file: ElectionFile) -> list[Voter]:
     """Return the whole voter register in door order, for printouts."""
-    rows = file.row.voters.select_related("person__place__parent", "holder")
+    voters = file.row.voters.select_related("person__place__parent", "holder")
+    # "~" sorts the voters without a record last.
     return sorted(
-        rows, key=lambda one: (build_natural_sort_key(one.person.place_path) if one.person else ["~"], one.pk)
+        voters, key=lambda voter: (build_natural_sort_key(voter.person.place_path) if voter.person else ["~"], voter.pk)
     )
 
 
@@ -73,10 +74,10 @@ class StationAssigner:
 
     def __init__(self, file: ElectionFile) -> None:
         self.boxes = [file.boxes[order] for order in file.state.boxes]
-        served = Box.objects.filter(pk__in=[one.pk for one in self.boxes], places__isnull=False)
+        stations = Box.objects.filter(pk__in=[box.pk for box in self.boxes], places__isnull=False)
         # In reverse order a place precedes its ancestors, so the first match is the most specific.
-        pairs = sorted(served.values_list("places__path", "order"), reverse=True)
-        self.places = [(path, file.boxes[order]) for path, order in pairs]
+        paths_and_orders = sorted(stations.values_list("places__path", "order"), reverse=True)
+        self.places = [(path, file.boxes[order]) for path, order in paths_and_orders]
 
     def find_voter_box(self, voter: Voter) -> Box | None:
         """Return a voter's ballot box, or None while there is no polling station."""
@@ -84,14 +85,16 @@ class StationAssigner:
 
     def count_ballots_by_box(self, voters: QuerySet[Voter]) -> Counter[Box | None]:
         """Count the ballots that each box may issue; a proxy's ballot is issued where its holder votes."""
-        found: Counter[Box | None] = Counter()
+        ballot_counts: Counter[Box | None] = Counter()
         rows = voters.filter(holder=None).values_list("box", "person__place_path").order_by()
-        for box, home, own, proxies in rows.annotate(own=Count("pk", distinct=True), proxies=Count("held")):
-            found[self._find_box_for_home(box, home or "")] += own + proxies
-        return found
+        for box_id, home_path, voter_count, proxy_count in rows.annotate(
+            own=Count("pk", distinct=True), proxies=Count("held")
+        ):
+            ballot_counts[self._find_box_for_home(box_id, home_path or "")] += voter_count + proxy_count
+        return ballot_counts
 
-    def _find_box_for_home(self, mobile: int | None, home: str) -> Box | None:
-        if mobile:
-            return next(one for one in self.boxes if one.pk == mobile)
-        first = next((one for one in self.boxes if not one.mobile), None)
-        return next((box for path, box in self.places if home.startswith(path)), first)
+    def _find_box_for_home(self, mobile_box_id: int | None, home_path: str) -> Box | None:
+        if mobile_box_id:
+            return next(box for box in self.boxes if box.pk == mobile_box_id)
+        first_station = next((box for box in self.boxes if not box.mobile), None)
+        return next((box for path, box in self.places if home_path.startswith(path)), first_station)

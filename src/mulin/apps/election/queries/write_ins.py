@@ -26,11 +26,11 @@ class SpellingMerge:
 def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
     """Return the only voter with this name or, if no voter has it, the community's only resident with it."""
     voters = file.row.voters.filter(Q(person__name_key=build_name_key(name)) | Q(name=name)).select_related("person")
-    found = [one.person for one in voters[:2]]
-    if not found:
+    people = [voter.person for voter in voters[:2]]
+    if not people:
         residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=file.row.place.path)
-        found = [*residents.filter(left_on=None)[:2]] or [*residents[:2]]
-    return found[0] if len(found) == 1 else None
+        people = [*residents.filter(left_on=None)[:2]] or [*residents[:2]]
+    return people[0] if len(people) == 1 else None
 
 
 def suggest_write_in_spelling_merges(file: ElectionFile, sums: tally.Sums) -> list[SpellingMerge]:
@@ -38,15 +38,16 @@ def suggest_write_in_spelling_merges(file: ElectionFile, sums: tally.Sums) -> li
     votes: Counter[str] = Counter()
     for line in sums.lines:
         votes[line.name] += line.yes
+
     names = {
         key: file.get_candidate_name(key) if key.startswith(WRITE_IN_PREFIX) else file.candidates[key].name
         for key in votes
     }
     return [
-        SpellingMerge(build_name_key(name), votes[key], other)
+        SpellingMerge(build_name_key(name), votes[key], other_key)
         for key, name in names.items()
         if key.startswith(WRITE_IN_PREFIX) or not file.candidates[key].stands
-        for other in names
-        if build_name_key(name) != build_name_key(names[other])
-        and names_sound_alike(build_name_key(name), build_name_key(names[other]))
+        for other_key in names
+        if build_name_key(name) != build_name_key(names[other_key])
+        and names_sound_alike(build_name_key(name), build_name_key(names[other_key]))
     ]

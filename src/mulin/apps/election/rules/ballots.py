@@ -16,21 +16,28 @@ from mulin.engines import tally
 def _list_active_candidates_for_post(state: ElectionState, post: str, since: int = 0) -> list[str]:
     return [
         key
-        for key, one in state.runners.items()
-        if post in one.posts and not one.withdrawn and (one.checked or state.recommending) and one.since >= since
+        for key, runner in state.runners.items()
+        if post in runner.posts
+        and not runner.withdrawn
+        and (runner.checked or state.recommending)
+        and runner.since >= since
     ]
 
 
-def _select_runoff_candidates(state: ElectionState, last: Vote, post: str, seats: int) -> list[str]:
+def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, seats: int) -> list[str]:
     """Return a post's runoff candidates: the engine's choice, less withdrawals, plus later nominees.
 
     If these are too few, the next best fill up: first those who stood for this post, then those who lost
     another.
     """
-    assert last.result is not None  # noqa: S101  only counted votes are passed
-    following = tally.second_vote(last.ballot, state.rules.counting, last.result, women=state.women)
-    chosen = next((one.names for one in following.posts if one.key == post), ()) if following else ()
-    names = [key for key in chosen if not state.runners[key].withdrawn]
+    assert last_vote.result is not None  # noqa: S101  only counted votes are passed
+    second_ballot = tally.second_vote(last_vote.ballot, state.rules.counting, last_vote.result, women=state.women)
+    chosen_keys = (
+        next((ballot_post.names for ballot_post in second_ballot.posts if ballot_post.key == post), ())
+        if second_ballot
+        else ()
+    )
+    names = [key for key in chosen_keys if not state.runners[key].withdrawn]
     held = {key for keys in state.seated.values() for key in keys}
     barred = held | {
         one for pair in state.relatives if held & set(pair) for one in pair if state.rules.relatives == "post"
@@ -38,13 +45,15 @@ def _select_runoff_candidates(state: ElectionState, last: Vote, post: str, seats
     rest = [
         key for key, one in state.runners.items() if one.checked and not one.withdrawn and key not in {*barred, *names}
     ]
-    if last.result.kept_for_women >= seats and post == last.posts[-1].key:
+    if last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key:
         rest = [key for key in rest if key in state.women]
-    votes = {one.name: one.votes for one in sorted(last.result.outcomes, key=lambda one: one.post == post)}
+
+    votes = {one.name: one.votes for one in sorted(last_vote.result.outcomes, key=lambda one: one.post == post)}
     ranks = {key: (post in state.runners[key].posts, votes.get(key, 0)) for key in rest}
     for rank in sorted(set(ranks.values()), reverse=True):
         if len(names) <= seats:
             names += [key for key in rest if ranks[key] == rank]
+
     return [
         *names,
         *(key for key in _list_active_candidates_for_post(state, post, len(state.decided)) if key not in names),
@@ -53,81 +62,98 @@ def _select_runoff_candidates(state: ElectionState, last: Vote, post: str, seats
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
     """Build the ballot that would be printed now, with its names in no particular order."""
-    decided = state.decided
+    decided_votes = state.decided
     posts = []
-    for post, held in state.seated.items():
-        seats = state.seats[post] - len(held)
+    for post, seated_keys in state.seated.items():
+        seats = state.seats[post] - len(seated_keys)
         names = (
             _list_active_candidates_for_post(state, post)
-            if not decided
-            else _select_runoff_candidates(state, decided[-1], post, seats)
+            if not decided_votes
+            else _select_runoff_candidates(state, decided_votes[-1], post, seats)
             if seats
             else []
         )
-        posts.append(tally.Post(post, seats, tuple(names), held))
-    return tally.Ballot(tuple(posts), vote=len(decided) + 1)
+        posts.append(tally.Post(post, seats, tuple(names), seated_keys))
+
+    return tally.Ballot(tuple(posts), vote=len(decided_votes) + 1)
 
 
 def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> Iterator[str]:
     """Yield the reasons why a ballot's remaining candidates are too few."""
     if (state.recommending and state.blank_lines) or (state.rules.nomination == "self" and ballot.vote == 1):
         return
+
     rules = state.rules
     seats = sum(post.seats for post in ballot.posts)
-    standing = {key for _post, key in ballot.lines} - ballot.struck
-    least = tally.fewest_standing(seats, rules.surplus if ballot.vote == 1 else None)
-    if len(standing) < least:
-        facts = {"seats": seats, "least": least, "have": len(standing)}
-        yield _("应选 %(seats)s 名，候选人至少需 %(least)s 名，现有 %(have)s 名。") % facts
+    standing_keys = {key for _post, key in ballot.lines} - ballot.struck
+    minimum = tally.fewest_standing(seats, rules.surplus if ballot.vote == 1 else None)
+    if len(standing_keys) < minimum:
+        counts = {"seats": seats, "least": minimum, "have": len(standing_keys)}
+        yield _("应选 %(seats)s 名，候选人至少需 %(least)s 名，现有 %(have)s 名。") % counts
+
     for post in ballot.posts:
-        least = post.seats + (rules.margin == "each")
-        have = len(standing.intersection(post.names))
-        if post.seats and have < least:
-            said = _("%(post)s候选人至少需 %(least)s 名，现有 %(have)s 名。")
-            yield said % {"post": rules_text.get_elected_office_title(rules, post.key), "least": least, "have": have}
-    if ballot.vote == 1 and rules.woman == "reserved" and not standing & state.women:
+        minimum = post.seats + (rules.margin == "each")
+        candidate_count = len(standing_keys.intersection(post.names))
+        if post.seats and candidate_count < minimum:
+            message = _("%(post)s候选人至少需 %(least)s 名，现有 %(have)s 名。")
+            yield message % {
+                "post": rules_text.get_elected_office_title(rules, post.key),
+                "least": minimum,
+                "have": candidate_count,
+            }
+
+    if ballot.vote == 1 and rules.woman == "reserved" and not standing_keys & state.women:
         yield _("成员中应当有妇女，目前尚无妇女候选人。")
 
 
 def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]:
     """Yield the problems with the candidates that prevent printing the ballots."""
-    if lapsed := sum(one.lapsed and not one.withdrawn for one in state.runners.values()):
-        said = _("%(n)s 名候选人须更换审查人重新审查，因原审查人或其家庭成员已成为候选人。请点击姓名办理。")
-        yield said % {"n": lapsed}
+    if lapsed_count := sum(runner.lapsed and not runner.withdrawn for runner in state.runners.values()):
+        message = _("%(n)s 名候选人须更换审查人重新审查，因原审查人或其家庭成员已成为候选人。请点击姓名办理。")
+        yield message % {"n": lapsed_count}
         return
-    waiting = sum(not (one.checked or one.withdrawn or one.written) for one in state.runners.values())
-    if waiting and not state.rules.recommends:
-        yield _("还有 %(n)s 名候选人未审查资格。") % {"n": waiting}
+
+    unchecked_count = sum(
+        not (runner.checked or runner.withdrawn or runner.written) for runner in state.runners.values()
+    )
+    if unchecked_count and not state.rules.recommends:
+        yield _("还有 %(n)s 名候选人未审查资格。") % {"n": unchecked_count}
         return
-    lacking = list(describe_candidate_shortages(state, build_next_ballot(state)))
-    if lacking and waiting and any(vote.recommending and vote.piles for vote in state.votes):
+
+    shortages = list(describe_candidate_shortages(state, build_next_ballot(state)))
+    if shortages and unchecked_count and any(vote.recommending and vote.piles for vote in state.votes):
         yield (
             _("被推荐人尚不是正式候选人。经上级党委确定后，请点击姓名登记。")
             if state.rules.party
             else _("被提名人尚不是正式候选人，请按得票顺序审查确定。")
         )
-    yield from lacking
+
+    yield from shortages
 
 
 def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str]:
     """Yield the problems with the voter list that prevent a vote; `listed` is its current length."""
     rules = state.rules
-    hung = state.find_first_posting_date("list")
+    posted_on = state.find_first_posting_date("list")
     if not listed:
         yield _("会议名单中暂无居民代表。") if rules.by_meeting else _("暂无选民。")
-    elif hung is None:
+    elif posted_on is None:
         if rules.list_days:
             yield _("名单尚未公布。") + rules_text.format_rule_citation(rules, "list_days")
-    elif (first := hung + timedelta(days=rules.list_days)) > state.day:
-        said = _("名单公布过晚，最早可于 %(day)s 选举，请变更选举日。") % {"day": format_short_date(first)}
+    elif (earliest_day := posted_on + timedelta(days=rules.list_days)) > state.day:
+        message = _("名单公布过晚，最早可于 %(day)s 选举，请变更选举日。") % {"day": format_short_date(earliest_day)}
         yield (
-            said + rules_text.format_rule_citation(rules, "list_days") + _("如张贴日期登记有误，请按实际日期重新登记。")
+            message
+            + rules_text.format_rule_citation(rules, "list_days")
+            + _("如张贴日期登记有误，请按实际日期重新登记。")
         )
     elif "list" in state.stale or listed != state.listed:
         yield _("名单公布后有改动，请重新张贴。")
-    if waiting := sum(one.upheld is None for one in state.list_objections.values()):
-        yield _("还有 %(n)s 件申诉未处理。") % {"n": waiting}
+
+    if open_objection_count := sum(objection.upheld is None for objection in state.list_objections.values()):
+        yield _("还有 %(n)s 件申诉未处理。") % {"n": open_objection_count}
     elif "rulings" in state.stale:
         yield _("申诉处理结果尚未张贴。")
+
     if "proxies" in state.stale:
         yield _("委托投票名单尚未张贴，或张贴后有改动。")

@@ -109,19 +109,23 @@ class ElectionRules:
 
     def facts(self) -> dict[str, Any]:
         """Return the election rules and their legal sources for the register entry, so no rules table is needed."""
-        made = {one.name: getattr(self, one.name) for one in fields(self)}
+        values = {rule_field.name: getattr(self, rule_field.name) for rule_field in fields(self)}
         if self.nomination == "named":  # as earlier releases wrote them
-            del made["nomination"]
-        shares = {name: [one.of, one.out_of, one.strictly] for name, one in made.items() if isinstance(one, Share)}
-        return made | shares | {"starts_on": self.starts_on.isoformat(), "sources": dict(self.sources)}
+            del values["nomination"]
+        shares = {
+            name: [share.of, share.out_of, share.strictly] for name, share in values.items() if isinstance(share, Share)
+        }
+        return values | shares | {"starts_on": self.starts_on.isoformat(), "sources": dict(self.sources)}
 
 
 def parse_election_rules(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> ElectionRules:
     """Build election rules from their stored form; the rules table passes their `sources` separately."""
-    made: dict[str, Any] = {name: Share(*one) if isinstance(one, list) else one for name, one in facts.items()}
-    made["starts_on"] = date.fromisoformat(facts["starts_on"])
-    made.setdefault("sources", sources or {})
-    return ElectionRules(**made)
+    values: dict[str, Any] = {
+        name: Share(*value) if isinstance(value, list) else value for name, value in facts.items()
+    }
+    values["starts_on"] = date.fromisoformat(facts["starts_on"])
+    values.setdefault("sources", sources or {})
+    return ElectionRules(**values)
 
 
 def _build_legal_citations_by_rule(law: str, articles: Mapping[int, str]) -> dict[str, str]:
@@ -137,8 +141,8 @@ RESIDENTS = ElectionRules(
     ),
 )
 SHIPPED = {
-    one.code: one
-    for one in (
+    rules.code: rules
+    for rules in (
         RESIDENTS,
         replace(RESIDENTS, code="households"),
         replace(RESIDENTS, code="representatives", turnout=Share(2, 3, strictly=True), proxies=0, mobile_keepers=0),

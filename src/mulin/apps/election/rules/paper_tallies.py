@@ -47,14 +47,16 @@ def parse_tally_sheet_totals(text: str) -> PaperSums:
 
 def flatten_tally_sheet_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, str], int]:
     """Return every non-zero figure keyed by kind, post and name, so that two typists' copies can be compared."""
-    found = {("papers", "", ""): sums.papers, ("void", "", ""): sums.void}
-    found |= {("spoiled", post, ""): n for post, n in sums.spoiled.items()}
+    figures = {("papers", "", ""): sums.papers, ("void", "", ""): sums.void}
+    figures |= {("spoiled", post, ""): spoiled_count for post, spoiled_count in sums.spoiled.items()}
+
     for (post, key), yes, no in zip(ballot.lines, sums.yes, sums.no, strict=True):
-        found |= {("yes", post, key): yes, ("no", post, key): no}
+        figures |= {("yes", post, key): yes, ("no", post, key): no}
     for post, names in sums.written.items():
-        found |= {("written", post, build_name_key(name)): n for name, n in names.items()}
+        figures |= {("written", post, build_name_key(name)): votes for name, votes in names.items()}
+
     # Zeros are dropped, so that a figure left out equals a figure typed as 0.
-    return {what: n for what, n in found.items() if n}
+    return {key: figure for key, figure in figures.items() if figure}
 
 
 def convert_tally_sheet_to_sums(
@@ -65,23 +67,34 @@ def convert_tally_sheet_to_sums(
     for post, names in sums.written.items():
         for name, votes in names.items():
             yes[post, key_of(name)] += votes
-    void = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
-    require(max(void.values()) <= sums.papers, _("无效票多于本桌选票总数，请核对。"))
+
+    void_by_post = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
+    require(max(void_by_post.values()) <= sums.papers, _("无效票多于本桌选票总数，请核对。"))
+
     lines = []
-    by_post = Counter[str]()
-    by_name = Counter[str]()
+    votes_by_post = Counter[str]()
+    votes_by_name = Counter[str]()
     for (post, key), votes in yes.items():
         if key in ballot.struck:
             continue
-        valid = sums.papers - void[post]
+
+        valid_count = sums.papers - void_by_post[post]
         against = no[post, key]
-        by_post[post] += votes
-        by_name[key] += votes
-        said = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid}
-        require(votes + against <= valid and by_name[key] <= sums.papers - sums.void, said)
-        lines.append(tally.Line(post, key, votes, against, valid - votes - against, void[post]))
-    for one in ballot.posts:
-        facts = {"seats": one.seats, "valid": sums.papers - void[one.key], "votes": by_post[one.key]}
-        said = _("该职务应选 %(seats)s 名，%(valid)s 张有效票不可能有 %(votes)s 票赞成。多选的票应计为无效，请核对。")
-        require(facts["votes"] <= one.seats * facts["valid"], said % facts)
-    return tally.total(ballot, [tally.Sums(sums.papers, sums.void, void, tuple(lines))])
+        votes_by_post[post] += votes
+        votes_by_name[key] += votes
+        message = _("%(name)s的票数多于有效票 %(valid)s 张，请核对。") % {"name": name_of(key), "valid": valid_count}
+        require(votes + against <= valid_count and votes_by_name[key] <= sums.papers - sums.void, message)
+        lines.append(tally.Line(post, key, votes, against, valid_count - votes - against, void_by_post[post]))
+
+    for ballot_post in ballot.posts:
+        counts = {
+            "seats": ballot_post.seats,
+            "valid": sums.papers - void_by_post[ballot_post.key],
+            "votes": votes_by_post[ballot_post.key],
+        }
+        message = _(
+            "该职务应选 %(seats)s 名，%(valid)s 张有效票不可能有 %(votes)s 票赞成。多选的票应计为无效，请核对。"
+        )
+        require(counts["votes"] <= ballot_post.seats * counts["valid"], message % counts)
+
+    return tally.total(ballot, [tally.Sums(sums.papers, sums.void, void_by_post, tuple(lines))])

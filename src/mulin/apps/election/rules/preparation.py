@@ -52,6 +52,7 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
         raise Refusal(
             _("所填名额共 %(n)s 个。") % {"n": sum(seats.values())} + rules_text.format_rule_citation(rules, "seats")
         )
+
     starts_at = datetime.fromisoformat(fact["starts_at"])
     return ElectionState(rules, starts_at, fact["room"], seats, blank_lines=fact.get("blank_lines", False))
 
@@ -59,7 +60,7 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
 def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
     require(not (state.running and state.running.boxes), _("票箱已开启，不能变更日期。"))
-    stale = state.stale | ({"day", "voting"} & {one.kind for one in state.notices})
+    stale = state.stale | ({"day", "voting"} & {notice.kind for notice in state.notices})
     return replace(state, starts_at=datetime.fromisoformat(fact["starts_at"]), room=fact["room"], stale=stale)
 
 
@@ -76,12 +77,14 @@ def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime)
     notice = Notice(fact["kind"], _parse_past_date(fact, at), fact["where"], fact["photo"])
     if notice.kind == "list":
         require(fact["listed"], _("名单中暂无人员。"))
+
     if notice.kind == "result":
         require(not state.running, _("计票尚未完成或票数不符，不能公布结果。"))
         require(
             state.votes and notice.on >= to_local_date(state.votes[-1].ended_at or at),
             _("所填日期早于选举结果产生的日期。"),
         )
+
     return replace(
         state,
         notices=(*state.notices, notice),
@@ -106,6 +109,7 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
     require_open_voter_register(state, at)
     if fact["by"] > 0 and _parse_past_date(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
         raise Refusal(_("已超过委托办理期限。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
+
     proxies = state.proxies + fact["by"]
     stale = (
         state.stale | {"proxies"} if proxies or state.find_first_posting_date("proxies") else state.stale - {"proxies"}
@@ -116,13 +120,14 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
 def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to the voter list, refusing one made outside the objection period."""
     day = _parse_past_date(fact, at)
-    hung_on = state.find_first_posting_date("list")
-    last = state.objections_until
-    if hung_on is None or last is None or day < hung_on:
+    posted_on = state.find_first_posting_date("list")
+    deadline = state.objections_until
+    if posted_on is None or deadline is None or day < posted_on:
         raise Refusal(_("名单公布后才能申诉。"))
-    if day > last:
-        said = _("申诉已于 %(day)s 截止。") % {"day": format_short_date(last)}
-        raise Refusal(said + rules_text.format_rule_citation(state.rules, "objection_days"))
+    if day > deadline:
+        message = _("申诉已于 %(day)s 截止。") % {"day": format_short_date(deadline)}
+        raise Refusal(message + rules_text.format_rule_citation(state.rules, "objection_days"))
+
     require_open_voter_register(state, at)
     return replace(state, objections=(*state.objections, Objection(day)))
 
@@ -130,9 +135,9 @@ def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -
 def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
-    one = objections[fact["order"] - 1]
-    require(one.upheld is None and not one.vote, _("该申诉已处理。"))
-    objections[fact["order"] - 1] = replace(one, upheld=fact["upheld"])
+    objection = objections[fact["order"] - 1]
+    require(objection.upheld is None and not objection.vote, _("该申诉已处理。"))
+    objections[fact["order"] - 1] = replace(objection, upheld=fact["upheld"])
     return replace(state, objections=tuple(objections), stale=state.stale | {"rulings"})
 
 
@@ -148,12 +153,13 @@ def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    require(sum(not one.written for one in state.runners.values()) < MAX_CANDIDATES, _("候选人数量已达上限。"))
-    unfilled = {post for post, held in state.seated.items() if len(held) < state.seats[post]}
-    require(fact["posts"] and unfilled.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
+    require(sum(not other.written for other in state.runners.values()) < MAX_CANDIDATES, _("候选人数量已达上限。"))
+    unfilled_posts = {post for post, seated_keys in state.seated.items() if len(seated_keys) < state.seats[post]}
+    require(fact["posts"] and unfilled_posts.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
     if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
-        said = _("联名人数仅 %(n)s 人。") % {"n": fact["proposers"]}
-        raise Refusal(said + rules_text.format_rule_citation(state.rules, "proposers"))
+        message = _("联名人数仅 %(n)s 人。") % {"n": fact["proposers"]}
+        raise Refusal(message + rules_text.format_rule_citation(state.rules, "proposers"))
+
     runner = CandidateState(
         tuple(fact["posts"]), fact["digest"], fact["woman"], frozenset(fact["kin"]), since=len(state.decided)
     )
@@ -162,13 +168,14 @@ def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -
 
 def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
-    one = state.runners[fact["key"]]
+    runner = state.runners[fact["key"]]
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
-    require(not voted_on or fact["note_only"], _("选民已据此投票，不能再修改。"))
+    was_voted_on = any(key == fact["key"] for vote in state.decided for _post, key in vote.ballot.lines)
+    require(not was_voted_on or fact["note_only"], _("选民已据此投票，不能再修改。"))
+
     runners = {key: replace(other, kin=other.kin - {fact["key"]}) for key, other in state.runners.items()}
-    one = replace(one, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
-    return _replace_candidate(replace(state, runners=runners), fact["key"], one)
+    runner = replace(runner, digest=fact["digest"], woman=fact["woman"], kin=frozenset(fact["kin"]))
+    return _replace_candidate(replace(state, runners=runners), fact["key"], runner)
 
 
 def count_best_recommendation_votes(state: ElectionState, key: str) -> tuple[int, str]:
@@ -180,25 +187,26 @@ def count_best_recommendation_votes(state: ElectionState, key: str) -> tuple[int
 def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> None:
     """Refuse to confirm a nominee while one with more nomination votes is neither confirmed nor withdrawn."""
     votes, post = count_best_recommendation_votes(state, key)
-    for other, one in state.runners.items():
-        more, under = count_best_recommendation_votes(state, other)
-        passed_over = more > votes and post in {"", under} and not (one.checked or one.withdrawn)
-        require(not passed_over, _("还有得票更多的人选未审查。请按得票顺序确定；不符合条件的，请先取消资格。"))
+    for other_key, runner in state.runners.items():
+        other_votes, other_post = count_best_recommendation_votes(state, other_key)
+        is_passed_over = other_votes > votes and post in {"", other_post} and not (runner.checked or runner.withdrawn)
+        require(not is_passed_over, _("还有得票更多的人选未审查。请按得票顺序确定；不符合条件的，请先取消资格。"))
 
 
 def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
-    one = state.runners[fact["key"]]
+    runner = state.runners[fact["key"]]
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
-    first = (
+    message = (
         _("须先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("须先投票提名，再审查资格。")
     )
-    require(not state.recommending, first)
-    require(not one.checked and not one.withdrawn, _("该候选人已审查或已退出。"))
-    if state.rules.nomination == "vote" and not (state.decided or one.lapsed):
+    require(not state.recommending, message)
+    require(not runner.checked and not runner.withdrawn, _("该候选人已审查或已退出。"))
+    if state.rules.nomination == "vote" and not (state.decided or runner.lapsed):
         _require_most_recommended_nominee_first(state, fact["key"])
-    kin = one.kin | frozenset(fact.get("kin", ()))
-    return _replace_candidate(state, fact["key"], replace(one, checked=True, lapsed=False, kin=kin))
+
+    kin = runner.kin | frozenset(fact.get("kin", ()))
+    return _replace_candidate(state, fact["key"], replace(runner, checked=True, lapsed=False, kin=kin))
 
 
 def apply_eligibility_check_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
@@ -212,17 +220,19 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
     Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
     """
-    one = state.runners[fact["key"]]
+    runner = state.runners[fact["key"]]
     vote = state.running
-    require(not one.withdrawn, _("该候选人已退出。"))
-    after = _replace_candidate(state, fact["key"], replace(one, withdrawn=fact["reason"]))
+    require(not runner.withdrawn, _("该候选人已退出。"))
+    new_state = _replace_candidate(state, fact["key"], replace(runner, withdrawn=fact["reason"]))
     if vote is None:
-        return after
+        return new_state
+
     require(all(fact["key"] not in post.held for post in vote.ballot.posts), _("请在本次投票产生结果后再登记。"))
     vote = replace(vote, ballot=replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]}))
-    if not vote.boxes and any(ballots.describe_candidate_shortages(after, vote.ballot)):
+    if not vote.boxes and any(ballots.describe_candidate_shortages(new_state, vote.ballot)):
         vote = replace(vote, phase="void", ended_at=at)
-    return replace(after, votes=(*state.votes[:-1], vote))
+
+    return replace(new_state, votes=(*state.votes[:-1], vote))
 
 
 def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
@@ -237,7 +247,7 @@ def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) ->
     vote = state.running
     require(fact["box"] in state.boxes, _("该票箱不存在。"))
     require(not (vote and (vote.boxes or fact["box"] in vote.seals)), _("已封箱的票箱须开箱计票，不能撤销。"))
-    return replace(state, boxes={key: one for key, one in state.boxes.items() if key != fact["box"]})
+    return replace(state, boxes={order: is_mobile for order, is_mobile in state.boxes.items() if order != fact["box"]})
 
 
 def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -247,8 +257,11 @@ def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) ->
     if state.open_seats:
         require(state.may_leave_vacant, _("尚有缺额，请先另行选举。"))
         require(fact["vacant"], _("尚有缺额，请另行选举，或勾选“缺额以后补选”。"))
-    held = {key for keys in state.seated.values() for key in keys}
-    require(not any(held.issuperset(pair) for pair in state.relatives), _("当选人员中有近亲属，任职前须有一人退出。"))
+
+    seated_keys = {key for keys in state.seated.values() for key in keys}
+    require(
+        not any(seated_keys.issuperset(pair) for pair in state.relatives), _("当选人员中有近亲属，任职前须有一人退出。")
+    )
     require(not state.contested, _("对结果的异议尚未答复。"))
     return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 

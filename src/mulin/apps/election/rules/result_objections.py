@@ -20,8 +20,8 @@ def apply_election_result_objection(state: ElectionState, fact: Fact, at: dateti
     """Add an objection to an election result; the national laws set no deadline for one."""
     require(state.counted, _("暂无选举结果。"))
     day = date.fromisoformat(fact["on"])
-    published = to_local_date(state.counted[0].ended_at or at)
-    require(published <= day <= to_local_date(at), _("收到异议的日期不能早于票数公布日，也不能晚于今天。"))
+    published_on = to_local_date(state.counted[0].ended_at or at)
+    require(published_on <= day <= to_local_date(at), _("收到异议的日期不能早于票数公布日，也不能晚于今天。"))
     objection = Objection(day, vote=state.counted[-1].number, changes=state.changes)
     return replace(state, objections=(*state.objections, objection))
 
@@ -32,15 +32,17 @@ def _require_higher_body_after_inauguration(state: ElectionState, fact: Fact) ->
 
 def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the ruling on an objection to a result; upholding one requires a remedy to have been applied."""
-    one = state.result_objections.get(fact["order"])
-    if one is None or one.upheld is not None:
+    objection = state.result_objections.get(fact["order"])
+    if objection is None or objection.upheld is not None:
         raise Refusal(_("该异议已处理。"))
+
     _require_higher_body_after_inauguration(state, fact)
-    said = _("异议成立的，请先重新计票、认定选举无效或取消当选资格，再答复。")
+    message = _("异议成立的，请先重新计票、认定选举无效或取消当选资格，再答复。")
     # `changes` grows with each vote set aside or candidate withdrawn since the objection arrived.
-    require(not fact["upheld"] or state.changes > one.changes, said)
+    require(not fact["upheld"] or state.changes > objection.changes, message)
+
     objections = list(state.objections)
-    objections[fact["order"] - 1] = replace(one, upheld=fact["upheld"], body=fact["body"], reason=fact["reason"])
+    objections[fact["order"] - 1] = replace(objection, upheld=fact["upheld"], body=fact["body"], reason=fact["reason"])
     return replace(state, objections=tuple(objections))
 
 
@@ -48,34 +50,38 @@ def _invalidate_counted_votes(state: ElectionState, kinds: dict[int, str], fact:
     """Mark votes as set aside: their totals stay but elect nobody, and the offices based on them end."""
     require(not state.running, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
     _require_higher_body_after_inauguration(state, fact)
+
     votes = list(state.votes)
     for number, kind in kinds.items():
-        why = SetAside(kind, fact["body"], fact["reason"], to_local_date(at))
-        votes[number - 1] = replace(votes[number - 1], phase="set_aside", set_aside=why)
+        set_aside = SetAside(kind, fact["body"], fact["reason"], to_local_date(at))
+        votes[number - 1] = replace(votes[number - 1], phase="set_aside", set_aside=set_aside)
+
     stale = state.stale | {"result"}
     return replace(state, votes=tuple(votes), begun_on=None, handed_on=None, approved_by="", stale=stale)
 
 
 def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start a recount of a vote, also setting aside the later votes that depended on its result."""
-    old = next((vote for vote in state.counted if vote.number == fact["vote"]), None)
-    if old is None:
+    old_vote = next((vote for vote in state.counted if vote.number == fact["vote"]), None)
+    if old_vote is None:
         raise Refusal(_("本次投票当前没有可重新计票的结果。"))
-    later = {vote.number: "follows" for vote in state.counted if vote.number > old.number}
-    state = _invalidate_counted_votes(state, {old.number: "recount", **later}, fact, at)
-    again = Vote(
+
+    later_votes = {vote.number: "follows" for vote in state.counted if vote.number > old_vote.number}
+    state = _invalidate_counted_votes(state, {old_vote.number: "recount", **later_votes}, fact, at)
+
+    recount = Vote(
         len(state.votes) + 1,
-        old.ballot,
-        old.printed,
-        old.recommending,
+        old_vote.ballot,
+        old_vote.printed,
+        old_vote.recommending,
         "counting",
-        old.due,
-        old.present,
-        seals=old.seals,
-        boxes=old.boxes,
-        recounts=old.recounts or old.number,
+        old_vote.due,
+        old_vote.present,
+        seals=old_vote.seals,
+        boxes=old_vote.boxes,
+        recounts=old_vote.recounts or old_vote.number,
     )
-    return replace(state, votes=(*state.votes, again))
+    return replace(state, votes=(*state.votes, recount))
 
 
 def apply_election_annulled(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:

@@ -23,18 +23,20 @@ def format_vote_title(state: ElectionState, vote: Vote) -> str:
         return _("%(vote)s（重新计票）") % {"vote": format_vote_title(state, state.votes[vote.recounts - 1])}
     if vote.recommending:
         return get_recommendation_round_title(state)
-    held = sum(not (one.recommending or one.recounts) for one in state.votes[: vote.number])
-    return _("第 %(n)s 次投票") % {"n": held}
+    ordinal = sum(
+        not (earlier_vote.recommending or earlier_vote.recounts) for earlier_vote in state.votes[: vote.number]
+    )
+    return _("第 %(n)s 次投票") % {"n": ordinal}
 
 
 def describe_result_invalidation(state: ElectionState, why: SetAside) -> str:
     """Describe who set a result aside, when and why."""
-    said = {
+    template = {
         "recount": _("%(day)s，%(body)s决定重新计票，以下票数作废。原因：%(reason)s"),
         "follows": _("%(day)s，%(body)s决定对此前的投票重新计票，本次结果一并撤销。原因：%(reason)s"),
         "annulled": _("%(day)s，%(body)s认定选举无效，以下票数作废。原因：%(reason)s"),
     }[why.kind]
-    return said % {
+    return template % {
         "day": format_short_date(why.on),
         "body": rules_text.get_deciding_body_name(state.rules, why.body),
         "reason": why.reason,
@@ -45,12 +47,13 @@ def describe_objection_ruling(state: ElectionState, one: Objection) -> str:
     """Describe the outcome of an objection to a result, without the objector's name or text."""
     if one.upheld is None:
         return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(one.on)}
-    said = (
+
+    template = (
         _("%(day)s收到的异议，经%(body)s认定成立：%(reason)s")
         if one.upheld
         else _("%(day)s收到的异议，经%(body)s认定不成立：%(reason)s")
     )
-    return said % {
+    return template % {
         "day": format_short_date(one.on),
         "body": rules_text.get_deciding_body_name(state.rules, one.body),
         "reason": one.reason,
@@ -63,23 +66,25 @@ def describe_counting_method(vote: Vote) -> str:
         return _("计票方式：两人逐张录入。")
     if vote.on_paper == vote.tables.keys():
         return _("计票方式：纸面画“正”字，两人分别录入合计，计票单拍照存档。")
-    said = _("计票方式：第 %(tables)s 桌纸面画“正”字，两人分别录入合计；其余各桌两人逐张录入。")
-    return said % {"tables": _("、").join(map(str, sorted(vote.on_paper)))}
+    template = _("计票方式：第 %(tables)s 桌纸面画“正”字，两人分别录入合计；其余各桌两人逐张录入。")
+    return template % {"tables": _("、").join(map(str, sorted(vote.on_paper)))}
 
 
 def describe_void_vote(state: ElectionState, vote: Vote) -> str:
     """Explain why a vote is void."""
-    facts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.due)}
+    counts = {**vars(vote.turnout), "least": state.rules.turnout.least(vote.due)}
     if vote.reason:
         return _("宣布作废：%(reason)s") % {"reason": vote.reason}
     if Fault.MORE_THAN_ISSUED in vote.faults:
-        return _("收回 %(returned)s 张，多于发出的 %(issued)s 张，本次投票无效。") % facts
+        return _("收回 %(returned)s 张，多于发出的 %(issued)s 张，本次投票无效。") % counts
     if Fault.MORE_THAN_DUE in vote.faults:
-        return _("发出 %(issued)s 张，多于有选举权的 %(due)s 人，本次投票无效。") % facts
+        return _("发出 %(issued)s 张，多于有选举权的 %(due)s 人，本次投票无效。") % counts
+
     if vote.faults:
-        facts["voted"] = getattr(vote.turnout, state.rules.counting.turnout_of)
-        said = _("%(due)s 人中至少需 %(least)s 人参加，实际参加 %(voted)s 人，本次投票无效。") % facts
-        return said + rules_text.format_rule_citation(state.rules, "turnout")
+        counts["voted"] = getattr(vote.turnout, state.rules.counting.turnout_of)
+        sentence = _("%(due)s 人中至少需 %(least)s 人参加，实际参加 %(voted)s 人，本次投票无效。") % counts
+        return sentence + rules_text.format_rule_citation(state.rules, "turnout")
+
     return _("有候选人退出，候选人数不足，本批选票作废。")
 
 
@@ -90,27 +95,28 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
         return [_("投票提名按得票多少确定候选人，不产生当选人。")]
     if vote.result is None:
         return [_("推荐结果仅供上级党委确定候选人时参考，不产生当选人。")]
-    facts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
-    valid_by, won_by = (
+
+    counts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
+    turnout_rule, majority_rule = (
         rules_text.get_election_rule_description(rules, one)
         for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
     )
     return [
         _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
-        % {**facts, "words": valid_by.words, "ground": valid_by.ground},
+        % {**counts, "words": turnout_rule.words, "ground": turnout_rule.ground},
         _("当选至少需 %(needed)s 票：%(words)s（%(ground)s）。")
-        % {**facts, "words": won_by.words, "ground": won_by.ground},
+        % {**counts, "words": majority_rule.words, "ground": majority_rule.ground},
     ]
 
 
 def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Callable[[str], str]) -> str:
     """Describe whether and why a candidate was elected or not."""
     if one.reason == Reason.RELATIVE:
-        said = _("未当选：近亲属%(name)s排序在前") % {"name": name_of(one.because)}
+        description = _("未当选：近亲属%(name)s排序在前") % {"name": name_of(one.because)}
     elif one.reason == Reason.HOLDS_POST:
-        said = _("已当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, one.because)}
+        description = _("已当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, one.because)}
     else:
-        said = {
+        description = {
             Reason.ELECTED: _("当选"),
             Reason.WOMANS_SEAT: _("当选：妇女专设名额"),
             Reason.TIED: _("票数相同，须再次投票"),
@@ -122,9 +128,14 @@ def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Call
             Reason.NOT_ELIGIBLE: _("不能当选"),
             Reason.VOTE_VOID: _("投票无效"),
         }[one.reason]
+
     if one.carried:
-        said += _("（计入较高职务的 %(carried)s 票，共 %(votes)s 票）") % {"carried": one.carried, "votes": one.votes}
-    return said
+        description += _("（计入较高职务的 %(carried)s 票，共 %(votes)s 票）") % {
+            "carried": one.carried,
+            "votes": one.votes,
+        }
+
+    return description
 
 
 def describe_what_ballot_count_proves() -> list[str]:

@@ -91,31 +91,33 @@ def describe_eligibility_criteria(rules: ElectionRules) -> str:
     """Return the criteria that an eligibility check must verify, since no record shows them."""
     if rules.party:
         return _("审查时请核实：是本支部有被选举权的正式党员。")
-    said = _("审查时请核实：年满 18 周岁，没有被剥夺政治权利。")
+
+    text = _("审查时请核实：年满 18 周岁，没有被剥夺政治权利。")
     if rules.held_in == "village":
-        said += _(
+        text += _(
             "被开除党籍、因犯罪受过刑事处罚、利用宗族或黑恶势力从事非法活动、组织或参加非法宗教或邪教活动的，"
             "不得作为候选人（村民委员会组织法第十八条）。"
         )
-    return said
+
+    return text
 
 
 def describe_how_to_object(rules: ElectionRules) -> str:
     """Return the instructions for objecting to an election result."""
-    said = _("对结果有异议的，可向%(committee)s或%(higher)s当面或书面提出，也可用邻里卡登录本次选举的网页提出。")
-    said %= {"committee": get_deciding_body_name(rules, "committee"), "higher": get_deciding_body_name(rules, "higher")}
-    said += _("可以要求重新计票，处理结果和理由将予公布。")
+    text = _("对结果有异议的，可向%(committee)s或%(higher)s当面或书面提出，也可用邻里卡登录本次选举的网页提出。")
+    text %= {"committee": get_deciding_body_name(rules, "committee"), "higher": get_deciding_body_name(rules, "higher")}
+    text += _("可以要求重新计票，处理结果和理由将予公布。")
     if rules.held_in == "village":
-        said += _("贿选、伪造选票等，还可以向乡镇或县级人大、政府举报（村民委员会组织法第二十一条）。")
-    return said
+        text += _("贿选、伪造选票等，还可以向乡镇或县级人大、政府举报（村民委员会组织法第二十一条）。")
+    return text
 
 
 def format_required_vote_share(one: Share) -> str:
     """Format a required share in words, such as "more than half"."""
-    part = f"{one.of}/{one.out_of}"
+    fraction = f"{one.of}/{one.out_of}"
     if one.strictly:
-        return _("过半数") if part == "1/2" else _("超过 %(part)s") % {"part": part}
-    return _("至少 %(part)s") % {"part": part}
+        return _("过半数") if fraction == "1/2" else _("超过 %(part)s") % {"part": fraction}
+    return _("至少 %(part)s") % {"part": fraction}
 
 
 def _describe_proposers(rules: ElectionRules) -> str:
@@ -157,27 +159,38 @@ def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
 
 def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureFigure]:
     """Yield every rule of this kind of election, in words and with its legal source."""
-    words = _describe_each_election_rule(rules)
+    descriptions = _describe_each_election_rule(rules)
     for name, title in LABELS.items():
-        if words.get(name):
+        if descriptions.get(name):
             source = rules.sources.get(name, "")
-            cited = parse_citation(source)
-            checked = source != UNVERIFIED
-            said = str(cited) if cited else source if checked else ""
-            law = parse_citation(SHIPPED[rules.code].get_legal_source(name))
-            if law and not cited:  # a stricter local figure
-                said = f"{said} · {law}"
+            citation = parse_citation(source)
+            is_verified = source != UNVERIFIED
+            source_text = str(citation) if citation else source if is_verified else ""
+            default_citation = parse_citation(SHIPPED[rules.code].get_legal_source(name))
+            if default_citation and not citation:  # a stricter local figure
+                source_text = f"{source_text} · {default_citation}"
+
             yield ProcedureFigure(
-                name, str(title), words[name], said, checked, bool(law), law.law.since if law else None
+                name,
+                str(title),
+                descriptions[name],
+                source_text,
+                is_verified,
+                bool(default_citation),
+                default_citation.law.since if default_citation else None,
             )
 
 
 def get_election_rule_description(rules: ElectionRules, name: str) -> ProcedureFigure:
     """Return one election rule by name, in words and with its legal source."""
-    return next(one for one in list_election_rule_descriptions(rules) if one.name == name)
+    return next(description for description in list_election_rule_descriptions(rules) if description.name == name)
 
 
 def format_rule_citation(rules: ElectionRules, name: str) -> str:
     """Format an election rule with its source, for quoting in a refusal or a result."""
-    one = get_election_rule_description(rules, name)
-    return _("%(title)s：%(words)s（%(ground)s）。") % {"title": one.title, "words": one.words, "ground": one.ground}
+    description = get_election_rule_description(rules, name)
+    return _("%(title)s：%(words)s（%(ground)s）。") % {
+        "title": description.title,
+        "words": description.words,
+        "ground": description.ground,
+    }

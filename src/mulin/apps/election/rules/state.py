@@ -136,7 +136,7 @@ class Vote:
         """Return the ballot figures of all boxes added together."""
         boxes = self.boxes.values()
         return BallotFigures(
-            *(sum(getattr(one, name) for one in boxes) for name in ("issued", "spoiled", "left", "returned"))
+            *(sum(getattr(figures, name) for figures in boxes) for name in ("issued", "spoiled", "left", "returned"))
         )
 
     @property
@@ -205,30 +205,30 @@ class ElectionState:
     @property
     def changes(self) -> int:
         """Return the number of invalidated voting rounds plus the number of candidates withdrawn."""
-        gone = sum(bool(one.withdrawn) for one in self.runners.values())
-        return gone + sum(bool(vote.set_aside) for vote in self.votes)
+        withdrawn_count = sum(bool(runner.withdrawn) for runner in self.runners.values())
+        return withdrawn_count + sum(bool(vote.set_aside) for vote in self.votes)
 
     @property
     def list_objections(self) -> dict[int, Objection]:
         """Return the objections to the voter list, by number."""
-        return {order: one for order, one in enumerate(self.objections, 1) if not one.vote}
+        return {order: objection for order, objection in enumerate(self.objections, 1) if not objection.vote}
 
     @property
     def result_objections(self) -> dict[int, Objection]:
         """Return the objections to a result, by number."""
-        return {order: one for order, one in enumerate(self.objections, 1) if one.vote}
+        return {order: objection for order, objection in enumerate(self.objections, 1) if objection.vote}
 
     @property
     def contested(self) -> bool:
         """Return whether an objection to a result awaits its ruling."""
-        return any(one.upheld is None for one in self.result_objections.values())
+        return any(objection.upheld is None for objection in self.result_objections.values())
 
     @property
     def may_leave_vacant(self) -> bool:
         """Return whether seats may stay vacant, because a further vote was counted or failed for low turnout."""
-        decided = self.decided
-        later = self.votes[decided[-1].number :] if decided else ()
-        return len(decided) > 1 or any(tally.Fault.TOO_FEW in vote.faults for vote in later)
+        decided_votes = self.decided
+        later_votes = self.votes[decided_votes[-1].number :] if decided_votes else ()
+        return len(decided_votes) > 1 or any(tally.Fault.TOO_FEW in vote.faults for vote in later_votes)
 
     @property
     def awaits_handover(self) -> bool:
@@ -243,8 +243,10 @@ class ElectionState:
     @property
     def seated(self) -> dict[str, tuple[str, ...]]:
         """Return the keys of the candidates elected so far, by post."""
-        won = next((vote.result.seated for vote in reversed(self.decided) if vote.result), {})
-        return {post: tuple(key for key in won.get(post, ()) if not self.runners[key].withdrawn) for post in self.seats}
+        winners = next((vote.result.seated for vote in reversed(self.decided) if vote.result), {})
+        return {
+            post: tuple(key for key in winners.get(post, ()) if not self.runners[key].withdrawn) for post in self.seats
+        }
 
     @property
     def open_seats(self) -> int:
@@ -254,22 +256,24 @@ class ElectionState:
     @property
     def women(self) -> set[str]:
         """Return the keys of the female candidates."""
-        return {key for key, one in self.runners.items() if one.woman}
+        return {key for key, runner in self.runners.items() if runner.woman}
 
     @property
     def relatives(self) -> list[tuple[str, str]]:
         """Return the pairs of candidates who are close relatives."""
-        return [(key, other) for key, one in self.runners.items() for other in sorted(one.kin)]
+        return [(key, other) for key, runner in self.runners.items() for other in sorted(runner.kin)]
 
     def find_first_posting_date(self, kind: str) -> date | None:
         """Return the date on which a kind of notice was first posted, or None."""
-        return min((one.on for one in self.notices if one.kind == kind), default=None)
+        return min((notice.on for notice in self.notices if notice.kind == kind), default=None)
 
     @property
     def objections_until(self) -> date | None:
         """Return the last day for objections to the voter list, once the list is posted."""
-        hung = self.find_first_posting_date("list")
-        return hung + timedelta(days=self.rules.objection_days) if hung and self.rules.objection_days else None
+        posted_on = self.find_first_posting_date("list")
+        return (
+            posted_on + timedelta(days=self.rules.objection_days) if posted_on and self.rules.objection_days else None
+        )
 
     @property
     def phase(self) -> str:
@@ -284,9 +288,13 @@ class ElectionState:
     def due_on(self) -> date | None:
         """Return the next deadline for the staff who run the election."""
         rules = self.rules
-        heard = self.result_objections.values() if self.over else self.objections
-        days = [one.on + timedelta(days=rules.ruling_days) for one in heard if one.upheld is None]
+        objections = self.result_objections.values() if self.over else self.objections
+        deadlines = [
+            objection.on + timedelta(days=rules.ruling_days) for objection in objections if objection.upheld is None
+        ]
         if self.over:
             handover = [self.day + timedelta(days=rules.handover_days)] if self.awaits_handover else []
-            return min([*days, *handover], default=None)
-        return min([*days, self.day - timedelta(days=0 if self.find_first_posting_date("list") else rules.list_days)])
+            return min([*deadlines, *handover], default=None)
+        return min(
+            [*deadlines, self.day - timedelta(days=0 if self.find_first_posting_date("list") else rules.list_days)]
+        )

@@ -46,27 +46,30 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     require(state.open_seats, _("名额已选满。"))
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
     require(not all(state.boxes.values()), _("请先设置投票站。"))
-    against = [
+
+    obstacles = [
         *ballots.list_voter_list_obstacles(state, fact["listed"]),
         *ballots.list_candidate_problems_blocking_vote(state),
     ]
-    require(not against, "".join(against))
+    require(not obstacles, "".join(obstacles))
+
     ballot = ballots.build_next_ballot(state)
     require(
         all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts),
         _("候选人信息不一致，请刷新页面。"),
     )
+
     posts = tuple(replace(post, names=tuple(fact["names"][post.key])) for post in ballot.posts)
     vote = Vote(len(state.votes) + 1, replace(ballot, posts=posts), fact["printed"], state.recommending)
-    # Whoever joined after a vote that was set aside since is on this ballot, and no newcomer to the next.
-    runners = {key: replace(one, since=min(one.since, ballot.vote - 1)) for key, one in state.runners.items()}
+    # A candidate nominated after a vote that has since been set aside is on this ballot, so is no later nominee.
+    runners = {key: replace(runner, since=min(runner.since, ballot.vote - 1)) for key, runner in state.runners.items()}
     return replace(state, votes=(*state.votes, vote), runners=runners)
 
 
 def _require_matching_ballot_box_seal(vote: Vote, box: int, seal: str) -> None:
     if seal != vote.seals[box]:
-        said = _("封条号“%(seal)s”与封箱时登记的不一致，请核对。如封条确被更换，请宣布本次投票作废。")
-        raise Refusal(said % {"seal": seal})
+        message = _("封条号“%(seal)s”与封箱时登记的不一致，请核对。如封条确被更换，请宣布本次投票作废。")
+        raise Refusal(message % {"seal": seal})
 
 
 def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
@@ -78,11 +81,13 @@ def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: date
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
     else:
         require(fact["seal"] not in vote.seals.values(), _("该封条号已用于其他票箱。"))
+
     if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
         raise Refusal(
             _("仅填写了 %(n)s 人。") % {"n": fact["keepers"]}
             + rules_text.format_rule_citation(state.rules, "mobile_keepers")
         )
+
     return _replace_last_vote(
         state, vote, seals={**vote.seals, box: fact["seal"]}, custody=(*vote.custody, fact["digest"])
     )
@@ -91,11 +96,11 @@ def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: date
 def _require_ballots_accounted_for(vote: Vote) -> None:
     papers = vote.papers
     if (total := papers.issued + papers.spoiled + papers.left) != vote.printed:
-        said = _(
+        message = _(
             "发出 %(issued)s + 写错换回 %(spoiled)s + 剩余 %(left)s = %(total)s 张，"
             "与印制的 %(printed)s 张不符，请重新清点。"
         )
-        raise Refusal(said % {**vars(papers), "total": total, "printed": vote.printed})
+        raise Refusal(message % {**vars(papers), "total": total, "printed": vote.printed})
 
 
 def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -107,9 +112,11 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     if not state.rules.in_hall:
         require(box in vote.seals, _("该票箱没有封箱记录，请先登记封条号和保管人员。"))
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
+
     vote = replace(vote, boxes={**vote.boxes, box: BallotFigures(*fact["papers"])})
     if len(state.boxes) == 1:
         _require_ballots_accounted_for(vote)
+
     # Figures corrected during the count are judged again, and may void the vote.
     return (
         apply_ballot_count_begun(_replace_last_vote(state, vote), fact, at)
@@ -125,6 +132,7 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
     if open_to_all:  # residents take part too, and they are on no list
         due = issued
         present = issued
+
     vote = replace(vote, due=due, present=issued if present is None else present)
     rules = replace(state.rules.counting, turnout=None) if open_to_all else state.rules.counting
     return replace(vote, faults=tally.faults(rules, vote.turnout))
@@ -135,17 +143,19 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
     vote = get_running_vote(state, "voting", "counting")
     require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
     _require_ballots_accounted_for(vote)
-    if vote.recounts:  # who could vote that day does not change
+    if vote.recounts:  # a recount keeps the number of voters of the original vote
         vote = compute_turnout_and_faults(state, vote, vote.due, None if fact["present"] is None else vote.present)
     else:
-        against = list(ballots.list_voter_list_obstacles(state, fact["due"]))
-        require(not against, "".join(against))
+        obstacles = list(ballots.list_voter_list_obstacles(state, fact["due"]))
+        require(not obstacles, "".join(obstacles))
         vote = compute_turnout_and_faults(state, vote, fact["due"], fact["present"])
+
     if vote.papers.issued > (most := min(vote.due, vote.present)):
-        said = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
-        raise Refusal(said % {"issued": vote.papers.issued, "most": most})
+        message = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
+        raise Refusal(message % {"issued": vote.papers.issued, "most": most})
     if vote.faults:
         return _replace_last_vote(replace(state, stale=state.stale | {"result"}), vote, phase="void", ended_at=at)
+
     return _replace_last_vote(state, vote, phase="counting")
 
 
@@ -202,31 +212,32 @@ def apply_counting_table_reopened(state: ElectionState, fact: Fact, _at: datetim
 
 def describe_obstacle_to_announcing_result(vote: Vote) -> str:
     """Return why a vote's result cannot be announced yet, or "" if it can."""
-    if waiting := [str(order) for order, closed in vote.tables.items() if closed is None]:
-        return _("第 %(tables)s 桌尚未完成计票。") % {"tables": _("、").join(waiting)}
-    counted = sum(closed.papers for closed in vote.tables.values() if closed)
-    if counted != vote.papers.returned or not vote.tables:
-        said = _("各桌共计 %(counted)s 张，与收回的 %(returned)s 张不符，不能公布结果。")
-        return said % {"counted": counted, "returned": vote.papers.returned}
+    if open_tables := [str(order) for order, closed_table in vote.tables.items() if closed_table is None]:
+        return _("第 %(tables)s 桌尚未完成计票。") % {"tables": _("、").join(open_tables)}
+
+    counted_papers = sum(closed_table.papers for closed_table in vote.tables.values() if closed_table)
+    if counted_papers != vote.papers.returned or not vote.tables:
+        message = _("各桌共计 %(counted)s 张，与收回的 %(returned)s 张不符，不能公布结果。")
+        return message % {"counted": counted_papers, "returned": vote.papers.returned}
     return ""
 
 
 def pool_small_counting_tables(vote: Vote) -> list[tuple[int, ...]]:
     """Group the counting tables for publication: each alone, but a small one with the next smallest."""
     piles: list[tuple[int, tuple[int, ...]]] = sorted(
-        (closed.papers, (order,)) for order, closed in vote.tables.items() if closed
+        (closed_table.papers, (order,)) for order, closed_table in vote.tables.items() if closed_table
     )
     # The totals of a very small table would come close to revealing single ballots.
     while len(piles) > 1 and piles[0][0] < SMALLEST_PILE:
-        (size, tables), (more, others), *rest = piles
-        piles = sorted([(size + more, tuple(sorted(tables + others))), *rest])
+        (size, tables), (next_size, next_tables), *larger_piles = piles
+        piles = sorted([(size + next_size, tuple(sorted(tables + next_tables))), *larger_piles])
     return sorted(tables for _size, tables in piles)
 
 
 def serialize_table_group_totals(pile: TableGroupTotals) -> dict[str, Any]:
     """Return a group of tables' published totals as an entry stores them."""
     sums = pile.sums
-    lines = [[one.post, one.name, one.yes, one.no, one.blank, one.void, one.written] for one in sums.lines]
+    lines = [[line.post, line.name, line.yes, line.no, line.blank, line.void, line.written] for line in sums.lines]
     return {
         "tables": [*pile.tables],
         "papers": sums.papers,
@@ -250,15 +261,23 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
     require(not describe_obstacle_to_announcing_result(vote), describe_obstacle_to_announcing_result(vote))
     vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))
     require(vote.sums.papers == vote.papers.returned, _("票数合计不符。"))
+
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}
     require(vote.on_paper <= photos.keys(), _("采用纸面计票的各桌，均须上传已签字的计票单照片。"))
     vote = replace(vote, photos=photos, joined=fact.get("joined", {}))
+
     runners = dict(state.runners)
-    for one in fact["written"]:
-        posts = tuple(line.post for line in vote.sums.lines if line.name == one["key"])
-        runners[one["key"]] = CandidateState(
-            posts, one["digest"], one["woman"], frozenset(one.get("kin", ())), written=True, withdrawn=one["barred"]
+    for write_in in fact["written"]:
+        posts = tuple(line.post for line in vote.sums.lines if line.name == write_in["key"])
+        runners[write_in["key"]] = CandidateState(
+            posts,
+            write_in["digest"],
+            write_in["woman"],
+            frozenset(write_in.get("kin", ())),
+            written=True,
+            withdrawn=write_in["barred"],
         )
+
     state = replace(state, runners=runners, stale=state.stale | {"result"})
     result = None
     if not vote.recommending:
@@ -269,6 +288,7 @@ def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> El
             vote.turnout,
             women=state.women,
             relatives=state.relatives if state.rules.relatives == "post" else (),
-            ineligible=[key for key, one in runners.items() if one.withdrawn],
+            ineligible=[key for key, runner in runners.items() if runner.withdrawn],
         )
+
     return _replace_last_vote(state, vote, phase="counted", result=result, known=len(runners), ended_at=at)

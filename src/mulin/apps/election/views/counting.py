@@ -80,25 +80,30 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
         rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
         _("尝试次数过多，请 10 分钟后再试。"),
     )
-    rows = Seat.objects.filter(
+
+    seats = Seat.objects.filter(
         code_mac__in=tokens.compute_macs_for_all_keys("seat-code", canon.normalize_typed_code(code)), relieved=False
     )
-    seat = rows.exclude(role=Seat.Role.CALLER).first()
+    seat = seats.exclude(role=Seat.Role.CALLER).first()
     if seat is None:
         raise Refusal(_("口令有误或已更换，请对照口令单重新输入。"))
+
     # Only wrong codes count against the rate limit.
     rate_limits.refund_rate_limit_attempt(bucket)
     require(_find_vote_of_counting_seat(seat, load_election_with_state(seat.table.election)), _("本次计票已结束。"))
+
     # The two readings must be independent, so one device may not serve both typists of a table.
-    roles = request.session.get(TYPED, {})
+    roles_by_table = request.session.get(TYPED, {})
     if seat.role in counting.TYPISTS:
-        same = roles.get(str(seat.table_id), seat.role) == seat.role
-        require(same, _("本桌另一名计票人已在此设备上登录。两人须使用各自的设备。"))
+        is_same_typist = roles_by_table.get(str(seat.table_id), seat.role) == seat.role
+        require(is_same_typist, _("本桌另一名计票人已在此设备上登录。两人须使用各自的设备。"))
+
     counting.bind_counting_seat_to_device(
         seat=seat, device=request.session.setdefault(DEVICE_KEY, secrets.token_hex(16))
     )
     if seat.role in counting.TYPISTS:
-        request.session[TYPED] = {**roles, str(seat.table_id): seat.role}
+        request.session[TYPED] = {**roles_by_table, str(seat.table_id): seat.role}
+
     request.session.cycle_key()
     request.session[SEATS] = [*request.session.get(SEATS, [])[-SHOWN:], str(seat.uuid)]
     return seat
@@ -115,12 +120,12 @@ def enter_counting_access_code(request: Request) -> HttpResponse:
 
 
 def _find_counting_seat_on_device(request: Request, uuid: UUID) -> Seat | None:
-    rows = (
+    seats = (
         _list_counting_seats_on_device(request)
         .select_related("table__election__thread", "table__election__group")
         .filter(uuid=uuid)
     )
-    return next(iter(rows), None)  # as in `gate.get_visible_or_404`: an ordered query with joins is slow to compile
+    return next(iter(seats), None)  # as in `gate.get_visible_or_404`: an ordered query with joins is slow to compile
 
 
 def _parse_ballot_number(text: str) -> int:
@@ -133,43 +138,48 @@ def _parse_ballot_number(text: str) -> int:
 def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: Vote) -> dict[str, Any]:
     """Return the context of a counting page's self-refreshing part; a changed `layout` reloads the page."""
     (progress,) = count.list_counting_table_progress(file, vote, seat.table.order)
-    waiting = count.list_disputed_ballots(table=seat.table)[:SHOWN] if progress.disputed else []
-    judges = seat.role == Seat.Role.SCRUTINEER
+    disputed_sheets = count.list_disputed_ballots(table=seat.table)[:SHOWN] if progress.disputed else []
+    is_scrutineer = seat.role == Seat.Role.SCRUTINEER
     disputed = [
-        (one.number, count.list_typist_differences_on_ballot(file, vote, one) if judges else []) for one in waiting
+        (sheet.number, count.list_typist_differences_on_ballot(file, vote, sheet) if is_scrutineer else [])
+        for sheet in disputed_sheets
     ]
+
     return {
         "seat": seat,
         "file": file,
         "vote": vote,
-        "judges": judges,
+        "judges": is_scrutineer,
         "progress": progress,
-        "last": max(progress.first, progress.second) if judges else getattr(progress, seat.role),
+        "last": max(progress.first, progress.second) if is_scrutineer else getattr(progress, seat.role),
         "disputed": disputed,
         "layout": f"{vote.phase} {progress.closed} {sorted(vote.ballot.struck)}",
         "version": canon.compute_check_code(f"{progress} {disputed}"),
     }
 
 
-def _handle_scrutineer_button(request: Request, seat: Seat, what: str) -> None:
+def _handle_scrutineer_button(request: Request, seat: Seat, action: str) -> None:
     """Run the scrutineer's action: pick a reading, delete a ballot, close or reopen the table, free a device."""
     now = timezone.now()
     form = BallotNumberForm(request.POST)
     number = form.cleaned_data["number"] if form.is_valid() else 0
     if seat.role != Seat.Role.SCRUTINEER:
         raise Http404
+
     with refusal_as_message(request):
-        if what in counting.TYPISTS and (sheet := count.list_disputed_ballots(table=seat.table, number=number).first()):
+        if action in counting.TYPISTS and (
+            sheet := count.list_disputed_ballots(table=seat.table, number=number).first()
+        ):
             counting.rule_on_ballot(
-                seat=seat, number=number, reading=ballot_marks.parse_ballot_reading(getattr(sheet, what)), now=now
+                seat=seat, number=number, reading=ballot_marks.parse_ballot_reading(getattr(sheet, action)), now=now
             )
-        elif what == "strike":
+        elif action == "strike":
             counting.delete_last_typed_ballot(seat=seat, number=number, now=now)
-        elif what == "close":
+        elif action == "close":
             counting.close_counting_table(seat=seat, now=now)
-        elif what == "reopen":
+        elif action == "reopen":
             counting.reopen_counting_table(seat=seat, now=now)
-        elif what == "free":
+        elif action == "free":
             counting.release_typist_device(seat=seat, role=request.POST.get("role", "").replace("\x00", ""), now=now)
             messages.success(request, _("请该计票人在新设备上重新输入口令。"))
 
@@ -184,6 +194,7 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
             else:
                 counting.record_typed_ballots(seat=seat, readings={number: form.build_reading()}, now=now)
             return True
+
     return False
 
 
@@ -191,18 +202,20 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
 @never_cache
 def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
     """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
-    row = _find_counting_seat_on_device(request, uuid)
-    what = request.POST.get("do", "")
-    if row is None:
+    seat = _find_counting_seat_on_device(request, uuid)
+    action = request.POST.get("do", "")
+    if seat is None:
         if request.method == "POST" or "live" in request.GET:
             raise Http404
         return redirect("election:door")
-    file = load_election_with_state(row.table.election)
-    vote = _find_vote_of_counting_seat(row, file)
-    if what == "leave":
-        counting.unbind_counting_seat_from_device(seat=row)
-        request.session[SEATS] = [one for one in request.session[SEATS] if one != str(uuid)]
+
+    file = load_election_with_state(seat.table.election)
+    vote = _find_vote_of_counting_seat(seat, file)
+    if action == "leave":
+        counting.unbind_counting_seat_from_device(seat=seat)
+        request.session[SEATS] = [seat_uuid for seat_uuid in request.session[SEATS] if seat_uuid != str(uuid)]
         return redirect("election:door")
+
     if vote is None:
         if request.method == "POST":
             raise Http404
@@ -210,13 +223,15 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
             return render(request, "election/seat_live.html", {"layout": "over"})
         messages.info(request, _("本次计票已结束，感谢您的参与。"))
         return redirect("election:election", file.number)
-    if what:
-        _handle_scrutineer_button(request, row, what)
+
+    if action:
+        _handle_scrutineer_button(request, seat, action)
         return redirect("election:seat", uuid)
     if "live" in request.GET:
-        return render(request, "election/seat_live.html", _build_counting_page_refresh_context(row, file, vote))
-    return (serve_tally_sheet_totals_form if row.table.order in vote.on_paper else _serve_ballot_form)(
-        request, row, file, vote
+        return render(request, "election/seat_live.html", _build_counting_page_refresh_context(seat, file, vote))
+
+    return (serve_tally_sheet_totals_form if seat.table.order in vote.on_paper else _serve_ballot_form)(
+        request, seat, file, vote
     )
 
 
@@ -228,26 +243,27 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
     """Show or process the form for one ballot, answering a device's queued submission in JSON."""
     form = BallotEntryForm(request.POST, file=file, vote=vote) if request.method == "POST" else None
     if form is None:  # a blank ballot is the same at every seat
-        ballot = get_cached_fragment(
+        ballot_html = get_cached_fragment(
             f"ballot.{file.number}.{vote.number}.{sorted(vote.ballot.struck)}",
             lambda: _render_ballot_entry_form(BallotEntryForm(file=file, vote=vote)),
         )
     else:
-        saved = _save_ballot_form(row, form)
+        is_saved = _save_ballot_form(row, form)
         if request.headers.get("Accept") == "application/json":
-            wrong = "".join(str(one) for errors in form.errors.values() for one in errors)
-            return JsonResponse({"error": wrong}, status=200 if saved else 422)
-        if saved:
+            error_text = "".join(str(error) for errors in form.errors.values() for error in errors)
+            return JsonResponse({"error": error_text}, status=200 if is_saved else 422)
+        if is_saved:
             return redirect("election:seat", row.uuid)
-        ballot = _render_ballot_entry_form(form)
+        ballot_html = _render_ballot_entry_form(form)
+
     context = _build_counting_page_refresh_context(row, file, vote)
-    asked = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
-    number = asked or (0 if context["judges"] else context["last"] + 1)
+    requested_number = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
+    number = requested_number or (0 if context["judges"] else context["last"] + 1)
     context |= {
         "form": form,
-        "ballot": ballot,
+        "ballot": ballot_html,
         "number": number,
-        "asked": asked,
+        "asked": requested_number,
         "title": result_text.format_vote_title(file.state, vote),
         "marks": ballot_marks,
     }

@@ -49,25 +49,29 @@ def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:
     if name == "proxies":
         people = iter_column_uuids(voters.exclude(holder=None), "person__uuid", "holder__person__uuid")
         return Disclosure(people, "name", gettext_noop("打印委托投票的名单"))
+
     if name == "seats":
         return Disclosure(
             iter_column_uuids(voting.list_active_counting_seats(file), "person__uuid"),
             "name",
             gettext_noop("打印计票人的座位条"),
         )
+
     return NOBODY
 
 
 def render_election_pdf(request: Request, file: ElectionFile, papers: PrintoutBuilders, name: str) -> HttpResponse:
     if name not in papers:
         raise Http404
-    kind, make = papers[name]
-    made = make(build_letterhead(request, file))
-    if not made:
+
+    kind, build_pieces = papers[name]
+    pieces = build_pieces(build_letterhead(request, file))
+    if not pieces:
         raise Http404
+
     return render_pdf_response(
         kind,
-        made,
+        pieces,
         file=f"{file.number}-{name}",
         place_path=file.row.place.path,
         discloses=_build_printout_disclosure(file, name),

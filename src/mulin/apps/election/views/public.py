@@ -45,22 +45,23 @@ NAMES_PER_PAGE = 100
 @declare_page_access(everybody=True)
 def list_public_elections(request: Request) -> HttpResponse:
     """List all elections, and the kinds of election rules."""
-    shown = Paginator(list_visible_elections(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
-    return render(request, "election/elections.html", {"page": shown, "kinds": TITLES})
+    page = Paginator(list_visible_elections(request.viewer), PAGE_SIZE).get_page(request.GET.get("page"))
+    return render(request, "election/elections.html", {"page": page, "kinds": TITLES})
 
 
-def _render_public_election_content(row: Election, *, runs: bool) -> SafeString:
-    file = load_election_with_state(row)
+def _render_public_election_content(election: Election, *, runs: bool) -> SafeString:
+    file = load_election_with_state(election)
     state = file.state
     photos = {}
-    if any(one.photo for one in state.notices):
-        rows = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
-        photos = {one.sha256: one for one in rows}
+    if any(notice.photo for notice in state.notices):
+        attachments = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
+        photos = {attachment.sha256: attachment for attachment in attachments}
+
     context = {
         "file": file,
         "seats": schedule.describe_election_seats(state),
         "dates": schedule.list_election_dates(state),
-        "photos": [(one, photos[one.photo]) for one in state.notices if one.photo in photos],
+        "photos": [(notice, photos[notice.photo]) for notice in state.notices if notice.photo in photos],
         "standing": schedule.list_candidate_rows(file),
         "elected": schedule.list_winners_by_office(file),
         "reports": count.list_vote_reports_valid_first(file),
@@ -77,18 +78,20 @@ def _render_public_election_content(row: Election, *, runs: bool) -> SafeString:
 def show_public_election(request: Request, number: str) -> HttpResponse:
     """Show an election's dates, candidates, rules and result, with an extra link for its staff."""
     by = request.viewer
-    row = gate.get_visible_or_404(
+    election = gate.get_visible_or_404(
         Election.objects.select_related(*ELECTION_RELATIONS), by, "read", thread__number=number
     )
-    runs = by.can(RUN_PERMISSION, row.place.path) and gate.has_permission(by, "run", row)
-    whole = get_cached_fragment(f"election.{number}.{runs}", lambda: _render_public_election_content(row, runs=runs))
-    return render(request, "election/election.html", {"row": row, "whole": whole})
+    may_run = by.can(RUN_PERMISSION, election.place.path) and gate.has_permission(by, "run", election)
+    content = get_cached_fragment(
+        f"election.{number}.{may_run}", lambda: _render_public_election_content(election, runs=may_run)
+    )
+    return render(request, "election/election.html", {"row": election, "whole": content})
 
 
 def _build_optional_vote_fields(vote: Vote) -> dict[str, object]:
-    aside = {**asdict(vote.set_aside), "on": vote.set_aside.on.isoformat()} if vote.set_aside else None
-    found = {"recounts": vote.recounts, "set_aside": aside, "on_paper": sorted(vote.on_paper)}
-    return {name: one for name, one in found.items() if one}
+    set_aside = {**asdict(vote.set_aside), "on": vote.set_aside.on.isoformat()} if vote.set_aside else None
+    optional_fields = {"recounts": vote.recounts, "set_aside": set_aside, "on_paper": sorted(vote.on_paper)}
+    return {name: value for name, value in optional_fields.items() if value}
 
 
 @declare_page_access(everybody=True)
@@ -116,9 +119,10 @@ def download_election_totals(request: Request, number: str) -> HttpResponse:
         if vote.ended_at
     ]
     candidates = {
-        key: {"name": file.get_candidate_name(key), "woman": one.woman, "withdrawn": bool(one.withdrawn)}
-        for key, one in state.runners.items()
+        key: {"name": file.get_candidate_name(key), "woman": runner.woman, "withdrawn": bool(runner.withdrawn)}
+        for key, runner in state.runners.items()
     }
+
     facts = {"number": number, "rules": state.rules.facts(), "candidates": candidates, "relatives": state.relatives}
     return JsonResponse({**facts, "votes": votes, "elected": state.seated}, json_dumps_params={"ensure_ascii": False})
 
@@ -134,22 +138,23 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
     if vote is None:
         context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_winners_by_office(file)}
     else:
-        inside = (
+        is_in_hall = (
             by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
         ) or has_counting_seat(request, file)
         tables = count.list_counting_table_progress(file, vote)
-        total = count.compute_vote_totals(file, vote, None if inside else [])
+        sums = count.compute_vote_totals(file, vote, None if is_in_hall else [])
         context |= {
             "title": result_text.format_vote_title(state, vote),
-            "inside": inside,
+            "inside": is_in_hall,
             "tables": tables,
-            "counted": sum(one.settled for one in tables),
-            "void": total.void,
-            "posts": count.build_vote_results_per_office(file, vote, total),
+            "counted": sum(table.settled for table in tables),
+            "void": sums.void,
+            "posts": count.build_vote_results_per_office(file, vote, sums),
             "disputed": count.list_disputed_ballots(table__election=file.row, table__vote=vote.number).values_list(
                 "table__order", "number"
             )[:5],
         }
+
     return render(request, "election/wall_live.html" if "live" in request.GET else "election/wall.html", context)
 
 
@@ -157,42 +162,52 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
 def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
     by = request.viewer
-    words = collapse_whitespace(request.GET.get("q", ""))[:60]
+    query = collapse_whitespace(request.GET.get("q", ""))[:60]
     file = get_election_file_or_404(number, by)
-    rows = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
-    person = rows.first()
+    own_records = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
+    person = own_records.first()
     state = file.state
     if request.method == "POST" and person is None:
         raise Http404
-    contests = request.POST.get("do") == "contest"
-    form = OwnObjectionForm(request.POST if request.method == "POST" and not contests else None, file=file, viewer=by)
-    contest = OwnResultObjectionForm(request.POST if contests else None, file=file, viewer=by, auto_id="contest-%s")
-    sent, send = (contest, result_objections.object_to_result) if contests else (form, voters.object_to_voter_list)
-    if sent.is_valid():
-        with refusal_as_form_error(sent):
-            send(number=number, person=person, by=by, now=timezone.now(), **sent.cleaned_data)
+
+    is_result_objection = request.POST.get("do") == "contest"
+    list_form = OwnObjectionForm(
+        request.POST if request.method == "POST" and not is_result_objection else None, file=file, viewer=by
+    )
+    result_form = OwnResultObjectionForm(
+        request.POST if is_result_objection else None, file=file, viewer=by, auto_id="contest-%s"
+    )
+    submitted_form, submit_objection = (
+        (result_form, result_objections.object_to_result)
+        if is_result_objection
+        else (list_form, voters.object_to_voter_list)
+    )
+    if submitted_form.is_valid():
+        with refusal_as_form_error(submitted_form):
+            submit_objection(number=number, person=person, by=by, now=timezone.now(), **submitted_form.cleaned_data)
             messages.success(request, _("已提交。"))
             return redirect(request.get_full_path())
-    line = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
+
+    voter = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
     names = (
-        Paginator(voter_register.list_visible_voters(file, by, words), NAMES_PER_PAGE)
-        if line and file.row.listed_on
+        Paginator(voter_register.list_visible_voters(file, by, query), NAMES_PER_PAGE)
+        if voter and file.row.listed_on
         else None
     )
-    last = state.objections_until
-    may_object = person and last and timezone.localdate() <= last and not state.over
+    objection_deadline = state.objections_until
+    may_object = person and objection_deadline and timezone.localdate() <= objection_deadline and not state.over
     may_contest = (
         person and state.counted and not state.cancelled and result_objections.may_object_to_result(file.row, person)
     )
     context = {
         "file": file,
-        "contest": contest if may_contest or contests else None,
-        "form": form if may_object or form.is_bound else None,
+        "contest": result_form if may_contest or is_result_objection else None,
+        "form": list_form if may_object or list_form.is_bound else None,
         "person": person,
-        "line": line,
-        "box": voter_register.StationAssigner(file).find_voter_box(line) if line and not line.holder else None,
+        "line": voter,
+        "box": voter_register.StationAssigner(file).find_voter_box(voter) if voter and not voter.holder else None,
         "page": names.get_page(request.GET.get("page")) if names else None,
-        "words": words,
+        "words": query,
         "objections": file.row.objections.filter(person=person).select_related("text", "ruling")
         if person and state.objections
         else [],

@@ -33,86 +33,106 @@ def record_committee_ratings(
     *, number: str, votes: Mapping[Listed, Votes], by: Viewer, now: datetime, confirmed: bool = False, key: str = ""
 ) -> None:
     """Record or correct the appraisal votes for every committee member on the meeting's list."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
-        meeting = held.meeting
+
+        meeting = locked.meeting
         day = to_local_date(meeting.starts_at or now)
-        review = _get_or_create_editable_appraisal(held, day)
+        review = _get_or_create_editable_appraisal(locked, day)
         require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("请填写每位成员的评议票数。"))
-        recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
+
+        recorder_id = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
         review.ratings.all().delete()
-        for line, (fit, fair, unfit) in votes.items():
-            member = ServingMember(line.person, line.name)
-            facts = {"name": line.name, "n": review.present}
-            require(not member.is_same_person(recorder, by.name), _("被评议人不能登记票数，请由其他工作人员登记。"))
+        for roll_entry, (fit, fair, unfit) in votes.items():
+            member = ServingMember(roll_entry.person, roll_entry.name)
+            message_values = {"name": roll_entry.name, "n": review.present}
+            require(not member.is_same_person(recorder_id, by.name), _("被评议人不能登记票数，请由其他工作人员登记。"))
             require(
                 0 < fit + fair + unfit <= review.present,
-                _("%(name)s 的票数合计须在 1 至 %(n)s 之间，请重新清点。") % facts,
+                _("%(name)s 的票数合计须在 1 至 %(n)s 之间，请重新清点。") % message_values,
             )
-            rating = Rating(review=review, person=line.person, name=line.name, fit=fit, fair=fair, unfit=unfit)
+
+            rating = Rating(
+                review=review, person=roll_entry.person, name=roll_entry.name, fit=fit, fair=fair, unfit=unfit
+            )
             rating.dismissed = rating.grade == "unfit" and _was_rated_unfit_last_time(review, member)
             if rating.dismissed and not confirmed:
                 raise EndsOffice(
-                    _("%(name)s 连续两次被评议不称职，保存后其职务终止，且不能修改。请再次核对票数。") % facts
+                    _("%(name)s 连续两次被评议不称职，保存后其职务终止，且不能修改。请再次核对票数。") % message_values
                 )
+
             rating.save()
             if rating.dismissed:
                 _dismiss_committee_member(review, member, day, now)
-        save_governance_record(held.writer, review, "committee_rated", "closed")
-        rated = [
-            audience.Recipient(direct_recipients.build_person_addressee(line.person)) for line in votes if line.person
+
+        save_governance_record(locked.writer, review, "committee_rated", "closed")
+
+        recipients = [
+            audience.Recipient(direct_recipients.build_person_addressee(roll_entry.person))
+            for roll_entry in votes
+            if roll_entry.person
         ]
-        audience.notify_recipients(rated, about=review.thread.number, text="您的民主评议结果已公布。", now=now)
+        audience.notify_recipients(recipients, about=review.thread.number, text="您的民主评议结果已公布。", now=now)
 
 
-def _get_or_create_editable_appraisal(held: MeetingTransaction, day: date) -> Review:
+def _get_or_create_editable_appraisal(locked: MeetingTransaction, day: date) -> Review:
     """Return a meeting's committee appraisal, creating it if needed, and refuse if it can no longer be changed."""
-    meeting = held.meeting
-    state = held.state
+    meeting = locked.meeting
+    state = locked.state
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
         raise Refusal(_("民主评议会议开始后，才能登记票数。"))
-    later = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)
-    require(not later.exists(), _("此后已有新的评议，本次评议不能再登记或修改。"))
+
+    later_reviews = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)
+    require(not later_reviews.exists(), _("此后已有新的评议，本次评议不能再登记或修改。"))
     if review := Review.objects.filter(meeting=meeting).first():
-        final = state.confirmed_at or review.ratings.filter(dismissed=True).exists()
-        require(not final, _("纪要已确认或已有成员职务终止，票数不能修改。"))
+        is_final = state.confirmed_at or review.ratings.filter(dismissed=True).exists()
+        require(not is_final, _("纪要已确认或已有成员职务终止，票数不能修改。"))
         return review
+
     require_supervisor_in_chair(state, day)
     # Closing signs everybody out, so votes typed in afterwards are measured at the moment before.
-    at = max(state.opened_at, state.closed_at - timedelta(microseconds=1)) if state.closed_at else held.writer.now
-    lost = rules.describe_missing_quorum(state.procedure, state, at)
-    require(not lost, lost)
+    counted_at = (
+        max(state.opened_at, state.closed_at - timedelta(microseconds=1)) if state.closed_at else locked.writer.now
+    )
+    quorum_problem = rules.describe_missing_quorum(state.procedure, state, counted_at)
+    require(not quorum_problem, quorum_problem)
+
     return Review.objects.create(
-        thread=open_governance_thread(held.writer, "rating", "民主评议结果", meeting.place),
+        thread=open_governance_thread(locked.writer, "rating", "民主评议结果", meeting.place),
         place=meeting.place,
         meeting=meeting,
-        present=rules.compute_headcount_at(state.procedure, state, at).counted,
+        present=rules.compute_headcount_at(state.procedure, state, counted_at).counted,
     )
 
 
 def _was_rated_unfit_last_time(review: Review, member: ServingMember) -> bool:
-    earlier = (
+    previous_review = (
         Review.objects.filter(place=review.place).exclude(pk=review.pk).order_by("meeting__starts_at", "pk").last()
     )
-    ratings = earlier.ratings.all() if earlier else ()
-    return any(member.is_same_person(one.person_id, one.name) and one.grade == "unfit" for one in ratings)
+    ratings = previous_review.ratings.all() if previous_review else ()
+    return any(member.is_same_person(rating.person_id, rating.name) and rating.grade == "unfit" for rating in ratings)
 
 
 def _dismiss_committee_member(review: Review, member: ServingMember, day: date, now: datetime) -> None:
     """End a member's committee offices and membership, and notify the sub-district office of the vacancy."""
-    where = {
+    committee_lookups = {
         "group__kind": GroupKind.COMMITTEE,
         "group__place_path__startswith": review.place.path,
         "starts_on__lte": day,
     }
-    for office in Office.objects.filter(**where).exclude(ends_on__lte=day):
+    for office in Office.objects.filter(**committee_lookups).exclude(ends_on__lte=day):
         if member.is_same_person(office.person_id, office.holder_name):
             end_office_term(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
-    for row in Membership.objects.filter(**where, ends_on=None):
-        if member.is_same_person(row.person_id, row.person.name):
-            end_group_membership(group=row.group, person=row.person, on=day, by=SYSTEM, now=now)
-    offices = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None)
-    recipients = [audience.Recipient(direct_recipients.build_unit_addressee(one, review.place.path)) for one in offices]
+
+    for membership in Membership.objects.filter(**committee_lookups, ends_on=None):
+        if member.is_same_person(membership.person_id, membership.person.name):
+            end_group_membership(group=membership.group, person=membership.person, on=day, by=SYSTEM, now=now)
+
+    subdistrict_offices = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None)
+    recipients = [
+        audience.Recipient(direct_recipients.build_unit_addressee(office_group, review.place.path))
+        for office_group in subdistrict_offices
+    ]
     text = f"{review.place.name}有一位居（村）委会成员连续两次被评议不称职，职务终止。"
     audience.notify_recipients(recipients, about=review.thread.number, text=text, now=now)

@@ -51,21 +51,24 @@ def start_meeting_demand(
     require((body == Demand.Body.OWNERS) == (area is not None), _("业主大会须选择小区或楼栋，其他会议无需选择。"))
     topic = clean_required_line(topic, LONGEST_TITLE, _("请填写议题。"))
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return lock_governance_record(Demand, earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return lock_governance_record(Demand, earlier_number)
+
         thread = open_governance_thread(writer, "demand", "联名提议开会", place)
-        running = Demand.objects.filter(place=place, state=Demand.State.OPEN)
-        same = running.filter(body=body, area=area or place, topic=topic)
-        require(not same.exists(), _("该议题已有联名提议，请在已有的提议上签名。"))
-        hers = running.filter(signatures__person=person, signatures__first=True)
+        open_demands = Demand.objects.filter(place=place, state=Demand.State.OPEN)
+        same_demands = open_demands.filter(body=body, area=area or place, topic=topic)
+        require(not same_demands.exists(), _("该议题已有联名提议，请在已有的提议上签名。"))
+        own_demands = open_demands.filter(signatures__person=person, signatures__first=True)
         require(
-            hers.count() < MAX_OPEN_DEMANDS_PER_PERSON,
+            own_demands.count() < MAX_OPEN_DEMANDS_PER_PERSON,
             _("每人最多同时发起 %(n)s 份联名提议。") % {"n": MAX_OPEN_DEMANDS_PER_PERSON},
         )
+
         demand = Demand.objects.create(thread=thread, place=place, area=area or place, body=body, topic=topic)
         _add_signatures(writer, demand, [person], of_age=of_age, first=True)
         _recount_demand_signatures(writer, demand, "demand_started")
         idempotency.store_form_token_result(key, thread.number)
+
     return demand
 
 
@@ -75,12 +78,12 @@ def sign_meeting_demand(
     """Add signatures to a demand for a meeting, one's own or from a sheet, and return how many are new."""
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
-        there = set(queries.list_demand_signers(demand))
-        new = [one for one in dict.fromkeys(people) if one not in there]
-        if new:
-            _add_signatures(writer, demand, new, of_age=of_age)
+        signers = set(queries.list_demand_signers(demand))
+        new_signers = [person for person in dict.fromkeys(people) if person not in signers]
+        if new_signers:
+            _add_signatures(writer, demand, new_signers, of_age=of_age)
             _recount_demand_signatures(writer, demand, "demand_signed")
-    return len(new)
+    return len(new_signers)
 
 
 def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
@@ -88,22 +91,20 @@ def withdraw_demand_signature(*, number: str, person: Person, by: Viewer, now: d
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
         _require_editable_demand(demand, by, [person])
-        gone, _tables = demand.signatures.filter(person=person).delete()
-        require(gone, _("名单中没有此人。"))
+        deleted_count, _counts_by_model = demand.signatures.filter(person=person).delete()
+        require(deleted_count, _("名单中没有此人。"))
         _recount_demand_signatures(writer, demand, "demand_withdrawn")
         if str(person.uuid) != by.person:
             _notify_about_demand(demand, [person], "您的签名已撤回。如非本人意愿，您可以重新签名。", now)
 
 
 def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
-    """Stop an abusive petition for a meeting and erase its topic; only the sub-district office may do so.
-
-    The committee may not, because the petition is addressed to it.
-    """
+    """Stop an abusive demand and erase its topic; only the sub-district office may, as it addresses the committee."""
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "office.see", demand.place.path)
         _require_editable_demand(demand, by, [])
+
         demand.reason = clean_required_line(reason, 200, _("请填写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
         _notify_about_demand(demand, queries.list_demand_signers(demand), f"街道已停止本次联名：{demand.reason}", now)
@@ -118,13 +119,15 @@ def convene_demanded_meeting(*, number: str, by: Viewer, now: datetime) -> Meeti
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "meeting.call", demand.place.path)
         require(demand.state == Demand.State.REACHED, _("联名人数尚未达到要求。"))
-        if there := queries.list_demanded_meetings(number, demand.body).first():
-            return there
+        if existing_meeting := queries.list_demanded_meetings(number, demand.body).first():
+            return existing_meeting
+
         committee = Group.objects.filter(kind=GroupKind.COMMITTEE, place=demand.place, ended_on=None).first()
         meeting = meetings.create_meeting(
             title=demand.topic, place=demand.place, procedure=demand.procedure, convenor=committee, by=by, now=now
         )
         meetings.add_agenda_item(number=meeting.thread.number, title=demand.topic, about=number, by=by, now=now)
+
     return meeting
 
 
@@ -132,13 +135,13 @@ def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[aud
     """Yield the signers of the demands on a meeting's agenda, who are notified of its date and result."""
     for demand in Demand.objects.filter(thread__number__in=topics.numbers):
         yield from (
-            audience.Recipient(direct_recipients.build_person_addressee(one))
-            for one in queries.list_demand_signers(demand)
+            audience.Recipient(direct_recipients.build_person_addressee(signer))
+            for signer in queries.list_demand_signers(demand)
         )
 
 
 def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
-    if any(str(one.uuid) != by.person for one in people):
+    if any(str(person.uuid) != by.person for person in people):
         require_permission_at(by, "voice.record", demand.place.path)
     require(demand.state == Demand.State.OPEN, _("该联名已结束，不能修改。"))
 
@@ -148,30 +151,34 @@ def _add_signatures(
 ) -> None:
     _require_editable_demand(demand, writer.by, people)
     day = to_local_date(writer.now)
-    members = queries.list_representatives(demand.place, day)
+    representatives = queries.list_representatives(demand.place, day)
     for person in people:
         require_eligible_voter(person, path=demand.area.path, age=ADULT, day=day, of_age=of_age)
         require(
-            demand.body != Demand.Body.DELEGATES or any(one.is_same_person(person.pk, person.name) for one in members),
+            demand.body != Demand.Body.DELEGATES
+            or any(representative.is_same_person(person.pk, person.name) for representative in representatives),
             _("%(name)s 不是已登记的代表，不能提议召开代表会议，可以提议召开居民（村民）会议。")
             % {"name": person.name},
         )
+
     Signature.objects.bulk_create(
-        Signature(demand=demand, person=one, first=first, recorded_by=writer.by.ref, at=writer.now) for one in people
+        Signature(demand=demand, person=signer, first=first, recorded_by=writer.by.ref, at=writer.now)
+        for signer in people
     )
 
 
 def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str) -> None:
     day = to_local_date(writer.now)
-    demand.counts = [asdict(one) for one in queries.count_valid_demand_signatures(demand, day)]
+    demand.counts = [asdict(signature_count) for signature_count in queries.count_valid_demand_signatures(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
         demand.state = Demand.State.CLOSED
         demand.topic = ""
-    elif any(not one.missing for one in demand.support):
+    elif any(not support.missing for support in demand.support):
         demand.state = Demand.State.REACHED
         demand.due_on = day + rules.CALL_WITHIN
         verb = "demand_reached"
+
     save_governance_record(writer, demand, verb, demand.state)
     if demand.state == Demand.State.REACHED:
         convene_demanded_meeting(number=demand.thread.number, by=SYSTEM, now=writer.now)
@@ -182,5 +189,5 @@ def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str
 
 def _notify_about_demand(demand: Demand, people: Iterable[Person], news: str, now: datetime) -> None:
     text = f"提议开会商量“{audience.shorten_title(demand.topic)}”：{news}"
-    recipients = [audience.Recipient(direct_recipients.build_person_addressee(one)) for one in people]
+    recipients = [audience.Recipient(direct_recipients.build_person_addressee(person)) for person in people]
     audience.notify_recipients(recipients, about=demand.thread.number, text=text, now=now)

@@ -34,10 +34,11 @@ _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) -> str:
     """Validate what authorised a mandate: a paper record (free text) or this community's assembly resolution."""
-    written = _NUMBER.search(parsing.normalize_input(text))
-    if written is None:
+    number_match = _NUMBER.search(parsing.normalize_input(text))
+    if number_match is None:
         return clean_required_line(text, 120, _("请填写授权依据。"))
-    number = parse_register_number(written[0])
+
+    number = parse_register_number(number_match[0])
     thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
     assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
     require(
@@ -62,10 +63,13 @@ def record_mandate(
     require_permission_at(by, "meeting.call", place.path)
     require(subjects and set(subjects) <= set(list_topics_assembly_may_delegate(place.kind)), _("请选择事项类别。"))
     require(starts_on <= to_local_date(now), _("授权日期不能晚于今天。"))
-    latest = (starts_on.year + rules.TERM_YEARS, starts_on.month, starts_on.day)
+    # A tuple, not a date, because 29 February may not exist in that year.
+    latest_end = (starts_on.year + rules.TERM_YEARS, starts_on.month, starts_on.day)
     require(
-        starts_on <= ends_on and ends_on.timetuple()[:3] <= latest, _("截止日期须晚于授权日期，且授权期限不超过五年。")
+        starts_on <= ends_on and ends_on.timetuple()[:3] <= latest_end,
+        _("截止日期须晚于授权日期，且授权期限不超过五年。"),
     )
+
     mandate = Mandate(
         place=place,
         subjects=sorted(subjects),
@@ -73,13 +77,16 @@ def record_mandate(
         starts_on=starts_on,
         ends_on=ends_on,
     )
+
     with write_to_register(by=by, now=now) as writer:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return numbered_records.lock_governance_record(Mandate, earlier)
+        if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
+            return numbered_records.lock_governance_record(Mandate, earlier_number)
+
         mandate.thread = numbered_records.open_governance_thread(writer, "mandate", "给代表会议的授权", place)
         numbered_records.save_governance_record(writer, mandate, "mandate_given", "open")
         _refresh_agenda_item_mandates(place, by, now)
         idempotency.store_form_token_result(key, mandate.thread.number)
+
     return mandate
 
 
@@ -103,9 +110,10 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
 def _find_mandate_covering_agenda_item(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
     if meeting.kind != Meeting.Kind.DELEGATES:
         return None
+
     day = to_local_date(meeting.starts_at or now)
-    rows = Mandate.objects.filter(place=meeting.place, ended_why="", starts_on__lte=day, ends_on__gte=day)
-    return next((one for one in rows.order_by("-ends_on", "pk") if subject in one.subjects), None)
+    mandates = Mandate.objects.filter(place=meeting.place, ended_why="", starts_on__lte=day, ends_on__gte=day)
+    return next((mandate for mandate in mandates.order_by("-ends_on", "pk") if subject in mandate.subjects), None)
 
 
 def set_agenda_item_topic_category(
@@ -121,8 +129,9 @@ def set_agenda_item_topic_category(
 ) -> None:
     """Set an agenda item's topic category and prior party discussion, and attach any mandate that covers it."""
     with write_to_register(by=by, now=now):
-        with meeting_transaction(number, by=by, now=now) as held:
-            mandate = _find_mandate_covering_agenda_item(held.meeting, subject, now)
+        with meeting_transaction(number, by=by, now=now) as locked:
+            mandate = _find_mandate_covering_agenda_item(locked.meeting, subject, now)
+
         conditions.classify_agenda_item(
             number=number,
             order=order,

@@ -29,19 +29,19 @@ from mulin.core.workbench import Action, serve_action
 
 
 def _list_committee_members(request: Request, meeting: Meeting) -> list[Listed]:
-    lines = meeting.roll.filter(capacity=Capacity.COMMITTEE).select_related("person").order_by("pk")
-    return list(gate.filter_visible(lines, request.viewer, "list"))
+    roll = meeting.roll.filter(capacity=Capacity.COMMITTEE).select_related("person").order_by("pk")
+    return list(gate.filter_visible(roll, request.viewer, "list"))
 
 
 def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, int]:
     """Return a meeting's recorded appraisal votes by form field; namesakes are matched in list order."""
     ratings = list(Rating.objects.filter(review__meeting=meeting))
     votes = {}
-    for line in members:
-        member = ServingMember(line.person, line.name)
+    for roll_entry in members:
+        member = ServingMember(roll_entry.person, roll_entry.name)
         if hers := next((one for one in ratings if member.is_same_person(one.person_id, one.name)), None):
             ratings.remove(hers)
-            votes.update({f"{line.uuid}-{grade}": getattr(hers, grade) for grade in rules.GRADES})
+            votes.update({f"{roll_entry.uuid}-{grade}": getattr(hers, grade) for grade in rules.GRADES})
     return votes
 
 
@@ -71,6 +71,7 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
         except appraisals.EndsOffice:
             form.fields["confirmed"].widget = forms.CheckboxInput()
             raise
+
         review = gate.get_visible_or_404(Review.objects.all(), by, "read", meeting=meeting)
         return reverse("governance:rating", args=[review.thread.number])
 
@@ -83,6 +84,7 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
         fields="governance/rate_fields.html",
         edits=True,
     )
+
     context = {"provisions": rules.APPRAISALS.get(meeting.place.kind)}
     return serve_action(
         request, build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action
@@ -95,5 +97,7 @@ def download_appraisal_ballot(request: Request, number: str) -> HttpResponse:
     meeting = get_managed_meeting_or_404(request, number)
     if not (names := [line.name for line in _list_committee_members(request, meeting)]):
         raise Http404
-    made = paper.build_appraisal_ballot(meeting, names, to_local_date(timezone.now()))
-    return render_pdf_response("record", made, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY)
+    ballot = paper.build_appraisal_ballot(meeting, names, to_local_date(timezone.now()))
+    return render_pdf_response(
+        "record", ballot, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY
+    )

@@ -110,21 +110,22 @@ def build_demand_status_cell(row: Demand) -> Cell:
     return Cell(text, style=style)
 
 
-def _build_signature_count_cell(row: Demand) -> Cell:
+def _build_signature_count_cell(demand: Demand) -> Cell:
     """Build the cell with a demand's signatures, by the counting method that is closest to its threshold."""
-    nearest = min(row.support, key=lambda one: one.missing, default=None)
-    if nearest is None:
+    nearest_support = min(demand.support, key=lambda support: support.missing, default=None)
+    if nearest_support is None:
         return Cell()
     return Cell(
-        _("已签 %(signed)s，需 %(needed)s") % {"signed": nearest.signed, "needed": nearest.needed}, note=nearest.title
+        _("已签 %(signed)s，需 %(needed)s") % {"signed": nearest_support.signed, "needed": nearest_support.needed},
+        note=nearest_support.title,
     )
 
 
 def _build_regular_meetings_listing(places: QuerySet[Place], today: date) -> dict[str, Any]:
     rows = [
-        RegularMeetingRow(place, one.procedure.name, one.procedure.every_months, one.last, one.due)
-        for place, found in queries.list_regular_meetings(places, today)
-        for one in found
+        RegularMeetingRow(place, meeting.procedure.name, meeting.procedure.every_months, meeting.last, meeting.due)
+        for place, regular_meetings in queries.list_regular_meetings(places, today)
+        for meeting in regular_meetings
     ]
     return {
         "rows": sorted(rows, key=lambda row: row.due),
@@ -139,14 +140,14 @@ def _build_regular_meetings_listing(places: QuerySet[Place], today: date) -> dic
     }
 
 
-def _build_demand_cell(row: Demand) -> Cell:
-    number = row.thread.number
-    return Cell(row.topic or number, href=reverse("governance:demand", args=[number]), note=number)
+def _build_demand_cell(demand: Demand) -> Cell:
+    number = demand.thread.number
+    return Cell(demand.topic or number, href=reverse("governance:demand", args=[number]), note=number)
 
 
-def _build_demands_listing(rows: QuerySet[Demand]) -> dict[str, Any]:
+def _build_demands_listing(demands: QuerySet[Demand]) -> dict[str, Any]:
     return {
-        "rows": rows.select_related("thread", "place").order_by("-pk"),
+        "rows": demands.select_related("thread", "place").order_by("-pk"),
         "filters": [
             SearchFilter(_("议题或编号"), ["topic", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(state, label) for state, (label, _style) in DEMAND_STATUS.items()]),
@@ -156,9 +157,9 @@ def _build_demands_listing(rows: QuerySet[Demand]) -> dict[str, Any]:
             Column(_("编号"), "thread__number", shown=False),
             Column(_("状态"), build_demand_status_cell, sort="state"),
             Column(_("签名数"), _build_signature_count_cell),
-            Column(_("会议类别"), lambda row: row.get_body_display(), sort="body"),
-            Column(_("社区"), lambda row: row.place.title, sort="place__path"),
-            Column(_("发起日期"), lambda row: to_local_date(row.thread.opened_at), sort="thread__opened_at"),
+            Column(_("会议类别"), lambda demand: demand.get_body_display(), sort="body"),
+            Column(_("社区"), lambda demand: demand.place.title, sort="place__path"),
+            Column(_("发起日期"), lambda demand: to_local_date(demand.thread.opened_at), sort="thread__opened_at"),
         ],
     }
 
@@ -168,25 +169,28 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
     viewer = request.viewer
     paths = {grant.path for grant in viewer.grants if grant.verb in STAFF_PERMISSIONS}
     places = gate.filter_visible(list_communities(), viewer, "list").filter(
-        reduce(or_, (Q(path__startswith=one) for one in paths))
+        reduce(or_, (Q(path__startswith=path) for path in paths))
     )
     demands = gate.filter_visible(Demand.objects.filter(place__in=places).exclude(topic="", reason=""), viewer, "list")
-    parts = (
+    listing_options = (
         _build_demands_listing(demands)
         if request.GET.get("list") == "demands"
         else _build_regular_meetings_listing(places, timezone.localdate())
     )
-    own = places[0] if len(places) == 1 else None
-    if own is None:
+    only_place = places[0] if len(places) == 1 else None
+    if only_place is None:
         choices = [(place.path, place.title) for place in places]
-        parts["filters"].append(ChoiceFilter("place", _("社区"), choices, "place__path"))
+        listing_options["filters"].append(ChoiceFilter("place", _("社区"), choices, "place__path"))
+
     listing = Listing(
         title=TITLE,
         views=[ListTab(_("例会")), ListTab(_("联名"), "?list=demands", demands.count())],
-        primary=_build_start_demand_link(own) if own and viewer.can("voice.record", own.path) else "",
-        links=[Link(_("授权与评议"), build_community_link(own).href, "scale")] if own else [],
+        primary=_build_start_demand_link(only_place)
+        if only_place and viewer.can("voice.record", only_place.path)
+        else "",
+        links=[Link(_("授权与评议"), build_community_link(only_place).href, "scale")] if only_place else [],
         export=Export(NOBODY),
-        **parts,
+        **listing_options,
     )
     return serve_list(request, listing)
 
@@ -209,10 +213,14 @@ def serve_community_staff_page(request: Request, place: Place, context: Mapping[
             )
 
     def list_regular_meeting_rows() -> list[tuple[queries.RegularMeeting, Cell, str]]:
-        under_way = queries.find_meetings_under_way(place) if may_call else {}
+        numbers_under_way = queries.find_meetings_under_way(place) if may_call else {}
         return [
-            (regular, build_due_cell(regular.due, context["today"]), under_way.get(regular.procedure.code, ""))
-            for regular in context["regular"]
+            (
+                regular_meeting,
+                build_due_cell(regular_meeting.due, context["today"]),
+                numbers_under_way.get(regular_meeting.procedure.code, ""),
+            )
+            for regular_meeting in context["regular"]
         ]
 
     record = Record(
@@ -224,8 +232,8 @@ def serve_community_staff_page(request: Request, place: Place, context: Mapping[
             **context,
             "may_call": may_call,
             "regular": list_regular_meeting_rows(),
-            "demands": [(one, build_demand_status_cell(one)) for one in context["page"]],
+            "demands": [(demand, build_demand_status_cell(demand)) for demand in context["page"]],
         },
     )
-    start = _build_start_demand_link(place) if viewer.can("voice.record", place.path) else ""
-    return serve_record(request, record, next_step=start, links=links)
+    start_link = _build_start_demand_link(place) if viewer.can("voice.record", place.path) else ""
+    return serve_record(request, record, next_step=start_link, links=links)

@@ -56,7 +56,7 @@ def get_viewer_person_or_404(viewer: Viewer) -> Person:
 def _parse_signature_sheet(text: str, viewer: Viewer) -> list[Person]:
     """Return the people on a typed signature sheet, or refuse the whole sheet, naming every unclear line."""
     people = []
-    doubts = []
+    problems = []
     for line in filter(
         None,
         (
@@ -67,8 +67,9 @@ def _parse_signature_sheet(text: str, viewer: Viewer) -> list[Person]:
         try:
             people.append(person_lookup.get_person_by_typed_text(line, viewer))
         except Refusal as doubt:
-            doubts.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
-    require(not doubts, " ".join(doubts))
+            problems.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
+
+    require(not problems, " ".join(problems))
     return people
 
 
@@ -76,13 +77,14 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
     """Return the actions to sign a demand and to withdraw, for a viewer who is a resident."""
     if not by.person:
         return {}
-    how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
+
+    action_arguments: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
     is_open = row.state == Demand.State.OPEN
     note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
     def add_own_signature(form: SignForm) -> None:
         with reveal_checkbox_if_age_unclear(form):
-            demands.sign_meeting_demand(people=[get_viewer_person_or_404(by)], **form.cleaned_data, **how)
+            demands.sign_meeting_demand(people=[get_viewer_person_or_404(by)], **form.cleaned_data, **action_arguments)
 
     return {
         "sign": Action(
@@ -90,7 +92,7 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
         ),
         "withdraw": Action(
             _("撤回本人签名"),
-            lambda _form: demands.withdraw_demand_signature(person=get_viewer_person_or_404(by), **how),
+            lambda _form: demands.withdraw_demand_signature(person=get_viewer_person_or_404(by), **action_arguments),
             offered=is_open and signed,
             note=_("联名人数会重新计算。"),
             icon="undo-2",
@@ -98,19 +100,21 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
     }
 
 
-def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
+def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dict[str, Action]:
     by = request.viewer
-    is_open = row.state == Demand.State.OPEN
-    how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
+    is_open = demand.state == Demand.State.OPEN
+    action_arguments: dict[str, Any] = {"number": demand.thread.number, "by": by, "now": timezone.now()}
 
     def save_signature_sheet(form: SignatureSheetForm) -> None:
         people = _parse_signature_sheet(form.cleaned_data["names"], by)
         with reveal_checkbox_if_age_unclear(form):
-            new = demands.sign_meeting_demand(people=people, of_age=form.cleaned_data["of_age"], **how)
-        said = _("新登记 %(new)s 人，重复的 %(again)s 人未计入。")
-        messages.success(request, said % {"new": new, "again": len(people) - new})
+            new_count = demands.sign_meeting_demand(
+                people=people, of_age=form.cleaned_data["of_age"], **action_arguments
+            )
+        message = _("新登记 %(new)s 人，重复的 %(again)s 人未计入。")
+        messages.success(request, message % {"new": new_count, "again": len(people) - new_count})
 
-    found = {
+    actions = {
         "sheet": Action(
             _("登记签名"),
             save_signature_sheet,
@@ -123,7 +127,7 @@ def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[s
         "strike": Action(
             _("代本人撤回签名"),
             lambda form: demands.withdraw_demand_signature(
-                person=person_lookup.resolve_person_field(form, "who", by), **how
+                person=person_lookup.resolve_person_field(form, "who", by), **action_arguments
             ),
             ResidentLookupForm,
             offered=is_open,
@@ -132,7 +136,7 @@ def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[s
         ),
         "stop": Action(
             _("停止联名"),
-            lambda form: demands.stop_meeting_demand(**form.cleaned_data, **how),
+            lambda form: demands.stop_meeting_demand(**form.cleaned_data, **action_arguments),
             ReasonForm,
             offered=is_open,
             note=_("仅适用于内容侵害他人权益的联名。议题会被删除，理由会公开，不能恢复。"),
@@ -140,31 +144,37 @@ def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[s
         ),
         "convene": Action(
             _("安排会议"),
-            lambda _form: reverse("meetings:keep", args=[demands.convene_demanded_meeting(**how).thread.number]),
-            offered=row.state == Demand.State.REACHED,
+            lambda _form: reverse(
+                "meetings:keep", args=[demands.convene_demanded_meeting(**action_arguments).thread.number]
+            ),
+            offered=demand.state == Demand.State.REACHED,
             note=_("联名的议题会列入会议议程。下一步确定时间和地点。"),
             success="",
             icon="calendar-days",
         ),
     }
-    return {name: action for name, action in found.items() if by.can(ACTION_PERMISSIONS[name], row.place.path)}
+    return {name: action for name, action in actions.items() if by.can(ACTION_PERMISSIONS[name], demand.place.path)}
 
 
 def serve_demand_staff_page(
     request: Request, row: Demand, own: Mapping[str, Action], context: Mapping[str, Any]
 ) -> HttpResponse:
     """Show a demand to staff, or serve the requested action; `context` is that of the public page."""
-    found = {**_build_meeting_demand_staff_actions(request, row), **own}
+    actions = {**_build_meeting_demand_staff_actions(request, row), **own}
     links = [build_public_page_link(request)]
     meeting = context["meeting"]
-    waits = row.state == Demand.State.REACHED and (meeting is None or meeting.state in {"wanted", "inquorate"})
-    step: str | Link = "convene" if waits else "sheet"
+
+    awaits_meeting = row.state == Demand.State.REACHED and (meeting is None or meeting.state in {"wanted", "inquorate"})
+    next_step: str | Link = "convene" if awaits_meeting else "sheet"
     if row.state == Demand.State.OPEN:
         links.append(Link(_("打印联名表"), reverse("governance:demand_pdf", args=[row.thread.number]), "printer"))
-    elif meeting and not waits and "convene" in found:
-        step = Link(_("会议详情"), reverse("meetings:keep", args=[meeting.thread.number]), "calendar-days")
+    elif meeting and not awaits_meeting and "convene" in actions:
+        next_step = Link(_("会议详情"), reverse("meetings:keep", args=[meeting.thread.number]), "calendar-days")
+
     status = build_demand_status_cell(row)
-    due = build_due_cell(row.due_on if waits else None, timezone.localdate())
-    more = {"status": status, "due": due, "waits": waits, "may_call": "convene" in found}
-    record = build_governance_record_page(request, row, row.topic or str(status.text), "demand", {**context, **more})
-    return serve_record(request, record, found, next_step=step, links=links)
+    due = build_due_cell(row.due_on if awaits_meeting else None, timezone.localdate())
+    staff_context = {"status": status, "due": due, "waits": awaits_meeting, "may_call": "convene" in actions}
+    record = build_governance_record_page(
+        request, row, row.topic or str(status.text), "demand", {**context, **staff_context}
+    )
+    return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -46,11 +46,12 @@ def edit_agenda_item_topic_category(request: Request, number: str, order: int) -
     state = queries.load_meeting_state(meeting)
     if order not in state.items or state.procedure is None:
         raise Http404
-    one = state.items[order]
+
+    agenda_item = state.items[order]
     initial = {
-        "subject": get_agenda_item_category(state.procedure, one),
-        "party_on": one.party_on,
-        "party_record": one.party_record,
+        "subject": get_agenda_item_category(state.procedure, agenda_item),
+        "party_on": agenda_item.party_on,
+        "party_record": agenda_item.party_record,
     }
     action = Action(
         _("议题分类"),
@@ -63,7 +64,8 @@ def edit_agenda_item_topic_category(request: Request, number: str, order: int) -
         intro="governance/item_intro.html",
         edits=True,
     )
-    context = {"item": one, "provisions": rules.MANDATES.get(meeting.place.kind)}
+
+    context = {"item": agenda_item, "provisions": rules.MANDATES.get(meeting.place.kind)}
     return serve_action(
         request, build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action
     )

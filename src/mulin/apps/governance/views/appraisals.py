@@ -21,8 +21,8 @@ from mulin.core.workbench import Link, serve_record
 
 
 def _get_committee_appraisal_or_404(request: Request, number: str) -> Review:
-    rows = Review.objects.select_related("thread", "place", "meeting__thread")
-    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    reviews = Review.objects.select_related("thread", "place", "meeting__thread")
+    return gate.get_visible_or_404(reviews, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
@@ -32,14 +32,16 @@ def show_appraisal_result(request: Request, number: str) -> HttpResponse:
     context = {"review": review, "provisions": rules.APPRAISALS[review.place.kind]}
     if not wants_staff_page(request, review.place):
         return render(request, "governance/rating.html", context)
-    printing = Link(_("打印结果"), reverse("governance:rating_pdf", args=[number]), "printer")
+
+    print_link = Link(_("打印结果"), reverse("governance:rating_pdf", args=[number]), "printer")
     links = [build_public_page_link(request)]
     if gate.has_permission(request.viewer, "keep", review.meeting):
-        meeting = review.meeting.thread.number
-        links.append(Link(_("会议详情"), reverse("meetings:keep", args=[meeting]), "calendar-days"))
-        links.append(Link(_("更正票数"), reverse("governance:rate", args=[meeting]), "pencil-line"))
+        meeting_number = review.meeting.thread.number
+        links.append(Link(_("会议详情"), reverse("meetings:keep", args=[meeting_number]), "calendar-days"))
+        links.append(Link(_("更正票数"), reverse("governance:rate", args=[meeting_number]), "pencil-line"))
+
     record = build_governance_record_page(request, review, _("民主评议结果"), "rating", context)
-    return serve_record(request, record, next_step=printing, links=links)
+    return serve_record(request, record, next_step=print_link, links=links)
 
 
 @declare_page_access(everybody=True)
@@ -47,5 +49,5 @@ def download_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Return a committee appraisal's result as PDF for the notice board."""
     review = _get_committee_appraisal_or_404(request, number)
     link = request.build_absolute_uri(reverse("governance:rating", args=[number]))
-    made = paper.build_appraisal_result_sheet(review, to_local_date(timezone.now()), link)
-    return render_pdf_response("record", made, file=number, place_path=review.place.path, discloses=NOBODY)
+    result_sheet = paper.build_appraisal_result_sheet(review, to_local_date(timezone.now()), link)
+    return render_pdf_response("record", result_sheet, file=number, place_path=review.place.path, discloses=NOBODY)

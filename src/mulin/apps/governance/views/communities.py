@@ -30,6 +30,7 @@ def show_governance_overview(request: Request) -> HttpResponse:
     """List every community with the statutory meetings that are due."""
     if wants_staff_page(request):
         return serve_governance_staff_overview(request)
+
     today = to_local_date(timezone.now())
     rows = list(queries.list_regular_meetings(gate.filter_visible(list_communities(), request.viewer, "list"), today))
     return render(request, "governance/overview.html", {"rows": rows, "today": today})
@@ -45,7 +46,7 @@ def show_community_governance(request: Request, code: str) -> HttpResponse:
         gate.filter_visible(model.objects.filter(place=place), viewer, "list").select_related("thread").order_by("-pk")
         for model in (Demand, Mandate, Review)
     )
-    bodies = Group.objects.filter(place=place, kind__in=[GroupKind.SUPERVISORS, GroupKind.DELEGATES], ended_on=None)
+    groups = Group.objects.filter(place=place, kind__in=[GroupKind.SUPERVISORS, GroupKind.DELEGATES], ended_on=None)
     context = {
         "place": place,
         "today": today,
@@ -53,9 +54,10 @@ def show_community_governance(request: Request, code: str) -> HttpResponse:
         "page": Paginator(demands.filter(~Q(topic="") | ~Q(reason="")), 10).get_page(request.GET.get("page")),
         "mandates": mandates,
         "reviews": reviews,
-        "bodies": {one.kind: one for one in gate.filter_visible(bodies, viewer, "list")},
+        "bodies": {group.kind: group for group in gate.filter_visible(groups, viewer, "list")},
         "may_start": not viewer.ref or viewer.person or viewer.can("voice.record", place.path),
     }
     if wants_staff_page(request, place):
         return serve_community_staff_page(request, place, context)
+
     return render(request, "governance/community.html", context)

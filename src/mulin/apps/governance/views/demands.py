@@ -47,28 +47,30 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
     """Show and process the form that starts a demand for a meeting."""
     place = get_community_or_404(request, code)
     by = request.viewer
-    worker = by.can("voice.record", place.path)
-    herself = None if worker else get_viewer_person_or_404(by)
-    build_form = partial(DemandForm, place=place, worker=worker)
+    is_worker = by.can("voice.record", place.path)
+    own_person = None if is_worker else get_viewer_person_or_404(by)
+    build_form = partial(DemandForm, place=place, worker=is_worker)
 
     def start_demand(form: DemandForm) -> str:
         data = {name: value for name, value in form.cleaned_data.items() if name != "who"}
         with reveal_checkbox_if_age_unclear(form):
-            person = herself or person_lookup.resolve_person_field(form, "who", by)
-            made = demands.start_meeting_demand(place=place, person=person, by=by, now=timezone.now(), **data)
-        return reverse("governance:demand", args=[made.thread.number])
+            person = own_person or person_lookup.resolve_person_field(form, "who", by)
+            demand = demands.start_meeting_demand(place=place, person=person, by=by, now=timezone.now(), **data)
+        return reverse("governance:demand", args=[demand.thread.number])
 
-    if worker:
+    if is_worker:
         note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
         return serve_action(
             request,
             build_community_action_page_header(place),
             Action(_("登记联名"), start_demand, build_form, note=note),
         )
+
     form = build_form(request.POST or None)
     if form.is_valid():
         with refusal_as_form_error(form):
             return redirect(start_demand(form))
+
     return render(
         request, "governance/start.html", {"place": place, "form": form}, status=get_form_status_code(request)
     )
@@ -77,44 +79,53 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
 @declare_page_access(everybody=True, post=True)
 def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     """Show how many have signed a demand and how many more are needed, and let a resident sign or withdraw."""
-    row = _get_demand_or_404(request, number)
+    demand = _get_demand_or_404(request, number)
     by = request.viewer
-    what = request.POST.get("do", "")
-    signatures = gate.filter_visible(row.signatures.all(), by, "list").select_related("person__place").order_by("pk")
-    people = list(dict.fromkeys(one.person for one in signatures if one.person))
-    procedure = get_procedure_in_force(row.procedure, to_local_date(row.thread.changed_at), row.place.path)
-    signed = any(str(one.uuid) == by.person for one in people)
+    action_name = request.POST.get("do", "")
+    signatures = gate.filter_visible(demand.signatures.all(), by, "list").select_related("person__place").order_by("pk")
+    people = list(dict.fromkeys(signature.person for signature in signatures if signature.person))
+    procedure = get_procedure_in_force(demand.procedure, to_local_date(demand.thread.changed_at), demand.place.path)
+    has_signed = any(str(person.uuid) == by.person for person in people)
+
     context = {
-        "demand": row,
-        "signed": signed,
-        "meeting": queries.list_demanded_meetings(number, row.body).select_related("thread").first(),
-        "figures": [one for one in list_procedure_rules_for_display(procedure) if one.name.startswith("demand_")],
+        "demand": demand,
+        "signed": has_signed,
+        "meeting": queries.list_demanded_meetings(number, demand.body).select_related("thread").first(),
+        "figures": [
+            figure for figure in list_procedure_rules_for_display(procedure) if figure.name.startswith("demand_")
+        ],
         "provisions": rules.DEMANDS,
     }
-    own = build_own_signature_actions(row, by, signed=signed)
-    if wants_staff_page(request, row.place):
-        return serve_demand_staff_page(request, row, own, context | {"people": people})
-    if request.method == "POST" and what not in own:
+
+    own_actions = build_own_signature_actions(demand, by, signed=has_signed)
+    if wants_staff_page(request, demand.place):
+        return serve_demand_staff_page(request, demand, own_actions, context | {"people": people})
+    if request.method == "POST" and action_name not in own_actions:
         raise Http404
-    forms = {name: one.form(request.POST) if name == what else one.form() for name, one in own.items()}
-    if what and forms[what].is_valid():
-        with refusal_as_form_error(forms[what]):
-            own[what].run(forms[what])
+
+    forms = {
+        name: action.form(request.POST) if name == action_name else action.form()
+        for name, action in own_actions.items()
+    }
+    if action_name and forms[action_name].is_valid():
+        with refusal_as_form_error(forms[action_name]):
+            own_actions[action_name].run(forms[action_name])
             messages.success(request, _("已提交。"))
             return redirect("governance:demand", number)
-    context |= {"forms": forms, "refused": forms.get(what)}
+
+    context |= {"forms": forms, "refused": forms.get(action_name)}
     return render(request, "governance/demand.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True)
 def download_signature_sheet(request: Request, number: str) -> HttpResponse:
     """Return a demand's blank signature sheet as PDF."""
-    row = _get_demand_or_404(request, number)
+    demand = _get_demand_or_404(request, number)
     link = request.build_absolute_uri(reverse("governance:demand", args=[number]))
     return render_pdf_response(
         "record",
-        paper.build_signature_sheet(row, to_local_date(timezone.now()), link),
+        paper.build_signature_sheet(demand, to_local_date(timezone.now()), link),
         file=number,
-        place_path=row.place.path,
+        place_path=demand.place.path,
         discloses=NOBODY,
     )

@@ -22,23 +22,26 @@ from mulin.core.workbench import Action, serve_record
 def show_mandate(request: Request, number: str) -> HttpResponse:
     """Show one mandate; staff who call meetings in its place can end it."""
     by = request.viewer
-    row = gate.get_visible_or_404(Mandate.objects.select_related("thread", "place"), by, "read", thread__number=number)
-    context = {"mandate": row, "provisions": rules.MANDATES[row.place.kind]}
-    if not wants_staff_page(request, row.place):
+    mandate = gate.get_visible_or_404(
+        Mandate.objects.select_related("thread", "place"), by, "read", thread__number=number
+    )
+    context = {"mandate": mandate, "provisions": rules.MANDATES[mandate.place.kind]}
+    if not wants_staff_page(request, mandate.place):
         if request.method == "POST":
             raise Http404
         return render(request, "governance/mandate.html", context)
-    end = Action(
+
+    end_action = Action(
         _("终止授权"),
         lambda form: mandates.end_mandate(number=number, by=by, now=timezone.now(), **form.cleaned_data),
         ReasonForm,
-        offered=not row.ended_why,
+        offered=not mandate.ended_why,
         note=_("理由会公开。终止后，这些事项须由居民（村民）会议决定。"),
         icon="undo-2",
     )
     context |= {"today": timezone.localdate()}
     record = communities.build_governance_record_page(
-        request, row, _("给代表会议的授权"), "mandate", context, default_post="end"
+        request, mandate, _("给代表会议的授权"), "mandate", context, default_post="end"
     )
-    found = {"end": end} if by.can("meeting.call", row.place.path) else {}
-    return serve_record(request, record, found, links=[build_public_page_link(request)])
+    actions = {"end": end_action} if by.can("meeting.call", mandate.place.path) else {}
+    return serve_record(request, record, actions, links=[build_public_page_link(request)])

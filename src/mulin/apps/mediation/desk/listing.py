@@ -54,13 +54,13 @@ def build_case_status_cell(case: Case) -> Cell:
 
 
 def _search_cases(rows: QuerySet[Case], words: str) -> QuerySet[Case]:
-    named = Party.objects.filter(name__contains=words).values("case")
-    return rows.filter(Q(pk__in=named) | Q(thread__number__icontains=words))
+    cases_with_party = Party.objects.filter(name__contains=words).values("case")
+    return rows.filter(Q(pk__in=cases_with_party) | Q(thread__number__icontains=words))
 
 
 def _filter_cases_by_deadline(rows: QuerySet[Case], ticked: list[str], today: date) -> QuerySet[Case]:
     conditions = {"running": Q(due_on__isnull=False), "late": Q(due_on__lt=today), "closed": Q(due_on=None)}
-    return rows.filter(reduce(or_, (conditions[one] for one in ticked)))
+    return rows.filter(reduce(or_, (conditions[name] for name in ticked)))
 
 
 def _build_parties_cell(case: Case) -> Cell:
@@ -71,19 +71,22 @@ def _build_parties_cell(case: Case) -> Cell:
 
 def serve_staff_case_list(request: Request) -> HttpResponse:
     """List the mediation cases that the viewer may read. The export names no party."""
-    rows = queries.list_visible_cases(request.viewer)
+    cases = queries.list_visible_cases(request.viewer)
     today = timezone.localdate()
-    narrow = partial(_filter_cases_by_deadline, today=today)
+    filter_by_deadline = partial(_filter_cases_by_deadline, today=today)
     listing = Listing(
         title=TITLE,
-        rows=rows,
+        rows=cases,
         views=[
             ListTab(_("全部")),
-            *(ListTab(label, f"?show={name}", narrow(rows, [name]).count()) for name, label in SHOWN.items()),
+            *(
+                ListTab(label, f"?show={name}", filter_by_deadline(cases, [name]).count())
+                for name, label in SHOWN.items()
+            ),
         ],
         filters=[
             SearchFilter(_("当事人或编号"), apply=_search_cases),
-            ChoiceFilter("show", _("范围"), SHOWN.items(), apply=narrow),
+            ChoiceFilter("show", _("范围"), SHOWN.items(), apply=filter_by_deadline),
             ChoiceFilter("phase", _("状态"), list(rules.PHASES.items())),
             *build_exact_place_filters(request.viewer, WORKER_PERMISSION, "place__path"),
             DateFilter(_("登记日期"), "thread__opened_at__date"),

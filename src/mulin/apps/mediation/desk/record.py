@@ -140,22 +140,22 @@ STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回
 
 def _resolve_typed_mediation_party(form: Form, name: str, by: Viewer) -> actions.Who:
     """Resolve a typed party to a resident, to a guest if an outsider's telephone is given, or else to a name."""
-    typed = form.cleaned_data[name]
-    rest, phone = split_name_and_phone(typed)
-    if (stranger := parse_unregistered_name(rest)) is not None:
+    typed_text = form.cleaned_data[name]
+    typed_name, phone = split_name_and_phone(typed_text)
+    if (stranger := parse_unregistered_name(typed_name)) is not None:
         return GuestDetails(stranger, phone) if phone else stranger
-    if rest and phone and not person_lookup.find_people_by_typed_text(typed, by)[0]:
-        return GuestDetails(rest, phone)
+    if typed_name and phone and not person_lookup.find_people_by_typed_text(typed_text, by)[0]:
+        return GuestDetails(typed_name, phone)
     return person_lookup.resolve_person_field(form, name, by)
 
 
 def _build_action_arguments(form: Form, by: Viewer) -> dict[str, Any]:
     """Return a form's cleaned data as action arguments, with typed party names resolved to residents."""
     data = form.cleaned_data
-    found = {
+    parties = {
         name: _resolve_typed_mediation_party(form, name, by) for name in ("first", "second", "who") if name in data
     }
-    return data | found | {"by": by, "now": timezone.now()}
+    return data | parties | {"by": by, "now": timezone.now()}
 
 
 @declare_page_access(verb=WORKER_PERMISSION, post=True)
@@ -164,11 +164,12 @@ def create_mediation_case(request: Request) -> HttpResponse:
     by = request.viewer
     meeting = None
     places = list_permitted_places(by, WORKER_PERMISSION)
+
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         meeting = get_managed_meeting_or_404(request, number)
         places = places.filter(pk=meeting.place_id)
-        if there := Case.objects.filter(meeting=meeting).first():
-            return redirect("mediation:case", there.thread.number)
+        if existing_case := Case.objects.filter(meeting=meeting).first():
+            return redirect("mediation:case", existing_case.thread.number)
 
     def open_case_from_form(form: Form) -> str:
         case = actions.open_mediation_case(meeting=meeting, **_build_action_arguments(form, by))
@@ -187,14 +188,15 @@ def create_mediation_case(request: Request) -> HttpResponse:
 def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     state = file.state
     number = file.case.thread.number
-    offered = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
+    offered_names = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
     if not state.session_on:
-        offered.discard("agreement_drafted")
+        offered_names.discard("agreement_drafted")
     if state.public and state.phase in rules.UNSIGNED and by.can("meeting.call", file.case.place.path):
-        offered.add("public")
-    parties = [(one.order, file.format_party_label(one)) for one in file.parties]
-    terms: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
-    usual: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft}
+        offered_names.add("public")
+
+    parties = [(party.order, file.format_party_label(party)) for party in file.parties]
+    agreement_initial: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
+    default_initial: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft}
 
     def run_case_action(step: CaseAction, form: Form) -> None:
         step.run(number=number, **_build_action_arguments(form, by))
@@ -203,8 +205,12 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
         name: Action(
             step.label,
             partial(run_case_action, step),
-            partial(step.form, parties=parties, initial=dict(terms if name == "agreement_drafted" else usual)),
-            offered=name in offered,
+            partial(
+                step.form,
+                parties=parties,
+                initial=dict(agreement_initial if name == "agreement_drafted" else default_initial),
+            ),
+            offered=name in offered_names,
             note=step.note,
             icon=step.icon,
             group=_("办理"),
@@ -224,19 +230,22 @@ def _list_mediation_progress_stages(state: rules.MediationState) -> list[tuple[T
 
 
 def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
-    known = get_public_actor_names({line.actor for line in file.lines})
+    actor_names = get_public_actor_names({entry.actor for entry in file.lines})
     texts = {str(note.text.uuid): note.text.text or str(_("部分原话已删除")) for note in file.notes}
+
     items = []
-    for line, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
-        step = STEPS.get(line.verb)
-        fact = line.payload
-        title = _("登记纠纷") if line.verb == "mediation_opened" else step.label if step else sentence
-        answer = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in fact else parties
-        at: date = line.at if day == to_local_date(line.at) else day
-        words = texts.get(fact["text"]["sealed"], "") if "text" in fact else ""
+    for entry, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
+        step = STEPS.get(entry.verb)
+        payload = entry.payload
+        title = _("登记纠纷") if entry.verb == "mediation_opened" else step.label if step else sentence
+        detail = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in payload else parties
+
+        at: date = entry.at if day == to_local_date(entry.at) else day
+        words = texts.get(payload["text"]["sealed"], "") if "text" in payload else ""
         items.append(
-            TimelineItem(at, title, known.get(line.actor, ""), answer, words, icon=step.icon if step else "flag")
+            TimelineItem(at, title, actor_names.get(entry.actor, ""), detail, words, icon=step.icon if step else "flag")
         )
+
     return items[::-1]
 
 
@@ -245,7 +254,7 @@ def serve_staff_case_page(request: Request, file: CaseFile) -> HttpResponse:
     case = file.case
     state = file.state
     number = file.case.thread.number
-    step, turn = (
+    next_step, instruction = (
         FIRST_SESSION
         if state.phase == "talking" and not state.session_on
         else NEXT_STEP_BY_PHASE.get(state.phase, ("", ""))
@@ -264,13 +273,15 @@ def serve_staff_case_page(request: Request, file: CaseFile) -> HttpResponse:
             "status": build_case_status_cell(case),
             "steps": _list_mediation_progress_stages(state),
             "due": build_due_cell(case.due_on, timezone.localdate()),
-            "turn": turn,
+            "turn": instruction,
             "history": _build_case_timeline(file),
             "provisions": rules.PROVISIONS,
         },
     )
-    papers = [
+    print_links = [
         Link(title, reverse("mediation:paper", args=[number, name]), "printer", _("打印"))
         for name, title in paper.list_printable_documents(file).items()
     ]
-    return serve_record(request, record, _build_case_actions(file, request.viewer), next_step=step, links=papers)
+    return serve_record(
+        request, record, _build_case_actions(file, request.viewer), next_step=next_step, links=print_links
+    )

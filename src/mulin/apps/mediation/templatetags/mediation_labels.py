@@ -12,7 +12,7 @@ register = template.Library()
 
 @register.simple_tag
 def party_status(state: MediationState, order: int, answer: str) -> str:
-    """Tell the parties whether one has her copy of the agreement; before it is signed, her answer."""
+    """Tell the parties whether a party has received the agreement or, before the signing, that party's answer."""
     if order in state.copies:
         return _("已领取协议书")
     if state.signed_on:
@@ -22,7 +22,7 @@ def party_status(state: MediationState, order: int, answer: str) -> str:
 
 @register.simple_tag
 def party_status_for_staff(state: MediationState, order: int, answer: str) -> str:
-    """Tell staff whether the agreement was served on a party; before it is signed, her answer."""
+    """Tell staff whether the agreement was served on a party or, before the signing, that party's answer."""
     if order in state.copies:
         return _("协议已送达")
     if state.signed_on:

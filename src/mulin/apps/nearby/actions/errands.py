@@ -35,43 +35,46 @@ def add_facility_errand(
 ) -> None:
     """Add an errand that can be done at a facility, with the papers to bring, one a line."""
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
-    kept = clean_place_name(name)
-    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
+    errand_name = clean_place_name(name)
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return
-        last = Errand.objects.filter(facility=facility).aggregate(last=Max("order"))["last"]
+
+        last_order = Errand.objects.filter(facility=facility).aggregate(last=Max("order"))["last"]
         Errand.objects.create(
             facility=facility,
-            name=kept,
+            name=errand_name,
             name_en=name_en[:120],
             other_names=other_names.strip()[:200],
             papers=papers.strip()[:MAX_PAPERS_LENGTH],
             papers_en=papers_en.strip()[:MAX_PAPERS_LENGTH],
-            order=0 if last is None else last + 1,
+            order=0 if last_order is None else last_order + 1,
         )
-        acts.add_entry("errand_listed", place=str(facility.uuid), name=facility.name, errand=kept)
+        entry_writer.add_entry("errand_listed", place=str(facility.uuid), name=facility.name, errand=errand_name)
 
 
 def remove_facility_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
     """Remove an errand from a facility."""
     facility = errand.facility
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
-    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
         if Errand.objects.filter(pk=errand.pk).delete()[0]:
-            acts.add_entry("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
+            entry_writer.add_entry("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
 
 
 def add_facility_photo(*, facility: Facility, data: bytes, caption: str, by: Viewer, now: datetime) -> None:
     """Add a public photo of a facility, such as its entrance and steps."""
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
-    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
-        file = attachments.create_attachment(
-            acts.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
+        attachment = attachments.create_attachment(
+            entry_writer.thread, data, role="facility", audience=Attachment.PUBLIC, caption=caption[:200], now=now
         )
-        if file.content_type != "image/jpeg":
+        if attachment.content_type != "image/jpeg":
             raise Refusal(_("只能上传照片。"))
-        Picture.objects.create(facility=facility, file=file)
-        acts.add_entry("place_photographed", place=str(facility.uuid), name=facility.name, files=[file.sha256])
+        Picture.objects.create(facility=facility, file=attachment)
+        entry_writer.add_entry(
+            "place_photographed", place=str(facility.uuid), name=facility.name, files=[attachment.sha256]
+        )
 
 
 def remove_facility_photo(*, picture: Picture, by: Viewer, now: datetime) -> None:

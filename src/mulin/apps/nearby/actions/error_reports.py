@@ -16,7 +16,7 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal
 
-MAX_OPEN_REPORTS = 5  # reports of one facility that wait at the same time say enough
+MAX_OPEN_REPORTS = 5  # per facility; more open reports would add nothing
 
 
 def report_facility_error(
@@ -25,24 +25,27 @@ def report_facility_error(
     """Record a resident's report that a facility's page is wrong; a repeat without text is ignored."""
     if what not in ReportedProblem.values:
         raise Refusal(_("请选择问题类型。"))
-    with map_transaction(facility.place_path, by=by, now=now, moves=False) as acts:
+
+    with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return
-        waiting = Report.objects.filter(facility=facility, looked_at=None)
-        if waiting.filter(what=what, words="").exists() and not words.strip():
+
+        open_reports = Report.objects.filter(facility=facility, looked_at=None)
+        if open_reports.filter(what=what, words="").exists() and not words.strip():
             return
-        if waiting.count() >= MAX_OPEN_REPORTS:
+        if open_reports.count() >= MAX_OPEN_REPORTS:
             raise Refusal(_("已有多位居民反映此问题，社区将尽快核实。谢谢您。"))
+
         Report.objects.create(
             facility=facility, place_path=facility.place_path, what=what, words=collapse_whitespace(words)[:200], at=now
         )
-        acts.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
+        entry_writer.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
 
 
 def record_facility_error_check(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
     """Record whether the open reports on a facility proved right on site, and erase their text."""
     require_permission_at(by, "map.edit", facility.place_path)
-    with map_transaction(facility.place_path, by=by, now=now) as acts:
+    with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
         if Report.objects.filter(facility=facility, looked_at=None).update(looked_at=now, right=right, words=""):
-            acts.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
+            entry_writer.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
         Facility.objects.filter(pk=facility.pk).update(checked_on=to_local_date(now))

@@ -50,16 +50,18 @@ def compute_facility_version(facility: Facility) -> str:
     return compute_row_fingerprint(facility, *EDITABLE_FIELDS)
 
 
-def _apply_facility_details(said: FacilityDetails, facility: Facility) -> Facility:
-    if not Need.objects.filter(code=said.need).exists():
+def _apply_facility_details(details: FacilityDetails, facility: Facility) -> Facility:
+    if not Need.objects.filter(code=details.need).exists():
         raise Refusal(_("请选择类别。"))
-    if not said.source.strip():
+    if not details.source.strip():
         raise Refusal(_("请填写信息来源，如“现场查看”。"))
-    validate_coordinates(said.lat_e7, said.lon_e7)
+
+    validate_coordinates(details.lat_e7, details.lon_e7)
     for name in EDITABLE_FIELDS:
-        setattr(facility, name, getattr(said, name))
-    hours = parse_opening_hours(said.hours)
-    facility.name = clean_place_name(said.name)
+        setattr(facility, name, getattr(details, name))
+
+    hours = parse_opening_hours(details.hours)
+    facility.name = clean_place_name(details.name)
     facility.hours = hours.text if hours else ""
     return facility
 
@@ -67,14 +69,16 @@ def _apply_facility_details(said: FacilityDetails, facility: Facility) -> Facili
 def add_facility(*, said: FacilityDetails, by: Viewer, now: datetime, key: str = "") -> Facility:
     """Create a facility and record it in the register."""
     require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
-    with map_transaction(said.place_path, by=by, now=now) as acts:
-        if (known := idempotency.claim_form_token(key, now=now)) is not None:
-            return Facility.objects.get(uuid=known)
-        row = _apply_facility_details(said, Facility(starts_on=to_local_date(now)))
-        row.save()
-        acts.add_entry("place_opened", **build_facility_payload(row))
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+    with map_transaction(said.place_path, by=by, now=now) as entry_writer:
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return Facility.objects.get(uuid=earlier_uuid)
+
+        facility = _apply_facility_details(said, Facility(starts_on=to_local_date(now)))
+        facility.save()
+        entry_writer.add_entry("place_opened", **build_facility_payload(facility))
+        idempotency.store_form_token_result(key, str(facility.uuid))
+
+    return facility
 
 
 def update_facility(
@@ -83,50 +87,52 @@ def update_facility(
     """Update a facility's details; nothing is saved if nothing changed."""
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
     require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
-    with map_transaction(facility.place_path, by=by, now=now) as acts:
-        row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
-        before = compute_facility_version(row)
-        hours = row.hours
-        if based_on and before != based_on:
+    with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
+        locked_facility = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
+        old_version = compute_facility_version(locked_facility)
+        old_hours = locked_facility.hours
+        if based_on and old_version != based_on:
             raise Changed(_("该地点已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
-        if compute_facility_version(_apply_facility_details(said, row)) != before:
-            row.save()
-            if row.hours != hours:
-                FormerHours.objects.create(facility=row, hours=hours, replaced_at=now)
-            acts.add_entry("place_changed", **build_facility_payload(row))
-    return row
+
+        if compute_facility_version(_apply_facility_details(said, locked_facility)) != old_version:
+            locked_facility.save()
+            if locked_facility.hours != old_hours:
+                FormerHours.objects.create(facility=locked_facility, hours=old_hours, replaced_at=now)
+            entry_writer.add_entry("place_changed", **build_facility_payload(locked_facility))
+
+    return locked_facility
 
 
 def close_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
     """Close a facility as of today; a second call does nothing."""
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
-    with map_transaction(facility.place_path, by=by, now=now) as acts:
-        row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
-        if row.ends_on is None:
+    with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
+        locked_facility = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
+        if locked_facility.ends_on is None:
             # `ends_on` is the last valid day: yesterday, but never before the first day.
-            row.ends_on = max(to_local_date(now) - timedelta(days=1), row.starts_on)
-            row.save(update_fields=["ends_on"])
-            acts.add_entry("place_closed", **build_facility_payload(row))
+            locked_facility.ends_on = max(to_local_date(now) - timedelta(days=1), locked_facility.starts_on)
+            locked_facility.save(update_fields=["ends_on"])
+            entry_writer.add_entry("place_closed", **build_facility_payload(locked_facility))
 
 
 def reopen_facility(*, facility: Facility, by: Viewer, now: datetime) -> None:
     """Undo the closing of a facility."""
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
-    with map_transaction(facility.place_path, by=by, now=now) as acts:
-        row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
-        if row.ends_on is not None:
-            row.ends_on = None
-            row.save(update_fields=["ends_on"])
-            acts.add_entry("place_opened", **build_facility_payload(row))
+    with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
+        locked_facility = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
+        if locked_facility.ends_on is not None:
+            locked_facility.ends_on = None
+            locked_facility.save(update_fields=["ends_on"])
+            entry_writer.add_entry("place_opened", **build_facility_payload(locked_facility))
 
 
 def import_facilities(*, rows: Sequence[Facility], source: str, place_path: str, by: Viewer, now: datetime) -> int:
     """Import facilities from a map or list, skipping known map keys, and return how many are new."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place_path)
-    with map_transaction(place_path, by=by, now=now) as acts:
-        known = set(Facility.objects.exclude(key__in=("", SPREADSHEET_KEY)).values_list("key", flat=True))
-        new = [row for row in rows if row.key not in known]
-        Facility.objects.bulk_create(new, batch_size=500)
-        if new:
-            acts.add_entry("places_read_in", count=len(new), source=source)
-    return len(new)
+    with map_transaction(place_path, by=by, now=now) as entry_writer:
+        known_keys = set(Facility.objects.exclude(key__in=("", SPREADSHEET_KEY)).values_list("key", flat=True))
+        new_facilities = [facility for facility in rows if facility.key not in known_keys]
+        Facility.objects.bulk_create(new_facilities, batch_size=500)
+        if new_facilities:
+            entry_writer.add_entry("places_read_in", count=len(new_facilities), source=source)
+    return len(new_facilities)

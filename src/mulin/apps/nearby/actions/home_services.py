@@ -40,38 +40,41 @@ def add_home_service(
 ) -> HomeService:
     """Add a service that comes to people's homes anywhere within a place."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    who = clean_place_name(name)
-    read = parse_opening_hours(hours)
+    provider_name = clean_place_name(name)
+    opening_hours = parse_opening_hours(hours)
     if not does.strip():
         raise Refusal(_("请填写服务内容。"))
     if not source.strip():
         raise Refusal(_("请填写信息来源，如“电话核实”。"))
-    with map_transaction(place.path, by=by, now=now, moves=False) as acts:
-        if (known := idempotency.claim_form_token(key, now=now)) is not None:
-            return HomeService.objects.get(uuid=known)
-        row = HomeService.objects.create(
+
+    with map_transaction(place.path, by=by, now=now, moves=False) as entry_writer:
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return HomeService.objects.get(uuid=earlier_uuid)
+
+        service = HomeService.objects.create(
             place_path=place.path,
             need=need,
-            name=who,
+            name=provider_name,
             name_en=collapse_whitespace(name_en)[:120],
             does=collapse_whitespace(does)[:200],
             does_en=collapse_whitespace(does_en)[:300],
             phone=phones.clean_phone_number(phone),
-            hours=read.text if read else "",
+            hours=opening_hours.text if opening_hours else "",
             fee=collapse_whitespace(fee)[:60],
             source=collapse_whitespace(source)[:200],
             starts_on=to_local_date(now),
         )
-        acts.add_entry("coming_offered", service=str(row.uuid), does=row.does)
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        entry_writer.add_entry("coming_offered", service=str(service.uuid), does=service.does)
+        idempotency.store_form_token_result(key, str(service.uuid))
+
+    return service
 
 
 def end_home_service(*, row: HomeService, by: Viewer, now: datetime) -> None:
     """End a home service as of today; a second call does nothing."""
     require_permission_at(by, MAP_EDIT_PERMISSION, row.place_path)
-    with map_transaction(row.place_path, by=by, now=now, moves=False) as acts:
-        ended = HomeService.objects.filter(pk=row.pk, ends_on=None)
+    with map_transaction(row.place_path, by=by, now=now, moves=False) as entry_writer:
+        running_service = HomeService.objects.filter(pk=row.pk, ends_on=None)
         # `ends_on` is the last valid day: yesterday, but never before the first day.
-        if ended.update(ends_on=max(to_local_date(now) - timedelta(days=1), row.starts_on)):
-            acts.add_entry("coming_ended", service=str(row.uuid), does=row.does)
+        if running_service.update(ends_on=max(to_local_date(now) - timedelta(days=1), row.starts_on)):
+            entry_writer.add_entry("coming_ended", service=str(row.uuid), does=row.does)

@@ -48,38 +48,49 @@ def add_map_correction(
     require_enough_map_correction_points(kind, points)
     if not source.strip():
         raise Refusal(_("请填写信息来源，如“现场查看”。"))
-    first = starts_on or to_local_date(now)
-    if ends_on and ends_on < first:
+
+    first_day = starts_on or to_local_date(now)
+    if ends_on and ends_on < first_day:
         raise Refusal(_("结束日期不能早于开始日期。"))
-    read = parse_opening_hours(hours) if kind == EditKind.GATE else None
-    with map_transaction(place_path, by=by, now=now) as acts:
-        if (known := idempotency.claim_form_token(key, now=now)) is not None:
-            return WayEdit.objects.get(uuid=known)
-        row = WayEdit.objects.create(
+
+    opening_hours = parse_opening_hours(hours) if kind == EditKind.GATE else None
+    with map_transaction(place_path, by=by, now=now) as entry_writer:
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return WayEdit.objects.get(uuid=earlier_uuid)
+
+        correction = WayEdit.objects.create(
             kind=kind,
             place_path=place_path,
             name=collapse_whitespace(name)[:80],
             points=json.dumps([list(point) for point in points]),
             steps=steps and kind == EditKind.PATH,
-            hours=read.text if read else "",
+            hours=opening_hours.text if opening_hours else "",
             source=collapse_whitespace(source)[:200],
-            starts_on=first,
+            starts_on=first_day,
             ends_on=ends_on,
             set_by=by.ref,
             set_at=now,
         )
-        acts.add_entry("way_marked", mark=str(row.uuid), kind=kind, name=row.name, hours=row.hours)
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        entry_writer.add_entry(
+            "way_marked", mark=str(correction.uuid), kind=kind, name=correction.name, hours=correction.hours
+        )
+        idempotency.store_form_token_result(key, str(correction.uuid))
+
+    return correction
 
 
 def end_map_correction(*, row: WayEdit, by: Viewer, now: datetime) -> None:
     """End a map correction as of today; a second call does nothing."""
     require_permission_at(by, MAP_EDIT_PERMISSION, row.place_path)
     today = to_local_date(now)
-    with map_transaction(row.place_path, by=by, now=now) as acts:
-        held = WayEdit.objects.select_for_update(no_key=True).get(pk=row.pk)
-        if held.ends_on is None or held.ends_on >= today:
-            held.ends_on = today - timedelta(days=1)
-            held.save(update_fields=["ends_on"])
-            acts.add_entry("way_unmarked", mark=str(held.uuid), kind=held.kind, name=held.name)
+    with map_transaction(row.place_path, by=by, now=now) as entry_writer:
+        locked_correction = WayEdit.objects.select_for_update(no_key=True).get(pk=row.pk)
+        if locked_correction.ends_on is None or locked_correction.ends_on >= today:
+            locked_correction.ends_on = today - timedelta(days=1)
+            locked_correction.save(update_fields=["ends_on"])
+            entry_writer.add_entry(
+                "way_unmarked",
+                mark=str(locked_correction.uuid),
+                kind=locked_correction.kind,
+                name=locked_correction.name,
+            )

@@ -62,14 +62,18 @@ def build_map_job_key(row: MapFile) -> str:
     return f"{JOB}:{row.uuid}:{row.readings}"
 
 
-def _enqueue_map_file_parsing(row: MapFile, by: Viewer, now: datetime) -> None:
-    row.state = MapFile.READING
-    row.problem = ""
-    row.data = b""
-    row.readings = row.readings + 1
-    row.save()
+def _enqueue_map_file_parsing(map_file: MapFile, by: Viewer, now: datetime) -> None:
+    map_file.state = MapFile.READING
+    map_file.problem = ""
+    map_file.data = b""
+    map_file.readings = map_file.readings + 1
+    map_file.save()
     jobs.enqueue_job(
-        JOB, by=by, now=now, key=build_map_job_key(row), facts={"file": str(row.uuid), "reading": row.readings}
+        JOB,
+        by=by,
+        now=now,
+        key=build_map_job_key(map_file),
+        facts={"file": str(map_file.uuid), "reading": map_file.readings},
     )
 
 
@@ -82,16 +86,21 @@ def upload_map(
         raise BadFile(str(TOO_LARGE))
     if (kind := detect_map_file_format(cast("IO[bytes]", file))) not in READABLE_FORMATS:
         raise BadFile(str(FILE_ERROR_MESSAGES[kind]))
+
     name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
-    row = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
+    map_file = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
     file.seek(0)
-    storage.save_file(row.stored_as, cast("IO[bytes]", file))  # outside the transaction, which holds up other writers
+    storage.save_file(
+        map_file.stored_as, cast("IO[bytes]", file)
+    )  # outside the transaction, which holds up other writers
+
     with transaction.atomic():
-        if (known := idempotency.claim_form_token(key, now=now)) is not None:
-            return MapFile.objects.get(uuid=known)
-        _enqueue_map_file_parsing(row, by, now)
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return MapFile.objects.get(uuid=earlier_uuid)
+        _enqueue_map_file_parsing(map_file, by, now)
+        idempotency.store_form_token_result(key, str(map_file.uuid))
+
+    return map_file
 
 
 def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now: datetime) -> MapFile:
@@ -99,99 +108,125 @@ def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     require(storage.get_file_size(row.stored_as), str(EXPIRED))
     with transaction.atomic():
-        held = lock_row_or_404(MapFile, pk=row.pk)
-        require(held.survey_id is None, _("该地图已启用，请先撤销再调整范围。"))
-        held.where = where
-        held.radius_km = radius_km
-        _enqueue_map_file_parsing(held, by, now)
-    return held
+        locked_file = lock_row_or_404(MapFile, pk=row.pk)
+        require(locked_file.survey_id is None, _("该地图已启用，请先撤销再调整范围。"))
+        locked_file.where = where
+        locked_file.radius_km = radius_km
+        _enqueue_map_file_parsing(locked_file, by, now)
+
+    return locked_file
 
 
 def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
     """Start using a previewed map, unless it is in use already; `based_on` identifies the preview seen."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
-    with map_transaction(row.place_path, by=by, now=now) as acts:
-        held = lock_row_or_404(MapFile, pk=row.pk)
-        if held.survey_id is not None:
+    with map_transaction(row.place_path, by=by, now=now) as entry_writer:
+        locked_file = lock_row_or_404(MapFile, pk=row.pk)
+        if locked_file.survey_id is not None:
             return
-        require(held.state == MapFile.READY, _("该地图尚未读取成功，不能启用。"))
-        require(based_on in {None, held.readings}, _("范围已被他人修改，请查看最新预览后再启用。"))
-        ways = len(walking_network.deserialize_walking_network(bytes(held.data)).flags)
-        held.survey = Survey.objects.create(
-            source=held.name, credit=held.credit, ways=ways, data=held.data, added_by=by.ref, added_at=now
+
+        require(locked_file.state == MapFile.READY, _("该地图尚未读取成功，不能启用。"))
+        require(based_on in {None, locked_file.readings}, _("范围已被他人修改，请查看最新预览后再启用。"))
+
+        way_count = len(walking_network.deserialize_walking_network(bytes(locked_file.data)).flags)
+        locked_file.survey = Survey.objects.create(
+            source=locked_file.name,
+            credit=locked_file.credit,
+            ways=way_count,
+            data=locked_file.data,
+            added_by=by.ref,
+            added_at=now,
         )
-        held.save(update_fields=["survey"])
-        acts.add_entry("ways_read_in", ways=ways, source=held.name)
+        locked_file.save(update_fields=["survey"])
+        entry_writer.add_entry("ways_read_in", ways=way_count, source=locked_file.name)
 
 
 def revert_to_previous_map(*, survey: int, place: Place, by: Viewer, now: datetime) -> None:
     """Return to the previous map, or to none; the newest remains as a file that can be adopted again."""
     require_permission_at(by, SET_RULES_PERMISSION, place.path)
-    with map_transaction(place.path, by=by, now=now) as acts:
-        newest = Survey.objects.order_by("-pk").first()
-        if newest is None or newest.pk != survey:
+    with map_transaction(place.path, by=by, now=now) as entry_writer:
+        newest_survey = Survey.objects.order_by("-pk").first()
+        if newest_survey is None or newest_survey.pk != survey:
             raise Refusal(_("该地图已被撤销或替换，请刷新页面。"))
-        facts = {"name": newest.source, "credit": newest.credit, "data": newest.data, "added_at": newest.added_at}
+
+        file_fields = {
+            "name": newest_survey.source,
+            "credit": newest_survey.credit,
+            "data": newest_survey.data,
+            "added_at": newest_survey.added_at,
+        }
         # A network saved without an upload has no file row; create one, so that it can be adopted again.
         MapFile.objects.get_or_create(
-            survey=newest, defaults={"place_path": place.path, "state": MapFile.READY, **facts}
+            survey=newest_survey, defaults={"place_path": place.path, "state": MapFile.READY, **file_fields}
         )
-        newest.delete()
-        acts.add_entry("ways_taken_back", source=newest.source)
+        newest_survey.delete()
+        entry_writer.add_entry("ways_taken_back", source=newest_survey.source)
 
 
 def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Delete a map that is not in use. Writes no register entry."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with transaction.atomic():
-        held = lock_row_or_404(MapFile, pk=row.pk)
-        require(held.survey_id is None, _("该地图已启用，请先撤销再删除。"))
-        held.delete()
+        locked_file = lock_row_or_404(MapFile, pk=row.pk)
+        require(locked_file.survey_id is None, _("该地图已启用，请先撤销再删除。"))
+        locked_file.delete()
     storage.delete_file(row.stored_as)
 
 
-def _read_map_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
+def _read_map_file(work: JobRun, map_file: MapFile, folder: Path) -> dict[str, Any]:
     """Read and clip an uploaded map, and return the field values that record the outcome."""
-    if not storage.get_file_size(row.stored_as):
+    if not storage.get_file_size(map_file.stored_as):
         return {"state": MapFile.BROKEN, "problem": str(EXPIRED)}
+
     try:
         with work.keep_lease_alive():
             work.update_job_row(done=0, size=STEPS)
-            storage.copy_to_local_path(row.stored_as, folder / "upload")
+            storage.copy_to_local_path(map_file.stored_as, folder / "upload")
             with (folder / "upload").open("rb") as file:
                 path = unpack_osm_extract(file, folder)
+
             work.update_job_row(done=1)
             settlements = read_town_and_village_names(path)
             work.update_job_row(done=2)
-            raw = clip_map_to_area(path, settlements, where=row.where, radius_km=row.radius_km)
+            raw_ways = clip_map_to_area(path, settlements, where=map_file.where, radius_km=map_file.radius_km)
             work.update_job_row(done=3)
-            features = extract_map_features(path, add_box_margin(measure_map_extent(raw)))
+            features = extract_map_features(path, add_box_margin(measure_map_extent(raw_ways)))
     except reach.BadExtract:
         return {"state": MapFile.BROKEN, "problem": str(FILE_ERROR_MESSAGES["cut"])}
     except Refusal as question:
         return {"state": MapFile.ASKING, "problem": str(question)[:300]}
-    west, south, east, north = measure_map_extent(raw)
-    inside = [one for one in settlements if west <= one.lon7 <= east and south <= one.lat7 <= north]
-    names = json.dumps(inside, ensure_ascii=False)
+
+    west, south, east, north = measure_map_extent(raw_ways)
+    settlements_inside = [
+        settlement
+        for settlement in settlements
+        if west <= settlement.lon7 <= east and south <= settlement.lat7 <= north
+    ]
+    settlements_json = json.dumps(settlements_inside, ensure_ascii=False)
     return {
         "state": MapFile.READY,
-        "data": walking_network.serialize_walking_network(raw),
-        "settlements": names,
+        "data": walking_network.serialize_walking_network(raw_ways),
+        "settlements": settlements_json,
         "features": features,
     }
 
 
 def _run_map_parsing_job(work: JobRun) -> None:
     # A job whose reading was superseded by a later request matches no row and changes nothing.
-    asked = MapFile.objects.filter(uuid=work.facts["file"], readings=work.facts["reading"], state=MapFile.READING)
-    if (row := asked.first()) is None:
+    pending_files = MapFile.objects.filter(
+        uuid=work.facts["file"], readings=work.facts["reading"], state=MapFile.READING
+    )
+    if (row := pending_files.first()) is None:
         return
+
     with TemporaryDirectory(prefix="mulin-map-") as folder:
-        result = _read_map_file(work, row, Path(folder))
-    with work.step(done=STEPS if result["state"] == MapFile.READY else 0, size=STEPS):
-        asked.update(**result)
-    if result["state"] != MapFile.READY:
-        raise Refusal(result["problem"])
+        field_values = _read_map_file(work, row, Path(folder))
+
+    with work.step(done=STEPS if field_values["state"] == MapFile.READY else 0, size=STEPS):
+        pending_files.update(**field_values)
+
+    if field_values["state"] != MapFile.READY:
+        raise Refusal(field_values["problem"])
 
 
 def _link_to_map_file(job: Job) -> tuple[str, Text] | None:

@@ -22,7 +22,7 @@ def map_transaction(path: str, *, by: Viewer, now: datetime, moves: bool = True)
     """Open a register transaction for a community's map; with `moves`, the map gets a new version."""
     with write_place_register_entries(
         get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True
-    ) as acts:
-        yield acts
+    ) as entry_writer:
+        yield entry_writer
         if moves:
             walking_network.invalidate_walking_map()

@@ -19,15 +19,16 @@ def save_walking_network(
 ) -> Survey:
     """Store a new version of the walking network, which is used from now on."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    with map_transaction(place.path, by=by, now=now) as acts:
-        ways = len(raw.flags)
+    with map_transaction(place.path, by=by, now=now) as entry_writer:
+        way_count = len(raw.flags)
         survey = Survey.objects.create(
             source=source,
             credit=credit,
-            ways=ways,
+            ways=way_count,
             data=walking_network.serialize_walking_network(raw),
             added_by=by.ref,
             added_at=now,
         )
-        acts.add_entry("ways_read_in", ways=ways, source=source)
+        entry_writer.add_entry("ways_read_in", ways=way_count, source=source)
+
     return survey

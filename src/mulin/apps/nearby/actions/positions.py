@@ -29,6 +29,6 @@ def set_building_position(*, building: Place, point: Point | None, by: Viewer, n
 def set_facility_position(*, facility: Facility, point: Point | None, by: Viewer, now: datetime) -> None:
     """Set or clear a facility's coordinates, leaving its other details unchanged."""
     lon, lat = point or (None, None)
-    row = Facility.objects.get(pk=facility.pk)
-    facts = FacilityDetails(**{name: getattr(row, name) for name in EDITABLE_FIELDS})
-    update_facility(facility=row, said=replace(facts, lon_e7=lon, lat_e7=lat), by=by, now=now)
+    stored_facility = Facility.objects.get(pk=facility.pk)
+    details = FacilityDetails(**{name: getattr(stored_facility, name) for name in EDITABLE_FIELDS})
+    update_facility(facility=stored_facility, said=replace(details, lon_e7=lon, lat_e7=lat), by=by, now=now)

@@ -41,11 +41,11 @@ def request_siting_study(
     """Create a study of where to put a facility for a place's residents, and queue its computation."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
     rules.require_valid_siting_study_input(asked)
-    wanted = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
-    if wanted is None:
+    need = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
+    if need is None:
         raise Refusal(_("请选择设施类别。"))
     return _create_siting_study(
-        rules.SITING, f"{wanted.name}选址测算", asked.to_dict(), place=place, by=by, now=now, key=key
+        rules.SITING, f"{need.name}选址测算", asked.to_dict(), place=place, by=by, now=now, key=key
     )
 
 
@@ -61,14 +61,15 @@ def request_community_centre_room_plan(
 
 
 def _create_siting_study(
-    kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
+    kind: str, title: str, question: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
 ) -> Study:
     require(load_walking_map(now) is not None, _("尚未导入路网，无法计算步行时间。"))
     verb = f"{kind}_{rules.ASKED}"
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Study.objects.select_related("thread", "place").get(thread__number=earlier)
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
+            return Study.objects.select_related("thread", "place").get(thread__number=earlier_number)
+
         thread = writer.open_thread(
             kind=kind,
             place_code=place.code,
@@ -78,11 +79,12 @@ def _create_siting_study(
             title=title,
         )
         study = Study.objects.create(
-            thread=thread, place=place, place_path=place.path, asked=canon.to_canonical_json(asked), asked_at=now
+            thread=thread, place=place, place_path=place.path, asked=canon.to_canonical_json(question), asked_at=now
         )
-        writer.add_entry(thread, verb, asked)
+        writer.add_entry(thread, verb, question)
         jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{thread.number}", facts={"number": thread.number})
         idempotency.store_form_token_result(key, thread.number)
+
     return study
 
 
@@ -90,10 +92,10 @@ def _lock_siting_study(number: str) -> Study:
     return lock_row_or_404(Study, "thread", "place", thread__number=number)
 
 
-def _apply_siting_study_transition(writer: RegisterWriter, study: Study, to: str, **facts: Any) -> None:
+def _apply_siting_study_transition(writer: RegisterWriter, study: Study, to: str, **payload: Any) -> None:
     verb = f"{study.thread.kind}_{to}"
     state = rules.compute_next_siting_study_state(study.thread.state, verb)
-    writer.add_entry(study.thread, verb, facts)
+    writer.add_entry(study.thread, verb, payload)
     writer.update_thread(study.thread, state=state)
 
 
@@ -103,37 +105,47 @@ def compute_siting_study(*, number: str, now: datetime) -> Study:
     # The search below runs outside the transaction, so the state is checked again under the lock.
     if study.thread.state != rules.ASKED:
         return study
-    known = load_walking_map(now)
-    if known is None:
+
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         raise Refusal(_("尚未导入路网，无法计算步行时间。"))
-    answer, data, facts = _solve_siting_study(study, known, population.count_residents_by_building(known, now))
-    code = siting_proof.compute_proof_check_code(data)
+
+    answer, proof, payload = _solve_siting_study(
+        study, walking_map, population.count_residents_by_building(walking_map, now)
+    )
+    code = siting_proof.compute_proof_check_code(proof)
+
     with write_to_register(by=SYSTEM, now=now) as writer:
         study = _lock_siting_study(number)
         if study.thread.state != rules.ASKED:
             return study
-        _apply_siting_study_transition(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
+
+        _apply_siting_study_transition(writer, study, rules.FOUND, **payload, proven=answer["proven"], code=code)
         study.answer = canon.to_canonical_json(answer)
-        study.proof = data
+        study.proof = proof
         study.code = code
         study.found_at = now
         study.save(update_fields=["answer", "proof", "code", "found_at"])
+
     return study
 
 
 def _solve_siting_study(
-    study: Study, known: WalkingMap, behind: siting.Ints
+    study: Study, walking_map: WalkingMap, residents_by_building: siting.Ints
 ) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
     """Return a siting study's result, the data that proves it, and the payload for its register entry."""
-    asked = json.loads(study.asked)
+    question = json.loads(study.asked)
     if study.thread.kind == rules.ROOMS:
-        answer, data = room_plans.compute_community_centre_room_plan(
-            known, behind, study.place_path, room_plans_rules.parse_room_plan_input(asked)
+        answer, proof = room_plans.compute_community_centre_room_plan(
+            walking_map, residents_by_building, study.place_path, room_plans_rules.parse_room_plan_input(question)
         )
-        return answer, data, {"area": answer["area"]}
-    found = siting.compute_best_sites(known, behind, study.place_path, rules.parse_siting_study_input(asked))
-    sites = [site["near"] for site in found.answer["sites"]]
-    return found.answer, siting_proof.pack_siting_proof(found.task, found.plan), {"sites": sites}
+        return answer, proof, {"area": answer["area"]}
+
+    solution = siting.compute_best_sites(
+        walking_map, residents_by_building, study.place_path, rules.parse_siting_study_input(question)
+    )
+    sites = [site["near"] for site in solution.answer["sites"]]
+    return solution.answer, siting_proof.pack_siting_proof(solution.task, solution.plan), {"sites": sites}
 
 
 def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
@@ -142,12 +154,16 @@ def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
         study = _lock_siting_study(number)
         if not by.can(PUBLISH_PERMISSION, study.place_path):
             raise Http404
+
         if not study.thread.public:
             # A result for fewer than ten people would let readers tell who they are.
-            few = study.answer and json.loads(study.answer)["after"]["people"] < rules.MIN_PEOPLE_TO_PUBLISH
-            require(not few, _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。"))
+            has_too_few_people = (
+                study.answer and json.loads(study.answer)["after"]["people"] < rules.MIN_PEOPLE_TO_PUBLISH
+            )
+            require(not has_too_few_people, _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。"))
             _apply_siting_study_transition(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
+
     return study
 
 

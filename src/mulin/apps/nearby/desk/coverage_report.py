@@ -28,24 +28,25 @@ MAX_CHANGES = 12
 def show_coverage_report(request: Request) -> HttpResponse:
     """Show how many everyday needs lie within a ten-minute walk, by community, age and pace."""
     now = timezone.now()
-    known = load_walking_map(now)
-    if known is None:
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         return render(request, "nearby/no_ways.html")
+
     places = list(list_communities())
     paths = [place.path for place in places]
-    by_age = population.count_residents_by_building(known, now)
+    residents_by_age = population.count_residents_by_building(walking_map, now)
     age = request.GET.get("age", "")
-    chosen = int(age) if age.isdecimal() and int(age) < len(AGE_GROUPS) else None
-    some = by_age.sum(axis=1) if chosen is None else by_age[:, chosen]
-    answers = [walking_times.compute_walking_times(known, pace) for pace in COMPARED_PACES]
+    age_index = int(age) if age.isdecimal() and int(age) < len(AGE_GROUPS) else None
+    some = residents_by_age.sum(axis=1) if age_index is None else residents_by_age[:, age_index]
+    answers = [walking_times.compute_walking_times(walking_map, pace) for pace in COMPARED_PACES]
     served = [count_reachable_service_types(one) for one in answers]
     found = [compute_community_coverage(one, counts, some, paths) for one, counts in zip(answers, served, strict=True)]
     past = compute_quarterly_coverage(answers[0], some, paths, now)
     context = {
         "paces": [PACES[pace] for pace in COMPARED_PACES],
-        "counted": sum(need.counts for need in known.needs),
+        "counted": sum(need.counts for need in walking_map.needs),
         "ages": [(str(number), name) for number, (_youngest, name) in enumerate(AGE_GROUPS)],
-        "age": age if chosen is not None else "",
+        "age": age if age_index is not None else "",
         "rows": [
             (
                 place,
@@ -59,17 +60,17 @@ def show_coverage_report(request: Request) -> HttpResponse:
         "by_age": [
             (
                 name,
-                [compute_walking_coverage(counts, by_age[:, number]) for counts in served],
-                int(by_age[:, number].sum()),
+                [compute_walking_coverage(counts, residents_by_age[:, number]) for counts in served],
+                int(residents_by_age[:, number].sum()),
             )
             for number, (_youngest, name) in enumerate(AGE_GROUPS)
         ],
         "past": past,
         "changes": [
             (row, get_community_title(row.place_path))
-            for row in list_facility_changes(past[0].day, known.day)[:MAX_CHANGES]
+            for row in list_facility_changes(past[0].day, walking_map.day)[:MAX_CHANGES]
         ],
-        "today": known.day,
-        "left_out": len(known.unplaced),
+        "today": walking_map.day,
+        "left_out": len(walking_map.unplaced),
     }
     return render(request, "nearby/standing.html", context)

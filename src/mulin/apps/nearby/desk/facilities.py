@@ -47,17 +47,18 @@ def list_facility_category_choices() -> list[tuple[str, str]]:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def serve_clickable_map(request: Request) -> HttpResponse:
     """Serve a section of the map as the SVG image that forms use as a button."""
-    known = load_walking_map(timezone.now())
-    at = parse_map_points(request.GET.get("at", ""))
-    half = request.GET.get("half", "")
+    walking_map = load_walking_map(timezone.now())
+    centres = parse_map_points(request.GET.get("at", ""))
+    half_width = request.GET.get("half", "")
     points = parse_map_points(request.GET.get("points", ""))
-    if not at or points is None or not half.isdecimal() or not 0 < int(half) <= 3000:
+    if not centres or points is None or not half_width.isdecimal() or not 0 < int(half_width) <= 3000:
         raise Http404
-    if known is None:
+    if walking_map is None:
         return HttpResponse(map_svg.draw_map_placeholder(_("暂无地图")), content_type="image/svg+xml")
-    shown = Frame(*map_svg.project_to_metres(known, *at[0]), int(half))
-    drawn = map_svg.draw_picker_map(known, shown, points, label=_("地图"))
-    return HttpResponse(drawn, content_type="image/svg+xml")
+
+    frame = Frame(*map_svg.project_to_metres(walking_map, *centres[0]), int(half_width))
+    svg = map_svg.draw_picker_map(walking_map, frame, points, label=_("地图"))
+    return HttpResponse(svg, content_type="image/svg+xml")
 
 
 def build_coverage_overview_link() -> Link:
@@ -70,20 +71,22 @@ def list_staff_facilities(request: Request) -> HttpResponse:
     """List the facilities that are open, reported as wrong, or closed."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    known = dict(list_facility_category_choices())
-    mine = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
+    category_titles = dict(list_facility_category_choices())
+    own_facilities = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
     view = request.GET.get("view")
-    mine = mine.annotate(reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None)))
-    reported = mine.filter(reported=True)
-    rows = {"reported": reported, "closed": mine.filter(ends_on__lt=today)}.get(
-        view or "", mine.filter(build_in_force_filter(today))
+    own_facilities = own_facilities.annotate(
+        reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None))
+    )
+    reported_facilities = own_facilities.filter(reported=True)
+    rows = {"reported": reported_facilities, "closed": own_facilities.filter(ends_on__lt=today)}.get(
+        view or "", own_facilities.filter(build_in_force_filter(today))
     )
 
-    mapped = has_walking_network()
+    has_map = has_walking_network()
 
     def build_name_cell(row: Any) -> Cell:
         tags: tuple[tuple[str, str], ...] = ((_("待核实"), "gold"),) if row.reported else ()
-        tags += ((_("未定位"), ""),) if mapped and not row.point else ()
+        tags += ((_("未定位"), ""),) if has_map and not row.point else ()
         return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path), tags=tags)
 
     listing = Listing(
@@ -92,22 +95,23 @@ def list_staff_facilities(request: Request) -> HttpResponse:
         rows=rows.order_by("place_path", "need", "pk"),
         views=[
             ListTab(_("在用")),
-            ListTab(_("居民报错"), "?view=reported", reported.count()),
+            ListTab(_("居民报错"), "?view=reported", reported_facilities.count()),
             ListTab(_("已停用"), "?view=closed"),
         ],
         filters=[
             SearchFilter(_("名称"), ["name", "name_en"], storable=True),
-            ChoiceFilter("need", _("类别"), known.items()),
+            ChoiceFilter("need", _("类别"), category_titles.items()),
             build_community_filter(viewer, MAP_EDIT_PERMISSION),
             ChoiceFilter("step_free", _("无障碍"), [one for one in StepFree.choices if one[0]]),
         ],
         columns=[
             Column(_("名称"), build_name_cell, sort="name"),
-            Column(_("类别"), lambda row: known.get(row.need, ""), sort="need"),
+            Column(_("类别"), lambda facility: category_titles.get(facility.need, ""), sort="need"),
             Column(
-                _("开放时间"), lambda row: Cell(describe_opening_hours(parse_opening_hours(row.hours)), style="wraps")
+                _("开放时间"),
+                lambda facility: Cell(describe_opening_hours(parse_opening_hours(facility.hours)), style="wraps"),
             ),
-            Column(_("无障碍"), lambda row: row.get_step_free_display()),
+            Column(_("无障碍"), lambda facility: facility.get_step_free_display()),
             Column(_("最近核实"), "checked_on", sort="checked_on"),
         ],
         export=Export(NOBODY, build_facility_export_rows),
@@ -148,16 +152,17 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
     )
 
 
-def _resolve_typed_addresses(form: Any, shown: MapPicker) -> str:
+def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
     """Replace the addresses typed into a form by map points; return the error message, if any."""
-    name = "community" if "community" in form.fields else "place"
-    home = form.fields[name].queryset.filter(code=form.data.get(name, "").replace("\x00", "")).first()
+    field_name = "community" if "community" in form.fields else "place"
+    place = form.fields[field_name].queryset.filter(code=form.data.get(field_name, "").replace("\x00", "")).first()
     try:
-        if home and shown.resolve_typed_addresses(form.data.get("points", "").replace("\x00", ""), home.path):
-            form.data["points"] = shown.text
-    except Refusal as no:
-        shown.points = []
-        return str(no)
+        if place and picker.resolve_typed_addresses(form.data.get("points", "").replace("\x00", ""), place.path):
+            form.data["points"] = picker.text
+    except Refusal as refusal:
+        picker.points = []
+        return str(refusal)
+
     return ""
 
 
@@ -165,19 +170,22 @@ def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bo
     """Return whether a POST was only a click on the map; if so, update the points and clear form errors."""
     if request.method != "POST" or shown is None:
         return False
+
     form.data = form.data.copy()
-    wrong = _resolve_typed_addresses(form, shown) if form.is_bound else ""
+    error = _resolve_typed_addresses(form, shown) if form.is_bound else ""
     if not shown.apply_map_input(request.POST):
-        if wrong:
+        if error:
             form.errors.pop("points", None)
-            form.add_error("points", wrong)
+            form.add_error("points", error)
         return False
-    form.errors.clear()  # what is not sent yet is not wrong
+
+    form.errors.clear()  # the form has not been submitted yet, so it shows no errors
     form.cleaned_data = {}
-    if wrong and not shown.points:  # a door that was not found stays as it was typed
-        form.add_error("points", wrong)
+    if error and not shown.points:  # a door that was not found stays as it was typed
+        form.add_error("points", error)
     else:
         form.data["points"] = shown.text
+
     return True
 
 
@@ -186,28 +194,31 @@ def show_new_facility_form(request: Request) -> HttpResponse:
     """Show the form for a new facility, with a map to click its position, and save it."""
     viewer = request.viewer
     now = timezone.now()
-    mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
-    asked = request.POST.get("community") or request.GET.get("community", "")
-    near = mine.filter(code=asked.replace("\x00", "")).first() or mine.first()
-    shown = build_facility_map_picker(request, load_walking_map(now), near, None)
-    first = {"community": near.code if near else "", "need": request.GET.get("need", "")}
+    communities = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    community_code = request.POST.get("community") or request.GET.get("community", "")
+    community = communities.filter(code=community_code.replace("\x00", "")).first() or communities.first()
+
+    picker = build_facility_map_picker(request, load_walking_map(now), community, None)
+    initial = {"community": community.code if community else "", "need": request.GET.get("need", "")}
     form = FacilityForm(
         request.POST or None,
-        communities=mine,
+        communities=communities,
         needs=list_facility_category_choices(),
-        mapped=bool(shown),
-        initial=first,
+        mapped=bool(picker),
+        initial=initial,
     )
+
     status = 200
-    if not handle_map_click(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, picker) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             with refusal_as_form_error(form):
-                row = facilities.add_facility(
+                facility = facilities.add_facility(
                     said=parse_facility_form(form.cleaned_data), by=viewer, now=now, key=form.cleaned_data["key"]
                 )
-                messages.success(request, _("已新增：%(name)s。") % {"name": row.name})
-                return redirect("nearby:keep", row.uuid)
-    context = {"form": form, "placing": shown, "title": _("新增设施"), "button": _("新增设施")}
+                messages.success(request, _("已新增：%(name)s。") % {"name": facility.name})
+                return redirect("nearby:keep", facility.uuid)
+
+    context = {"form": form, "placing": picker, "title": _("新增设施"), "button": _("新增设施")}
     parent = Link(_("设施"), reverse("nearby:facilities"))
     return render(request, "nearby/facility_form.html", {**context, "parent": parent}, status=status)

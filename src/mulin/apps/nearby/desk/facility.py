@@ -44,51 +44,53 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 def get_editable_facility_or_404(request: Request, uuid: UUID) -> Facility:
     """Return a facility, raising 404 unless the viewer may change it."""
-    row = gate.get_visible_or_404(Facility.objects.all(), request.viewer, "read", uuid=uuid)
-    gate.require_permission(request.viewer, "change", row)
-    return row
+    facility = gate.get_visible_or_404(Facility.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", facility)
+    return facility
 
 
-def _build_facility_staff_page(row: Facility) -> Record:
+def _build_facility_staff_page(facility: Facility) -> Record:
     return Record(
-        title=row.title,
-        url=reverse("nearby:keep", args=[row.uuid]),
+        title=facility.title,
+        url=reverse("nearby:keep", args=[facility.uuid]),
         parent=Link(_("设施"), reverse("nearby:facilities")),
         template="nearby/facility_desk.html",
         facts="nearby/facility_facts.html",
         context=lambda: {
-            "facility": row,
-            "category": dict(list_facility_category_choices()).get(row.need, ""),
-            "community": get_community_title(row.place_path),
-            "hours": describe_opening_hours(parse_opening_hours(row.hours)),
-            "reports": list(row.reports.filter(looked_at=None).order_by("at")),
-            "errands": row.errands.all(),
-            "pictures": row.pictures.select_related("file"),
-            "history": partial(list_facility_history, row),
+            "facility": facility,
+            "category": dict(list_facility_category_choices()).get(facility.need, ""),
+            "community": get_community_title(facility.place_path),
+            "hours": describe_opening_hours(parse_opening_hours(facility.hours)),
+            "reports": list(facility.reports.filter(looked_at=None).order_by("at")),
+            "errands": facility.errands.all(),
+            "pictures": facility.pictures.select_related("file"),
+            "history": partial(list_facility_history, facility),
         },
     )
 
 
-def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action]:
-    how: dict[str, Any] = {"facility": row, "by": request.viewer, "now": timezone.now()}
-    is_open = row.ends_on is None
+def _build_facility_actions(request: Request, facility: Facility) -> dict[str, Action]:
+    action_arguments: dict[str, Any] = {"facility": facility, "by": request.viewer, "now": timezone.now()}
+    is_open = facility.ends_on is None
 
     def add_photo(form: FacilityPhotoForm) -> None:
-        errands.add_facility_photo(data=form.cleaned_data["photo"].read(), caption=form.cleaned_data["caption"], **how)
+        errands.add_facility_photo(
+            data=form.cleaned_data["photo"].read(), caption=form.cleaned_data["caption"], **action_arguments
+        )
 
     actions = {
         "looked": Action(
             _("核实报错"),
-            lambda form: error_reports.record_facility_error_check(**form.cleaned_data, **how),
+            lambda form: error_reports.record_facility_error_check(**form.cleaned_data, **action_arguments),
             ReportCheckForm,
-            offered=row.reports.filter(looked_at=None).exists(),
+            offered=facility.reports.filter(looked_at=None).exists(),
             note=_("核实结果将记入公开台账，居民的留言随即删除。情况属实的，请继续编辑或停用设施。"),
             button=_("保存核实结果"),
             icon="check",
         ),
         "add_errand": Action(
             _("新增办事项目"),
-            lambda form: errands.add_facility_errand(**form.cleaned_data, **how),
+            lambda form: errands.add_facility_errand(**form.cleaned_data, **action_arguments),
             ErrandForm,
             note=_("办事项目和所需材料会显示在公开页面上。"),
             icon="plus",
@@ -98,56 +100,67 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
         ),
         "close": Action(
             _("停用设施"),
-            lambda _form: facilities.close_facility(**how),
+            lambda _form: facilities.close_facility(**action_arguments),
             offered=is_open,
             note=_("自今天起，该设施不再显示在地图和搜索结果中，步行时间将重新计算。停用后可恢复。"),
             icon="circle-x",
         ),
         "reopen": Action(
             _("恢复启用"),
-            lambda _form: facilities.reopen_facility(**how),
+            lambda _form: facilities.reopen_facility(**action_arguments),
             offered=not is_open,
             note=_("该设施将重新显示在地图和搜索结果中，步行时间将重新计算。"),
             icon="rotate-ccw",
         ),
     }
-    return actions | {name: add_dependency_check(request, actions[name], row) for name in ("close", "reopen")}
+    return actions | {name: add_dependency_check(request, actions[name], facility) for name in ("close", "reopen")}
 
 
-def _edit_facility(request: Request, row: Facility, record: Record) -> HttpResponse:
+def _edit_facility(request: Request, facility: Facility, record: Record) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
-    home = Place.objects.filter(path=get_community_path(row.place_path)).first()
-    shown = build_facility_map_picker(request, load_walking_map(now), home, row)
-    first = {name: getattr(row, name) for name in facilities.EDITABLE_FIELDS}
-    first["hours"] = describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
-    first |= {"community": home.code if home else "", "based_on": facilities.compute_facility_version(row)}
-    first["points"] = format_map_points([row.point] if row.point else [])
-    mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    community = Place.objects.filter(path=get_community_path(facility.place_path)).first()
+    picker = build_facility_map_picker(request, load_walking_map(now), community, facility)
+
+    initial = {name: getattr(facility, name) for name in facilities.EDITABLE_FIELDS}
+    initial["hours"] = describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else ""
+    initial |= {
+        "community": community.code if community else "",
+        "based_on": facilities.compute_facility_version(facility),
+    }
+    initial["points"] = format_map_points([facility.point] if facility.point else [])
+
+    communities = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     build_form = partial(
-        FacilityForm, communities=mine, needs=list_facility_category_choices(), mapped=bool(shown), initial=first
+        FacilityForm,
+        communities=communities,
+        needs=list_facility_category_choices(),
+        mapped=bool(picker),
+        initial=initial,
     )
     form = bind_edit_form(build_form, request)
+
     status = 200
-    if not handle_map_click(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, picker) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             based_on = form.cleaned_data["based_on"]
-            facts = parse_facility_form(form.cleaned_data)
+            details = parse_facility_form(form.cleaned_data)
             with refusal_as_form_error(form):
-                facilities.update_facility(facility=row, said=facts, by=viewer, now=now, based_on=based_on)
+                facilities.update_facility(facility=facility, said=details, by=viewer, now=now, based_on=based_on)
                 messages.success(request, _("已保存。"))
-                warn_of_broken_arrangements(request, [row])
+                warn_of_broken_arrangements(request, [facility])
                 return redirect(record.url)
-            update_form_version(form, facilities.compute_facility_version(row))
+            update_form_version(form, facilities.compute_facility_version(facility))
+
     context = {
         "form": form,
         "snapshot": get_form_snapshot(form),
-        "placing": shown,
-        "dependents": build_dependent_appointment_rows(viewer, [row]),
+        "placing": picker,
+        "dependents": build_dependent_appointment_rows(viewer, [facility]),
         "title": _("编辑设施"),
         "button": _("保存"),
-        "parent": Link(row.title, record.url),
+        "parent": Link(facility.title, record.url),
     }
     return render(request, "nearby/facility_form.html", context, status=status)
 
@@ -155,48 +168,49 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def show_facility_staff_page(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's staff page; a submitted form that names no action edits the facility."""
-    row = get_editable_facility_or_404(request, uuid)
-    record = _build_facility_staff_page(row)
+    facility = get_editable_facility_or_404(request, uuid)
+    record = _build_facility_staff_page(facility)
     name = get_requested_action(request)
     if name == "edit" or (request.method == "POST" and not name):
-        return _edit_facility(request, row, record)
-    actions = _build_facility_actions(request, row)
-    edit = Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
-    links = [edit, Link(_("预览公开页面"), reverse("nearby:facility", args=[uuid]), "eye")]
-    next_step = next((name for name in ("looked", "reopen") if actions[name].offered), edit)
+        return _edit_facility(request, facility, record)
+
+    actions = _build_facility_actions(request, facility)
+    edit_link = Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
+    links = [edit_link, Link(_("预览公开页面"), reverse("nearby:facility", args=[uuid]), "eye")]
+    next_step = next((name for name in ("looked", "reopen") if actions[name].offered), edit_link)
     return serve_record(request, record, actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def serve_facility_action(request: Request, uuid: UUID, name: str) -> HttpResponse:
     """Serve one action of a facility's staff page at its own URL."""
-    row = get_editable_facility_or_404(request, uuid)
-    return serve_action(request, _build_facility_staff_page(row), _build_facility_actions(request, row)[name])
+    facility = get_editable_facility_or_404(request, uuid)
+    return serve_action(request, _build_facility_staff_page(facility), _build_facility_actions(request, facility)[name])
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def delete_errand(request: Request, uuid: UUID, errand: UUID) -> HttpResponse:
     """Ask for confirmation, then delete one of a facility's errands."""
-    row = get_editable_facility_or_404(request, uuid)
-    found = get_object_or_404(row.errands, uuid=errand)
+    facility = get_editable_facility_or_404(request, uuid)
+    stored_errand = get_object_or_404(facility.errands, uuid=errand)
     action = Action(
         _("删除办事项目"),
-        lambda _form: errands.remove_facility_errand(errand=found, by=request.viewer, now=timezone.now()),
-        note=_("将删除“%(name)s”及其所需材料，居民将无法再查询。") % {"name": found.title},
+        lambda _form: errands.remove_facility_errand(errand=stored_errand, by=request.viewer, now=timezone.now()),
+        note=_("将删除“%(name)s”及其所需材料，居民将无法再查询。") % {"name": stored_errand.title},
         success=_("已删除。"),
     )
-    return serve_action(request, _build_facility_staff_page(row), action)
+    return serve_action(request, _build_facility_staff_page(facility), action)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def delete_facility_photo(request: Request, uuid: UUID, picture: UUID) -> HttpResponse:
     """Ask for confirmation, then delete a facility's photo and its file."""
-    row = get_editable_facility_or_404(request, uuid)
-    found = get_object_or_404(row.pictures.select_related("file__thread"), file__uuid=picture)
+    facility = get_editable_facility_or_404(request, uuid)
+    stored_picture = get_object_or_404(facility.pictures.select_related("file__thread"), file__uuid=picture)
     action = Action(
         _("删除照片"),
-        lambda _form: errands.remove_facility_photo(picture=found, by=request.viewer, now=timezone.now()),
+        lambda _form: errands.remove_facility_photo(picture=stored_picture, by=request.viewer, now=timezone.now()),
         note=_("照片及其文件将被删除，无法恢复。"),
         success=_("已删除。"),
     )
-    return serve_action(request, _build_facility_staff_page(row), action)
+    return serve_action(request, _build_facility_staff_page(facility), action)

@@ -61,14 +61,14 @@ def list_editable_place_paths(viewer: Viewer) -> list[str]:
 
 
 def _find_walking_times(request: Request, now: datetime) -> WalkingTimes | None:
-    known = load_walking_map(now)
-    return walking_times.compute_walking_times(known, parse_walk_options(request).pace) if known else None
+    walking_map = load_walking_map(now)
+    return walking_times.compute_walking_times(walking_map, parse_walk_options(request).pace) if walking_map else None
 
 
-def _list_map_data_problems(known: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
+def _list_map_data_problems(walking_map: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
     return [
-        *map_quality.list_disconnected_places(known, viewer),
-        *map_quality.list_unapplied_map_corrections(known, viewer),
+        *map_quality.list_disconnected_places(walking_map, viewer),
+        *map_quality.list_unapplied_map_corrections(walking_map, viewer),
     ]
 
 
@@ -77,52 +77,52 @@ def show_coverage_overview(request: Request) -> HttpResponse:
     """Show how many residents lack each service, the open error reports and the map's missing data."""
     viewer = request.viewer
     now = timezone.now()
-    known = _find_walking_times(request, now)
+    times = _find_walking_times(request, now)
     today = to_local_date(now)
-    waiting = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
-    want = parse_walk_options(request)
+    open_reports = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
+    walk_options = parse_walk_options(request)
     found = (
         count_unserved_people_per_service(
-            known, population.count_residents_by_building(known.ground, now), list_editable_place_paths(viewer)
+            times, population.count_residents_by_building(times.ground, now), list_editable_place_paths(viewer)
         )
-        if known
+        if times
         else []
     )
     context = {
         "uncounted": NO_POSITIONS_MESSAGE,
         "may_upload": viewer.can_somewhere("rules.set"),
-        "mapped": known is not None,
+        "mapped": times is not None,
         "left_out": map_quality.list_facilities_without_coordinates(viewer, today).count()
-        if known and known.ground.unplaced
+        if times and times.ground.unplaced
         else 0,
-        "want": want,
+        "want": walk_options,
         "paces": PACES.items(),
         "bars": render_bar_list(
             (
-                (lack.need.title, lack.people, reverse("nearby:gaps", args=[lack.need.code]) + want.query)
+                (lack.need.title, lack.people, reverse("nearby:gaps", args=[lack.need.code]) + walk_options.query)
                 for lack in sorted(found, key=lambda lack: -lack.people)
             ),
             lambda n: npgettext("数字后面", "人", "人", n),
         ),
         "office": viewer.can_somewhere("office.see"),
         "total": found[0].total if found else 0,
-        "reports": waiting.order_by("at")[:8],
-        "reported": waiting.values("facility").distinct().count(),
+        "reports": open_reports.order_by("at")[:8],
+        "reported": open_reports.values("facility").distinct().count(),
         "facilities": Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
         .filter(build_in_force_filter(today))
         .count(),
-        "unconnected": len(_list_map_data_problems(known.ground, viewer)) if known else 0,
+        "unconnected": len(_list_map_data_problems(times.ground, viewer)) if times else 0,
         "nowhere": map_quality.list_buildings_without_coordinates(viewer).count(),
         "to_ask": map_quality.list_facilities_to_check(viewer, today).count(),
     }
     return render(request, "nearby/overview.html", context)
 
 
-def _get_facility_category_or_404(known: WalkingTimes, code: str) -> Need:
-    found = next((need for need in known.ground.needs if need.code == code), None)
-    if found is None:
+def _get_facility_category_or_404(times: WalkingTimes, code: str) -> Need:
+    category = next((need for need in times.ground.needs if need.code == code), None)
+    if category is None:
         raise Http404
-    return found
+    return category
 
 
 def _build_walking_pace_tabs() -> list[ListTab]:
@@ -135,41 +135,44 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     query = parse_walk_options(request).query
-    if (known := _find_walking_times(request, now)) is None:
+    if (times := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
-    wanted = _get_facility_category_or_404(known, need)
-    residents = population.count_residents_by_building(known.ground, now)
-    found = find_service_gaps(known, residents, list_editable_place_paths(viewer), need)
-    counted = residents[select_buildings_within(known, list_editable_place_paths(viewer))].any()
-    parts = {row.path: row for row in Place.objects.filter(path__in=[gap.part for gap in found])}
+    category = _get_facility_category_or_404(times, need)
+    residents = population.count_residents_by_building(times.ground, now)
+    gaps = find_service_gaps(times, residents, list_editable_place_paths(viewer), need)
+    has_placed_residents = residents[select_buildings_within(times, list_editable_place_paths(viewer))].any()
+    compounds = {place.path: place for place in Place.objects.filter(path__in=[gap.part for gap in gaps])}
 
     def build_compound_cell(gap: ServiceGap) -> Cell:
-        part = parts[gap.part]
-        return Cell(part.title, reverse("nearby:gap", args=[need, part.uuid]) + query, get_community_title(gap.part))
+        compound = compounds[gap.part]
+        return Cell(
+            compound.title, reverse("nearby:gap", args=[need, compound.uuid]) + query, get_community_title(gap.part)
+        )
 
     def build_straight_distance_cell(gap: ServiceGap) -> Cell:
         text = _("%(m)s 米") % {"m": gap.straight_m} if gap.straight_m >= 0 else "—"
         return Cell(text, tags=((_("需绕行"), "gold"),) if gap.walled else ())
 
-    homes = {get_community_path(gap.part): get_community_title(gap.part) for gap in found}
-    n = sum(gap.people for gap in found)
+    community_titles = {get_community_path(gap.part): get_community_title(gap.part) for gap in gaps}
+    unserved_count = sum(gap.people for gap in gaps)
     listing = Listing(
-        title=_("服务盲区：%(need)s") % {"need": wanted.title},
-        subtitle=ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", n) % {"n": n}
-        if counted
+        title=_("服务盲区：%(need)s") % {"need": category.title},
+        subtitle=ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count)
+        % {"n": unserved_count}
+        if has_placed_residents
         else "",
         parent=build_coverage_overview_link(),
-        rows=found,
+        rows=gaps,
         views=_build_walking_pace_tabs(),
         filters=[
             ChoiceFilter(
                 "community",
                 _("社区"),
-                sorted(homes.items()),
+                sorted(community_titles.items()),
                 apply=lambda rows, ticked: [gap for gap in rows if get_community_path(gap.part) in ticked],
             )
         ]
-        if len(homes) > 1
+        if len(community_titles) > 1
         else [],
         columns=[
             Column(_("小区和自然村"), build_compound_cell),
@@ -181,12 +184,13 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         ],
         export=Export(NOBODY, build_service_gap_export_rows),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
-        empty=_("已定位楼栋的居民均可步行到达") if counted else NO_POSITIONS_MESSAGE,
+        empty=_("已定位楼栋的居民均可步行到达") if has_placed_residents else NO_POSITIONS_MESSAGE,
     )
-    left_out = sum(
-        row.need == need and viewer.can(MAP_EDIT_PERMISSION, row.place_path) for row in known.ground.unplaced
+    unplaced_count = sum(
+        facility.need == need and viewer.can(MAP_EDIT_PERMISSION, facility.place_path)
+        for facility in times.ground.unplaced
     )
-    return serve_list(request, listing, "nearby/gap_list.html", {"left_out": left_out})
+    return serve_list(request, listing, "nearby/gap_list.html", {"left_out": unplaced_count})
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
@@ -194,72 +198,79 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     """Show one underserved compound: its buildings, the nearest facility, and the effect of a new gate."""
     viewer = request.viewer
     now = timezone.now()
-    if (known := _find_walking_times(request, now)) is None:
+    if (times := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
-    wanted = _get_facility_category_or_404(known, need)
-    part = gate.get_visible_or_404(
+
+    category = _get_facility_category_or_404(times, need)
+    compound = gate.get_visible_or_404(
         Place.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path")), viewer, "read", uuid=uuid
     )
-    mine = population.count_residents_by_building(known.ground, now)
-    found = next((one for one in find_service_gaps(known, mine, [part.path], need) if one.part == part.path), None)
-    through = wall_gates.simulate_new_wall_gate(known, mine, found, need) if found else None
-    names = Place.objects.filter(path__in=[known.ground.buildings[at] for at in found.buildings] if found else [])
+    residents = population.count_residents_by_building(times.ground, now)
+    found = next(
+        (one for one in find_service_gaps(times, residents, [compound.path], need) if one.part == compound.path), None
+    )
+    through = wall_gates.simulate_new_wall_gate(times, residents, found, need) if found else None
+    names = Place.objects.filter(path__in=[times.ground.buildings[at] for at in found.buildings] if found else [])
     context = {
         "want": parse_walk_options(request),
-        "need": wanted,
-        "part": part,
+        "need": category,
+        "part": compound,
         "gap": found,
-        "uncounted": "" if mine[select_buildings_within(known, [part.path])].any() else NO_POSITIONS_MESSAGE,
+        "uncounted": "" if residents[select_buildings_within(times, [compound.path])].any() else NO_POSITIONS_MESSAGE,
         "buildings": names.order_by("pk"),
         "gate": through,
-        "from": names.filter(path=known.ground.buildings[through.building]).first() if through else None,
-        "to": known.ground.facilities[through.facility] if through else None,
+        "from": names.filter(path=times.ground.buildings[through.building]).first() if through else None,
+        "to": times.ground.facilities[through.facility] if through else None,
         "map": map_svg.draw_service_gap(
-            known.ground, found.buildings, known.numbers[need], through, label=_("未覆盖的楼栋和最近的设施")
+            times.ground, found.buildings, times.numbers[need], through, label=_("未覆盖的楼栋和最近的设施")
         )
         if found
         else "",
-        "credit": known.ground.credit,
+        "credit": times.ground.credit,
     }
     query = parse_walk_options(request).query
-    parent = Link(_("服务盲区：%(need)s") % {"need": wanted.title}, reverse("nearby:gaps", args=[need]) + query)
+    parent = Link(_("服务盲区：%(need)s") % {"need": category.title}, reverse("nearby:gaps", args=[need]) + query)
     record = Record(
-        title=format_full_address(part),
+        title=format_full_address(compound),
         url=request.path + query,
         parent=parent,
         template="nearby/gap.html",
         context=lambda: context,
     )
-    study = Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin")
+    study_link = Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin")
     links = [
         Link(_("新增设施"), f"{reverse('nearby:new')}?need={need}", "plus"),
         Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "route"),
     ]
-    return serve_record(request, record, next_step=study if found else "", links=links)
+    return serve_record(request, record, next_step=study_link if found else "", links=links)
 
 
-def _build_facility_link_cell(row: Facility) -> Cell:
-    return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path))
+def _build_facility_link_cell(facility: Facility) -> Cell:
+    return Cell(facility.title, reverse("nearby:keep", args=[facility.uuid]), get_community_title(facility.place_path))
 
 
-def _build_missing_details_cell(row: Facility) -> Cell:
-    missing = [label for label, value in ((_("开放时间"), row.hours), (_("无障碍"), row.step_free)) if not value]
-    return Cell(_("、").join(missing))
+def _build_missing_details_cell(facility: Facility) -> Cell:
+    missing_labels = [
+        label for label, value in ((_("开放时间"), facility.hours), (_("无障碍"), facility.step_free)) if not value
+    ]
+    return Cell(_("、").join(missing_labels))
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def show_map_quality(request: Request) -> HttpResponse:
     """List the map's missing or doubtful data in four tabs."""
     viewer = request.viewer
-    known = load_walking_map(timezone.now())
+    walking_map = load_walking_map(timezone.now())
     today = to_local_date(timezone.now())
     if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
         return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
-    faults = _list_map_data_problems(known, viewer) if known else []
-    unplaced = map_quality.list_facilities_without_coordinates(viewer, today)
-    nowhere = map_quality.list_buildings_without_coordinates(viewer)
-    to_ask = map_quality.list_facilities_to_check(viewer, today)
-    places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
+    faults = _list_map_data_problems(walking_map, viewer) if walking_map else []
+    unplaced_facilities = map_quality.list_facilities_without_coordinates(viewer, today)
+    unplaced_buildings = map_quality.list_buildings_without_coordinates(viewer)
+    facilities_to_check = map_quality.list_facilities_to_check(viewer, today)
+    places = {
+        place.path: place for place in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])
+    }
 
     def build_place_cell(place: Place) -> Cell:
         return Cell(place.title, note=f"{get_community_title(place.path)} · {place.path}")
@@ -267,7 +278,7 @@ def show_map_quality(request: Request) -> HttpResponse:
     def build_positioning_link_cell(row: Place | Facility) -> Cell:
         return Cell(_("在地图上定位"), f"{reverse('nearby:place')}?row={row.uuid}", style="link")
 
-    placing = [Column(_("操作"), build_positioning_link_cell, exported=False)] if known else []
+    action_columns = [Column(_("操作"), build_positioning_link_cell, exported=False)] if walking_map else []
 
     def build_map_problem_location_cell(fault: Any) -> Cell:
         return _build_facility_link_cell(fault.facility) if fault.facility else build_place_cell(places[fault.path])
@@ -281,23 +292,23 @@ def show_map_quality(request: Request) -> HttpResponse:
             ],
         ),
         "nowhere": (
-            nowhere,
+            unplaced_buildings,
             [
                 Column(gettext_lazy("楼栋"), build_place_cell, sort="path"),
-                Column(gettext_lazy("社区"), lambda row: get_community_title(row.path)),
-                *placing,
+                Column(gettext_lazy("社区"), lambda building: get_community_title(building.path)),
+                *action_columns,
             ],
         ),
         "unplaced": (
-            unplaced,
+            unplaced_facilities,
             [
                 Column(pgettext_lazy("kind", "设施"), _build_facility_link_cell, sort="name"),
-                Column(gettext_lazy("信息来源"), lambda row: Cell(row.source, style="wraps")),
-                *placing,
+                Column(gettext_lazy("信息来源"), lambda facility: Cell(facility.source, style="wraps")),
+                *action_columns,
             ],
         ),
         "ask": (
-            to_ask,
+            facilities_to_check,
             [
                 Column(pgettext_lazy("kind", "设施"), _build_facility_link_cell, sort="name"),
                 Column(gettext_lazy("缺少的信息"), _build_missing_details_cell),
@@ -313,21 +324,22 @@ def show_map_quality(request: Request) -> HttpResponse:
         columns=columns,
         views=[
             ListTab(_("未接入路网"), "?", len(faults)),
-            ListTab(_("楼栋缺坐标"), "?view=nowhere", nowhere.count()),
-            ListTab(_("设施缺坐标"), "?view=unplaced", unplaced.count()),
-            ListTab(_("设施待核实"), "?view=ask", to_ask.count()),
+            ListTab(_("楼栋缺坐标"), "?view=nowhere", unplaced_buildings.count()),
+            ListTab(_("设施缺坐标"), "?view=unplaced", unplaced_facilities.count()),
+            ListTab(_("设施待核实"), "?view=ask", facilities_to_check.count()),
         ],
         export=Export(NOBODY),
-        primary=Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "plus") if known else "",
+        primary=Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "plus") if walking_map else "",
     )
-    if known is None:
+    if walking_map is None:
         return serve_list(request, listing, "nearby/quality.html")
-    foot, whole = known.net.footpath_share()
+
+    footpath_metres, total_metres = walking_map.net.footpath_share()
     context = {
         "mapped": True,
-        "defects": known.net.defects(),
-        "kilometres": whole // 1000,
-        "footpaths": 100 * foot // max(whole, 1),
-        "source": known.source,
+        "defects": walking_map.net.defects(),
+        "kilometres": total_metres // 1000,
+        "footpaths": 100 * footpath_metres // max(total_metres, 1),
+        "source": walking_map.source,
     }
     return serve_list(request, listing, "nearby/quality.html", context)

@@ -15,7 +15,7 @@ from mulin.core.places.models import Facility
 from mulin.core.records.models import Entry
 from mulin.core.workbench import TimelineItem
 
-# By verb: title, icon, and the fact of the entry that stands under the title.
+# By verb: the title, the icon, and the key of the payload value that is shown under the title.
 STEPS = {
     "place_opened": (gettext_lazy("登记启用"), "map-pin", ""),
     "place_changed": (pgettext_lazy("history", "编辑设施"), "pencil-line", ""),
@@ -29,26 +29,29 @@ STEPS = {
 MAX_ENTRIES = 50
 
 
-def _describe_facility_history_detail(fact: str, facts: dict[str, Any]) -> str:
-    if fact == "what":
-        return str(ReportedProblem(facts[fact]).label)
-    if fact == "right":
-        return _("情况属实") if facts[fact] else _("情况不属实")
-    return str(facts.get(fact, ""))
+def _describe_facility_history_detail(key: str, payload: dict[str, Any]) -> str:
+    if key == "what":
+        return str(ReportedProblem(payload[key]).label)
+    if key == "right":
+        return _("情况属实") if payload[key] else _("情况不属实")
+    return str(payload.get(key, ""))
 
 
 def list_facility_history(facility: Facility) -> list[TimelineItem]:
     """Return a facility's timeline, newest first; an imported facility's begins with its source."""
-    rows = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
-    entries = list(rows.order_by("-seq")[:MAX_ENTRIES])
+    facility_entries = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
+    entries = list(facility_entries.order_by("-seq")[:MAX_ENTRIES])
     names = actor_names.get_public_actor_names(entry.actor for entry in entries)
+
     items = []
     for entry in entries:
-        title, icon, fact = STEPS[entry.verb]
-        text = _describe_facility_history_detail(fact, json.loads(entry.shown_payload))
-        tone = "gold" if fact == "what" else ""
+        title, icon, detail_key = STEPS[entry.verb]
+        text = _describe_facility_history_detail(detail_key, json.loads(entry.shown_payload))
+        tone = "gold" if detail_key == "what" else ""
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
+
     # An imported facility has no opening entry of its own, so one is made from its source.
     if len(entries) < MAX_ENTRIES and not (entries and entries[-1].verb == "place_opened"):
         items.append(TimelineItem(None, STEPS["place_opened"][0], text=facility.source, icon="map-pin"))
+
     return items

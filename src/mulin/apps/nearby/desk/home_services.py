@@ -43,40 +43,49 @@ def list_staff_home_services(request: Request) -> HttpResponse:
     """List the current home services; a submitted form adds one."""
     viewer = request.viewer
     now = timezone.now()
-    known = list_facility_category_choices()
-    add = Action(
+    category_choices = list_facility_category_choices()
+    add_action = Action(
         _("新增上门服务"),
         lambda form: actions.add_home_service(
             place=form.cleaned_data.pop("community"), by=viewer, now=now, **form.cleaned_data
         ),
-        partial(HomeServiceForm, communities=list_permitted_places(viewer, MAP_EDIT_PERMISSION), needs=known),
+        partial(
+            HomeServiceForm, communities=list_permitted_places(viewer, MAP_EDIT_PERMISSION), needs=category_choices
+        ),
         note=_("名称、电话和收费将显示在服务范围内各楼栋的公开页面上。"),
         icon="plus",
     )
     if request.method == "POST":
-        return serve_action(request, _build_home_services_page_header(), add)
-    rows = HomeService.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
+        return serve_action(request, _build_home_services_page_header(), add_action)
+
+    services = HomeService.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
         build_in_force_filter(to_local_date(now))
     )
     listing = Listing(
         title=gettext_lazy("上门服务"),
         parent=build_coverage_overview_link(),
-        rows=rows.order_by("place_path", "need", "pk"),
+        rows=services.order_by("place_path", "need", "pk"),
         filters=[
             SearchFilter(_("服务内容或服务方"), ["name", "does", "name_en", "does_en"], storable=True),
-            ChoiceFilter("need", _("类别"), known),
+            ChoiceFilter("need", _("类别"), category_choices),
             build_community_filter(viewer, MAP_EDIT_PERMISSION),
         ],
         columns=[
-            Column(_("服务内容"), lambda row: Cell(row.work, note=row.title), sort="does"),
-            Column(_("服务范围"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(_("电话"), lambda row: Cell(row.phone, f"tel:{row.phone.replace(' ', '')}" if row.phone else "")),
-            Column(_("服务时间"), lambda row: Cell(row.when if row.hours else "", style="wraps")),
-            Column(_("收费"), lambda row: Cell(row.fee, style="wraps")),
-            Column(_("操作"), lambda row: Cell(_("停用"), reverse("nearby:end_coming", args=[row.uuid]), style="link")),
+            Column(_("服务内容"), lambda service: Cell(service.work, note=service.title), sort="does"),
+            Column(_("服务范围"), lambda service: get_community_title(service.place_path), sort="place_path"),
+            Column(
+                _("电话"),
+                lambda service: Cell(service.phone, f"tel:{service.phone.replace(' ', '')}" if service.phone else ""),
+            ),
+            Column(_("服务时间"), lambda service: Cell(service.when if service.hours else "", style="wraps")),
+            Column(_("收费"), lambda service: Cell(service.fee, style="wraps")),
+            Column(
+                _("操作"),
+                lambda service: Cell(_("停用"), reverse("nearby:end_coming", args=[service.uuid]), style="link"),
+            ),
         ],
         export=Export(NOBODY, build_home_service_export_rows),
-        actions={"add": add},
+        actions={"add": add_action},
         primary="add",
         empty=_("暂无上门服务"),
     )
@@ -90,11 +99,12 @@ def _build_home_services_page_header() -> ActionSubject:
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def confirm_home_service_end(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then end a home service."""
-    row = gate.get_visible_or_404(HomeService.objects.all(), request.viewer, "read", uuid=uuid)
-    gate.require_permission(request.viewer, "change", row)
+    service = gate.get_visible_or_404(HomeService.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", service)
     action = Action(
         _("停用上门服务"),
-        lambda _form: actions.end_home_service(row=row, by=request.viewer, now=timezone.now()),
-        note=_("%(name)s的“%(work)s”将不再向居民显示。如需恢复，须重新登记。") % {"name": row.title, "work": row.work},
+        lambda _form: actions.end_home_service(row=service, by=request.viewer, now=timezone.now()),
+        note=_("%(name)s的“%(work)s”将不再向居民显示。如需恢复，须重新登记。")
+        % {"name": service.title, "work": service.work},
     )
     return serve_action(request, _build_home_services_page_header(), action)

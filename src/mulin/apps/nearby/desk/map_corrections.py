@@ -47,22 +47,22 @@ from mulin.core.workbench import (
 KIND_SPECIFIC_FIELDS = {EditKind.GATE.value: "hours", EditKind.PATH.value: "steps"}  # fields that only one kind has
 
 
-def _format_map_correction_name(row: WayEdit) -> str:
-    return f"{row.get_kind_display()} {row.name}".strip()
+def _format_map_correction_name(correction: WayEdit) -> str:
+    return f"{correction.get_kind_display()} {correction.name}".strip()
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_map_corrections(request: Request) -> HttpResponse:
     """List the map corrections in force today."""
     viewer = request.viewer
-    rows = WayEdit.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
+    corrections = WayEdit.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
         build_in_force_filter(to_local_date(timezone.now()))
     )
     listing = Listing(
         title=gettext_lazy("路网标注"),
         subtitle=_("补充地图中缺少的出入口、小路、坡道和施工路段"),
         parent=build_coverage_overview_link(),
-        rows=rows.order_by("place_path", "-pk"),
+        rows=corrections.order_by("place_path", "-pk"),
         filters=[
             SearchFilter(_("名称"), ["name", "source"], storable=True),
             ChoiceFilter("kind", _("类别"), EditKind.choices),
@@ -71,19 +71,21 @@ def list_map_corrections(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("标注"),
-                lambda row: Cell(
-                    _format_map_correction_name(row),
-                    note=describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
+                lambda correction: Cell(
+                    _format_map_correction_name(correction),
+                    note=describe_opening_hours(parse_opening_hours(correction.hours)) if correction.hours else "",
                 ),
                 sort="kind",
             ),
-            Column(gettext_lazy("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(gettext_lazy("信息来源"), lambda row: Cell(row.source, style="wraps")),
+            Column(
+                gettext_lazy("社区"), lambda correction: get_community_title(correction.place_path), sort="place_path"
+            ),
+            Column(gettext_lazy("信息来源"), lambda correction: Cell(correction.source, style="wraps")),
             Column(gettext_lazy("开始日期"), "starts_on", sort="starts_on"),
             Column(gettext_lazy("结束日期"), "ends_on", sort="ends_on"),
             Column(
                 _("操作"),
-                lambda row: Cell(_("删除"), reverse("nearby:unmark", args=[row.uuid]), style="link"),
+                lambda correction: Cell(_("删除"), reverse("nearby:unmark", args=[correction.uuid]), style="link"),
                 exported=False,
             ),
         ],
@@ -97,41 +99,55 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
     """Show the form for a map correction, preview its effect on walking times, and save it."""
     viewer = request.viewer
     now = timezone.now()
-    known = load_walking_map(now)
-    mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    walking_map = load_walking_map(now)
+    communities = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     if kind not in EditKind.values:
         raise Http404
-    if known is None:
+    if walking_map is None:
         return render(request, "nearby/no_ways.html")
-    near: Place | None = mine.filter(code=request.POST.get("community", "").replace("\x00", "")).first() or mine.first()
-    shown = build_map_picker(
-        known, request.POST, start=compute_map_centre(known, near), points=[], many=kind == EditKind.PATH
+
+    initial_community: Place | None = (
+        communities.filter(code=request.POST.get("community", "").replace("\x00", "")).first() or communities.first()
     )
-    form = MapCorrectionForm(request.POST or None, communities=mine, initial={"community": near.code if near else ""})
+    picker = build_map_picker(
+        walking_map,
+        request.POST,
+        start=compute_map_centre(walking_map, initial_community),
+        points=[],
+        many=kind == EditKind.PATH,
+    )
+    form = MapCorrectionForm(
+        request.POST or None,
+        communities=communities,
+        initial={"community": initial_community.code if initial_community else ""},
+    )
     for name in {"hours", "steps"} - {KIND_SPECIFIC_FIELDS.get(kind)}:
         del form.fields[name]
+
     status = 200
     effect = None
-    only_the_map = handle_map_click(request, form, shown)
+    is_map_click = handle_map_click(request, form, picker)
     # The button carries what was previewed, so a point or hour changed afterwards is previewed again.
-    seen = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
-    if not only_the_map and request.method == "POST":
+    previewed_values = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))
+    if not is_map_click and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
             data = form.cleaned_data
-            home = data.pop("community")
+            community = data.pop("community")
             with refusal_as_form_error(form):
-                asked = {name: data[name] for name in ("hours", "steps") if name in data}
+                kind_values = {name: data[name] for name in ("hours", "steps") if name in data}
                 map_corrections.require_enough_map_correction_points(kind, data["points"])
                 effect = preview_map_correction(
-                    known, WayEdit(kind=kind, points=json.dumps(data["points"]), **asked), now=now
+                    walking_map, WayEdit(kind=kind, points=json.dumps(data["points"]), **kind_values), now=now
                 )
-                if request.POST.get("seen", seen) == seen:
-                    map_corrections.add_map_correction(kind=kind, place_path=home.path, by=viewer, now=now, **data)
+                if request.POST.get("seen", previewed_values) == previewed_values:
+                    map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
                     messages.success(request, _("已保存标注，步行时间已重新计算。"))
                     return redirect("nearby:marks")
+
                 status = 200
-    context = {"form": form, "placing": shown, "kind": kind, "preview": effect, "seen": seen}
+
+    context = {"form": form, "placing": picker, "kind": kind, "preview": effect, "seen": previewed_values}
     context |= {
         "title": _("新增标注：%(kind)s") % {"kind": EditKind(kind).label},
         "parent": Link(_("路网标注"), reverse("nearby:marks")),
@@ -142,12 +158,12 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def confirm_map_correction_end(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then end a map correction."""
-    row = gate.get_visible_or_404(WayEdit.objects.all(), request.viewer, "read", uuid=uuid)
-    gate.require_permission(request.viewer, "change", row)
+    correction = gate.get_visible_or_404(WayEdit.objects.all(), request.viewer, "read", uuid=uuid)
+    gate.require_permission(request.viewer, "change", correction)
     action = Action(
         _("删除标注"),
-        lambda _form: map_corrections.end_map_correction(row=row, by=request.viewer, now=timezone.now()),
-        note=_("“%(name)s”自今天起失效，步行时间将重新计算。") % {"name": _format_map_correction_name(row)},
+        lambda _form: map_corrections.end_map_correction(row=correction, by=request.viewer, now=timezone.now()),
+        note=_("“%(name)s”自今天起失效，步行时间将重新计算。") % {"name": _format_map_correction_name(correction)},
         success=_("已删除。"),
     )
     return serve_action(

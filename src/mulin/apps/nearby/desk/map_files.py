@@ -33,13 +33,13 @@ from mulin.core.workbench import Action, Link, Record, serve_record
 MAX_LISTED_FILES = 20
 
 
-def _find_map_job(row: MapFile, viewer: Viewer) -> Job | None:
-    return gate.filter_visible(Job.objects.filter(key=map_files.build_map_job_key(row)), viewer, "list").first()
+def _find_map_job(map_file: MapFile, viewer: Viewer) -> Job | None:
+    return gate.filter_visible(Job.objects.filter(key=map_files.build_map_job_key(map_file)), viewer, "list").first()
 
 
-def _get_map_job_progress_url(row: MapFile, viewer: Viewer) -> str:
-    job = _find_map_job(row, viewer)
-    return reverse("jobs:progress", args=[job.uuid]) if job else reverse("nearby:map_file", args=[row.uuid])
+def _get_map_job_progress_url(map_file: MapFile, viewer: Viewer) -> str:
+    job = _find_map_job(map_file, viewer)
+    return reverse("jobs:progress", args=[job.uuid]) if job else reverse("nearby:map_file", args=[map_file.uuid])
 
 
 def _refuse_large_file(request: Request) -> HttpResponse:
@@ -52,17 +52,20 @@ def _refuse_large_file(request: Request) -> HttpResponse:
 def show_maps(request: Request) -> HttpResponse:
     """Show the map in use and the uploaded map files."""
     viewer = request.viewer
-    whole = find_subdistrict()
-    current = Survey.objects.defer("data").order_by("-pk").first()
+    subdistrict = find_subdistrict()
+    current_survey = Survey.objects.defer("data").order_by("-pk").first()
     files = gate.filter_visible(
         MapFile.objects.defer("data", "settlements", "features").order_by("-pk"), viewer, "list"
     )
+
     actions = {}
-    if whole and viewer.can(SET_RULES_PERMISSION, whole.path):
-        how: dict[str, Any] = {"place": whole, "by": viewer, "now": timezone.now()}
+    if subdistrict and viewer.can(SET_RULES_PERMISSION, subdistrict.path):
+        action_arguments: dict[str, Any] = {"place": subdistrict, "by": viewer, "now": timezone.now()}
         actions["upload"] = Action(
             _("上传地图"),
-            lambda form: _get_map_job_progress_url(map_files.upload_map(**form.cleaned_data, **how), viewer),
+            lambda form: _get_map_job_progress_url(
+                map_files.upload_map(**form.cleaned_data, **action_arguments), viewer
+            ),
             MapUploadForm,
             note=_("上传后可先预览，确认启用后生效。启用后可从地图导入设施和楼栋位置。"),
             success="",
@@ -71,19 +74,20 @@ def show_maps(request: Request) -> HttpResponse:
         )
         actions["take_back"] = Action(
             _("撤销当前地图"),
-            lambda form: map_files.revert_to_previous_map(survey=form.cleaned_data["seen"], **how),
-            partial(VersionForm, initial={"seen": current.pk if current else 0}),
-            offered=current is not None,
+            lambda form: map_files.revert_to_previous_map(survey=form.cleaned_data["seen"], **action_arguments),
+            partial(VersionForm, initial={"seen": current_survey.pk if current_survey else 0}),
+            offered=current_survey is not None,
             note=_("将恢复为上一份地图；如没有上一份，将不再显示步行时间。楼栋和设施的位置不变，本地图可再次启用。"),
             success=_("已撤销。"),
             icon="rotate-ccw",
         )
+
     record = Record(
         title=pgettext("menu", "地图文件"),
         url=reverse("nearby:maps"),
         template="nearby/maps.html",
         context=lambda: {
-            "current": current,
+            "current": current_survey,
             "files": files[:MAX_LISTED_FILES],
             "places": viewer.can_somewhere("map.edit"),
         },
@@ -95,36 +99,38 @@ def show_maps(request: Request) -> HttpResponse:
 def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     """Show the preview of an uploaded map, or what is wrong with it."""
     viewer = request.viewer
-    listed = reverse("nearby:maps")
-    row = gate.get_visible_or_404(MapFile.objects.all(), viewer, "read", uuid=uuid)
-    how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
-    unused = row.survey_id is None
-    area = {"where": row.where, "radius_km": row.radius_km}
-    area["coordinates"] = CoordinateSystem.WGS84 if parse_map_points(row.where) else ""
+    list_url = reverse("nearby:maps")
+    map_file = gate.get_visible_or_404(MapFile.objects.all(), viewer, "read", uuid=uuid)
+    action_arguments: dict[str, Any] = {"row": map_file, "by": viewer, "now": timezone.now()}
+    is_unused = map_file.survey_id is None
+    area_initial = {"where": map_file.where, "radius_km": map_file.radius_km}
+    area_initial["coordinates"] = CoordinateSystem.WGS84 if parse_map_points(map_file.where) else ""
 
     def adopt_previewed_map(form: VersionForm) -> str:
-        map_files.activate_uploaded_map(based_on=form.cleaned_data["seen"], **how)
-        return listed
+        map_files.activate_uploaded_map(based_on=form.cleaned_data["seen"], **action_arguments)
+        return list_url
 
     def delete_previewed_map(_form: object) -> str:
-        map_files.delete_map_file(**how)
-        return listed
+        map_files.delete_map_file(**action_arguments)
+        return list_url
 
     actions = {
         "adopt": Action(
             _("启用地图"),
             adopt_previewed_map,
-            partial(VersionForm, initial={"seen": row.readings}),
-            offered=unused and row.state == MapFile.READY,
+            partial(VersionForm, initial={"seen": map_file.readings}),
+            offered=is_unused and map_file.state == MapFile.READY,
             note=_("所有步行时间将按该地图重新计算，并记入公开台账。启用后可撤销。"),
             success=_("已启用。请继续为楼栋和设施定位。"),
             icon="check",
         ),
         "clip": Action(
             _("调整范围"),
-            lambda form: _get_map_job_progress_url(map_files.reclip_map_file(**form.cleaned_data, **how), viewer),
-            partial(MapAreaForm, initial=area),
-            offered=unused and row.state != MapFile.BROKEN and storage.get_file_size(row.stored_as) > 0,
+            lambda form: _get_map_job_progress_url(
+                map_files.reclip_map_file(**form.cleaned_data, **action_arguments), viewer
+            ),
+            partial(MapAreaForm, initial=area_initial),
+            offered=is_unused and map_file.state != MapFile.BROKEN and storage.get_file_size(map_file.stored_as) > 0,
             note=_("将按新的范围重新读取，无需再次上传。"),
             success="",
             icon="map-pin",
@@ -133,25 +139,29 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         "delete": Action(
             _("删除地图"),
             delete_previewed_map,
-            offered=unused,
+            offered=is_unused,
             note=_("当前使用的地图不受影响。"),
             success=_("已删除。"),
             icon="trash-2",
         ),
     }
+
     record = Record(
-        title=row.name,
+        title=map_file.name,
         url=reverse("nearby:map_file", args=[uuid]),
-        parent=Link(pgettext("menu", "地图文件"), listed),
+        parent=Link(pgettext("menu", "地图文件"), list_url),
         template="nearby/map_file.html",
         context=lambda: {
-            "file": row,
-            "preview": partial(build_map_preview, row) if row.state == MapFile.READY else None,
-            "features": partial(load_map_features, row.features),
-            "job": _find_map_job(row, viewer) if row.state == MapFile.READING else None,
+            "file": map_file,
+            "preview": partial(build_map_preview, map_file) if map_file.state == MapFile.READY else None,
+            "features": partial(load_map_features, map_file.features),
+            "job": _find_map_job(map_file, viewer) if map_file.state == MapFile.READING else None,
         },
     )
-    again = Link(_("重新上传"), f"{listed}?do=upload", "upload")
-    waits = not unused or row.state == MapFile.READING
-    next_step = "" if waits else next((name for name in ("adopt", "clip") if actions[name].offered), again)
+
+    upload_link = Link(_("重新上传"), f"{list_url}?do=upload", "upload")
+    has_no_next_step = not is_unused or map_file.state == MapFile.READING
+    next_step = (
+        "" if has_no_next_step else next((name for name in ("adopt", "clip") if actions[name].offered), upload_link)
+    )
     return serve_record(request, record, actions, next_step=next_step)

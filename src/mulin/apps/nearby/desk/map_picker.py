@@ -24,7 +24,7 @@ from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
 
 IMAGE_WIDTHS = (280, 560)  # pixels of the picture on a phone and on a desk: the browser sends pixels
-# metres from the middle to the edge
+# Metres from the centre of the map to its edge.
 MIN_HALF_WIDTH = 60
 MAX_HALF_WIDTH = 3000
 DEFAULT_HALF_WIDTH = 250
@@ -67,10 +67,12 @@ class MapPicker:
         parts = [part for part in re.split(r"[;；\n]", text) if part.strip()]
         if all(map(DEGREES.search, parts)):
             return False
+
         points = []
         for part in parts:
             degrees = parse_map_points(part) if DEGREES.search(part) else None
             points += degrees or [geocode_address(within, part)]
+
         require(self.many or len(points) == 1, _("只能填写一个位置。"))
         self.points = points
         self.middle = points[-1]
@@ -83,20 +85,23 @@ class MapPicker:
                 MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, self.half // 2 if data["zoom"] == "in" else self.half * 2)
             )
             return True
+
         if data.get("zoom") == "same":
             return True
         if data.get("undo"):
             self.points = self.points[:-1]
             return True
-        for wide in IMAGE_WIDTHS:
-            sent = [data.get(f"spot{wide}.{axis}", "") for axis in "xy"]
-            if sent == ["0", "0"]:  # Enter on the map: the browser sends its corner, which nobody meant
+
+        for image_width in IMAGE_WIDTHS:
+            click = [data.get(f"spot{image_width}.{axis}", "") for axis in "xy"]
+            if click == ["0", "0"]:  # Enter on the map makes the browser send its corner, which is no click
                 return True
-            if all(map(str.isdigit, sent)):
-                x, y = (min(int(pixels), wide) * SIZE // wide for pixels in sent)
-                pressed = map_svg.unproject_from_metres(self.ground, self.frame.to_local_metres((x, y)))
-                self.points = [*self.points, pressed] if self.many else [pressed]
+            if all(map(str.isdigit, click)):
+                x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)
+                clicked_point = map_svg.unproject_from_metres(self.ground, self.frame.to_local_metres((x, y)))
+                self.points = [*self.points, clicked_point] if self.many else [clicked_point]
                 return True
+
         return False
 
 
@@ -104,9 +109,10 @@ def compute_map_centre(ground: WalkingMap, place: Place | None) -> Point:
     """Return a place's own point, else the median of its placed buildings, else the network's origin."""
     if place and place.lon_e7 is not None and place.lat_e7 is not None:
         return place.lon_e7, place.lat_e7
-    inside = [at for path, at in ground.number.items() if place and path.startswith(place.path)]
-    if inside:
-        return int(np.median(ground.doors.lon7[inside])), int(np.median(ground.doors.lat7[inside]))
+
+    building_indexes = [index for path, index in ground.number.items() if place and path.startswith(place.path)]
+    if building_indexes:
+        return int(np.median(ground.doors.lon7[building_indexes])), int(np.median(ground.doors.lat7[building_indexes]))
     return int(ground.net.origin[0]), int(ground.net.origin[1])
 
 
@@ -114,8 +120,12 @@ def build_map_picker(
     ground: WalkingMap, data: Mapping[str, str], *, start: Point, points: list[Point], many: bool = False
 ) -> MapPicker:
     """Build the map picker from submitted form data, or in its initial state."""
-    middle = parse_map_points(data.get("at", "")) or [start]
-    half = data.get("half", "")
-    wide = int(half) if half.isdecimal() and MIN_HALF_WIDTH <= int(half) <= MAX_HALF_WIDTH else DEFAULT_HALF_WIDTH
-    typed = parse_map_points(data["points"]) if "points" in data else points
-    return MapPicker(ground, middle[0], wide, typed or [], many)
+    centres = parse_map_points(data.get("at", "")) or [start]
+    typed_half_width = data.get("half", "")
+    half_width = (
+        int(typed_half_width)
+        if typed_half_width.isdecimal() and MIN_HALF_WIDTH <= int(typed_half_width) <= MAX_HALF_WIDTH
+        else DEFAULT_HALF_WIDTH
+    )
+    chosen_points = parse_map_points(data["points"]) if "points" in data else points
+    return MapPicker(ground, centres[0], half_width, chosen_points or [], many)

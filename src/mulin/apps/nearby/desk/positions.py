@@ -62,12 +62,12 @@ def _build_position_editor_url(row: Row, **view: object) -> str:
     return f"{reverse('nearby:place')}?{urlencode({'row': row.uuid, **view})}"
 
 
-def _move_pin(shown: MapPicker, direction: str) -> None:
+def _move_pin(picker: MapPicker, direction: str) -> None:
     """Move the pin one step, starting from the centre if there is none yet; the map follows it."""
-    east, north = (axis * shown.half / STEPS_TO_EDGE for axis in DIRECTIONS[direction])
-    x, y = map_svg.project_to_metres(shown.ground, *(shown.points or [shown.middle])[0])
-    shown.middle = map_svg.unproject_from_metres(shown.ground, (x + east, y + north))
-    shown.points = [shown.middle]
+    east, north = (axis * picker.half / STEPS_TO_EDGE for axis in DIRECTIONS[direction])
+    x, y = map_svg.project_to_metres(picker.ground, *(picker.points or [picker.middle])[0])
+    picker.middle = map_svg.unproject_from_metres(picker.ground, (x + east, y + north))
+    picker.points = [picker.middle]
 
 
 def _save_building_or_facility_position(row: Row, point: Point | None, viewer: Viewer) -> None:
@@ -82,54 +82,62 @@ def edit_map_position(request: Request) -> HttpResponse:
     """Show one building or facility on the map; saving leads to the next one without a position."""
     viewer = request.viewer
     now = timezone.now()
-    sent = request.POST
-    if (known := load_walking_map(now)) is None:
+    posted = request.POST
+    if (walking_map := load_walking_map(now)) is None:
         return render(request, "nearby/no_ways.html")
+
     rows = _list_buildings_and_facilities(viewer, to_local_date(now))
-    asked = request.GET.get("row", "")
-    waiting = [one for one in rows if not _get_coordinates(one)]
-    row = next((one for one in rows if str(one.uuid) == asked), None) if asked else next(iter(waiting or rows), None)
-    if row is None and asked:
+    requested_uuid = request.GET.get("row", "")
+    unplaced_rows = [other for other in rows if not _get_coordinates(other)]
+    row = (
+        next((other for other in rows if str(other.uuid) == requested_uuid), None)
+        if requested_uuid
+        else next(iter(unplaced_rows or rows), None)
+    )
+    if row is None and requested_uuid:
         raise Http404
     if row is None:
         messages.info(request, _("暂无楼栋和设施，请先登记再定位。"))
         return redirect("nearby:overview")
+
     point = _get_coordinates(row)
-    at = rows.index(row)
-    following = next((one for one in (*rows[at + 1 :], *rows[:at]) if not _get_coordinates(one)), None)
-    start = point or compute_map_centre(known, find_community_of_path(_get_community_path(row)))
-    shown = build_map_picker(known, sent or request.GET, start=start, points=[point] if point else [])
-    with catch_refusal() as tried:
-        if sent.get("move") in DIRECTIONS:
-            _move_pin(shown, sent["move"])
-        elif shown.apply_map_input(sent):
-            if sent.get("zoom") and shown.points:
-                shown.middle = shown.points[0]
-        elif sent.get("clear"):
+    index = rows.index(row)
+    next_row = next((other for other in (*rows[index + 1 :], *rows[:index]) if not _get_coordinates(other)), None)
+    start = point or compute_map_centre(walking_map, find_community_of_path(_get_community_path(row)))
+    picker = build_map_picker(walking_map, posted or request.GET, start=start, points=[point] if point else [])
+
+    with catch_refusal() as attempt:
+        if posted.get("move") in DIRECTIONS:
+            _move_pin(picker, posted["move"])
+        elif picker.apply_map_input(posted):
+            if posted.get("zoom") and picker.points:
+                picker.middle = picker.points[0]
+        elif posted.get("clear"):
             _save_building_or_facility_position(row, None, viewer)
             messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
-            return redirect(_build_position_editor_url(row, at=shown.at, half=shown.half))
+            return redirect(_build_position_editor_url(row, at=picker.at, half=picker.half))
         elif request.method == "POST":
-            require(len(parse_map_points(sent.get("points", "")) or []) == 1, _("请先在地图上点选位置，再保存。"))
-            _save_building_or_facility_position(row, shown.points[0], viewer)
+            require(len(parse_map_points(posted.get("points", "")) or []) == 1, _("请先在地图上点选位置，再保存。"))
+            _save_building_or_facility_position(row, picker.points[0], viewer)
             messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
-            if following is None:
+            if next_row is None:
                 return redirect(_build_position_editor_url(row))
-            return redirect(_build_position_editor_url(following, at=shown.text, half=shown.half))
+            return redirect(_build_position_editor_url(next_row, at=picker.text, half=picker.half))
+
     context = {
         "row": row,
         "name": _format_building_or_facility_name(row),
         "url": _build_position_editor_url(row),
         "placed": point is not None,
-        "placing": shown,
-        "wrong": tried.why,
-        "waiting": len(waiting),
-        "skip": _build_position_editor_url(following, at=shown.at, half=shown.half) if following else "",
+        "placing": picker,
+        "wrong": attempt.why,
+        "waiting": len(unplaced_rows),
+        "skip": _build_position_editor_url(next_row, at=picker.at, half=picker.half) if next_row else "",
         "neighbours": [
-            (one, _format_building_or_facility_name(one), _get_coordinates(one))
-            for one in rows
-            if _get_community_path(one) == _get_community_path(row)
+            (other, _format_building_or_facility_name(other), _get_coordinates(other))
+            for other in rows
+            if _get_community_path(other) == _get_community_path(row)
         ],
-        "credit": known.credit,
+        "credit": walking_map.credit,
     }
-    return render(request, "nearby/place.html", context, status=INVALID_FORM_STATUS if tried.refusal else 200)
+    return render(request, "nearby/place.html", context, status=INVALID_FORM_STATUS if attempt.refusal else 200)

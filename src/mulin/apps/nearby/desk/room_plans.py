@@ -29,21 +29,24 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 
 
-def _prefill_wanted_rooms_from_poll(taking: PrioritySourceForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]:
+def _prefill_wanted_rooms_from_poll(
+    source_form: PrioritySourceForm, viewer: Viewer
+) -> tuple[dict[str, Any], list[str]]:
     """Return the wanted rooms from a survey or meeting result, and that result's options that are not rooms."""
-    if taking.is_valid():
-        with refusal_as_form_error(taking, "number"):
-            number = taking.cleaned_data["number"]
+    if source_form.is_valid():
+        with refusal_as_form_error(source_form, "number"):
+            number = source_form.cleaned_data["number"]
             results = priorities.list_budget_results(number, viewer)
             require(results, _("该编号下没有可用的多选结果。问卷须已公布，会议议题须已登记结果。"))
-            read = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
+            parsed_results = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
             names = _("、").join(str(kind.name) for kind in ROOMS.values())
             require(
-                any(rooms for rooms, _rest in read),
+                any(rooms for rooms, _rest in parsed_results),
                 _("该结果的选项中不含以下任何一种功能室：%(names)s。") % {"names": names},
             )
-            wanted, unknown = max(read, key=lambda pair: len(pair[0]))
-            return {**wanted, "source": number}, unknown
+            wanted_rooms, unknown_options = max(parsed_results, key=lambda pair: len(pair[0]))
+            return {**wanted_rooms, "source": number}, unknown_options
+
     return {}, []
 
 
@@ -52,25 +55,38 @@ def start_community_centre_room_plan(request: Request) -> HttpResponse:
     """Show the form for a centre's size, location and wanted rooms, and start the study."""
     viewer = request.viewer
     now = timezone.now()
-    known = load_walking_map(now)
+    walking_map = load_walking_map(now)
     places = list_permitted_places(viewer, MAP_EDIT_PERMISSION)
-    if known is None:
+    if walking_map is None:
         return render(request, "nearby/no_ways.html")
-    first = places.first()
-    shown = build_wide_map_picker(request, known, first, many=False)
-    taking = PrioritySourceForm(request.GET if "number" in request.GET else None)
-    taken, unknown = _prefill_wanted_rooms_from_poll(taking, viewer)
-    form = CentreForm(request.POST or None, places=places, initial={"place": first.code if first else "", **taken})
+
+    first_place = places.first()
+    picker = build_wide_map_picker(request, walking_map, first_place, many=False)
+    source_form = PrioritySourceForm(request.GET if "number" in request.GET else None)
+    prefilled_values, unknown_options = _prefill_wanted_rooms_from_poll(source_form, viewer)
+    form = CentreForm(
+        request.POST or None,
+        places=places,
+        initial={"place": first_place.code if first_place else "", **prefilled_values},
+    )
+
     status = 200
-    if not handle_map_click(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, picker) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
-            said = form.cleaned_data
+            data = form.cleaned_data
             with refusal_as_form_error(form):
                 study = siting.request_community_centre_room_plan(
-                    asked=form.to_room_plan_question(), place=said["place"], by=viewer, now=now, key=said["key"]
+                    asked=form.to_room_plan_question(), place=data["place"], by=viewer, now=now, key=data["key"]
                 )
                 return redirect_to_siting_study_progress(request, study)
-    context = {"form": form, "placing": shown, "taking": taking, "taken": taken, "unknown": unknown}
+
+    context = {
+        "form": form,
+        "placing": picker,
+        "taking": source_form,
+        "taken": prefilled_values,
+        "unknown": unknown_options,
+    }
     context |= {"title": _("测算中心功能"), "button": _("开始测算"), "parent": build_siting_study_list_link()}
     return render(request, "nearby/centre_new.html", context, status=status)

@@ -83,12 +83,14 @@ def build_siting_study_list_link() -> Link:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_siting_studies(request: Request) -> HttpResponse:
     """List the siting studies and room plans, newest first."""
-    rows = gate.filter_visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related("thread", "place")
+    studies = gate.filter_visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related(
+        "thread", "place"
+    )
     listing = Listing(
         title=gettext_lazy("选址测算"),
         subtitle=_("测算新设施的选址和服务中心的功能配置"),
         parent=build_coverage_overview_link(),
-        rows=rows.defer("proof", "answer"),
+        rows=studies.defer("proof", "answer"),
         prepare=attach_siting_study_titles,
         views=[
             ListTab(_("全部")),
@@ -147,27 +149,30 @@ def start_siting_study(request: Request) -> HttpResponse:
     """Show the form for a siting study (what, for whom, by which objective) and start it."""
     viewer = request.viewer
     now = timezone.now()
-    known = load_walking_map(now)
-    if known is None:
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         return render(request, "nearby/no_ways.html")
+
     places = list_permitted_places(viewer, MAP_EDIT_PERMISSION)
-    first = places.first()
-    shown = build_wide_map_picker(request, known, first, many=True)
-    begun = {"need": request.GET.get("need", ""), "place": first.code if first else ""}
-    form = StudyForm(request.POST or None, needs=list_facility_category_choices(), places=places, initial=begun)
+    first_place = places.first()
+    picker = build_wide_map_picker(request, walking_map, first_place, many=True)
+    initial = {"need": request.GET.get("need", ""), "place": first_place.code if first_place else ""}
+    form = StudyForm(request.POST or None, needs=list_facility_category_choices(), places=places, initial=initial)
+
     status = 200
-    if not handle_map_click(request, form, shown) and request.method == "POST":
+    if not handle_map_click(request, form, picker) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
-            said = form.cleaned_data
+            data = form.cleaned_data
             with refusal_as_form_error(form):
                 study = siting.request_siting_study(
-                    asked=form.to_siting_question(), place=said["place"], by=viewer, now=now, key=said["key"]
+                    asked=form.to_siting_question(), place=data["place"], by=viewer, now=now, key=data["key"]
                 )
                 return redirect_to_siting_study_progress(request, study)
+
     context = {
         "form": form,
-        "placing": shown,
+        "placing": picker,
         "title": _("新建选址测算"),
         "button": _("开始测算"),
         "parent": build_siting_study_list_link(),
@@ -176,41 +181,41 @@ def start_siting_study(request: Request) -> HttpResponse:
 
 
 def _get_staff_siting_study_or_404(request: Request, number: str) -> Study:
-    rows = Study.objects.select_related("thread", "place").defer("proof")
-    return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
+    studies = Study.objects.select_related("thread", "place").defer("proof")
+    return gate.get_visible_or_404(studies, request.viewer, "desk", thread__number=number)
 
 
-def _build_siting_study_staff_page(row: Study) -> Record:
-    number = row.thread.number
+def _build_siting_study_staff_page(study: Study) -> Record:
+    number = study.thread.number
 
     def build_context() -> dict[str, Any]:
-        return build_siting_study_context(row, timezone.now(), everybody=False) | {
-            "job": None if row.answer else _find_siting_study_job(number),
+        return build_siting_study_context(study, timezone.now(), everybody=False) | {
+            "job": None if study.answer else _find_siting_study_job(number),
             "key": StudyConstraintForm().fields["key"].initial,
-            "state": rules.STATES[row.thread.state],
-            "history": partial(build_register_timeline, row.thread, STEPS),
+            "state": rules.STATES[study.thread.state],
+            "history": partial(build_register_timeline, study.thread, STEPS),
         }
 
     return Record(
-        title=attach_siting_study_titles([row])[0][1],
+        title=attach_siting_study_titles([study])[0][1],
         number=number,
         url=reverse("nearby:study", args=[number]),
         parent=build_siting_study_list_link(),
-        template="nearby/centre.html" if row.thread.kind == rules.ROOMS else "nearby/study.html",
-        facts="nearby/centre_facts.html" if row.thread.kind == rules.ROOMS else "nearby/study_facts.html",
+        template="nearby/centre.html" if study.thread.kind == rules.ROOMS else "nearby/study.html",
+        facts="nearby/centre_facts.html" if study.thread.kind == rules.ROOMS else "nearby/study_facts.html",
         context=build_context,
     )
 
 
-def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
-    number = row.thread.number
+def _build_siting_study_actions(viewer: Viewer, study: Study) -> dict[str, Action]:
+    number = study.thread.number
     now = timezone.now()
-    meetings = _list_meetings_to_discuss_siting(viewer, row) if row.thread.public else Meeting.objects.none()
+    meetings = _list_meetings_to_discuss_siting(viewer, study) if study.thread.public else Meeting.objects.none()
     return {
         "show": Action(
             _("公开结果"),
             lambda _form: siting.publish_siting_study(number=number, by=viewer, now=now),
-            offered=bool(row.answer) and not row.thread.public and gate.has_permission(viewer, "show", row),
+            offered=bool(study.answer) and not study.thread.public and gate.has_permission(viewer, "show", study),
             note=_("公开后所有人均可查看，并记入公开台账，不能撤回。"),
             success=_("已公开。"),
             icon="megaphone",
@@ -219,7 +224,7 @@ def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]
             _("列入会议议题"),
             lambda form: add_agenda_item(
                 number=form.cleaned_data["meeting"],
-                title=row.thread.title,
+                title=study.thread.title,
                 about=number,
                 by=viewer,
                 now=now,
@@ -238,21 +243,21 @@ def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]
 def show_siting_study_staff_page(request: Request, number: str) -> HttpResponse:
     """Show a facility siting study's result and its actions to staff."""
     viewer = request.viewer
-    row = _get_staff_siting_study_or_404(request, number)
-    actions = _build_siting_study_actions(viewer, row) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
-    links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if row.answer else []
+    study = _get_staff_siting_study_or_404(request, number)
+    actions = _build_siting_study_actions(viewer, study) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
+    links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if study.answer else []
     next_step = next((name for name, action in actions.items() if action.offered), links[0] if links else "")
-    return serve_record(request, _build_siting_study_staff_page(row), actions, next_step=next_step, links=links)
+    return serve_record(request, _build_siting_study_staff_page(study), actions, next_step=next_step, links=links)
 
 
-def _list_meetings_to_discuss_siting(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
+def _list_meetings_to_discuss_siting(viewer: Viewer, study: Study) -> QuerySet[Meeting]:
     """Return the upcoming meetings of a siting study's place that do not have the study on their agenda."""
-    coming = Meeting.objects.filter(
-        viewer.build_scope_filter(siting.PUBLISH_PERMISSION), place_path__startswith=row.place_path
+    meetings = Meeting.objects.filter(
+        viewer.build_scope_filter(siting.PUBLISH_PERMISSION), place_path__startswith=study.place_path
     )
-    coming = coming.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
+    meetings = meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
     return (
-        coming.exclude(agenda__about=row.thread.number)
+        meetings.exclude(agenda__about=study.thread.number)
         .select_related("thread")
         .order_by("starts_at", "pk")[:MAX_MEETINGS]
     )
@@ -261,9 +266,9 @@ def _list_meetings_to_discuss_siting(viewer: Viewer, row: Study) -> QuerySet[Mee
 @declare_page_access(verb=siting.PUBLISH_PERMISSION, post=True)
 def serve_siting_study_action(request: Request, number: str, name: str) -> HttpResponse:
     """Serve one action of a siting study's staff page at its own URL."""
-    row = _get_staff_siting_study_or_404(request, number)
+    study = _get_staff_siting_study_or_404(request, number)
     return serve_action(
-        request, _build_siting_study_staff_page(row), _build_siting_study_actions(request.viewer, row)[name]
+        request, _build_siting_study_staff_page(study), _build_siting_study_actions(request.viewer, study)[name]
     )
 
 
@@ -271,53 +276,59 @@ def serve_siting_study_action(request: Request, number: str, name: str) -> HttpR
 def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpResponse:
     """Start a new study of the same question with a site required or excluded, or a facility removed."""
     viewer = request.viewer
-    row = _get_staff_siting_study_or_404(request, number)
+    old_study = _get_staff_siting_study_or_404(request, number)
     form = StudyConstraintForm(request.POST)
     if not form.is_valid():
         messages.error(request, _("无法识别要调整的内容，请重试。"))
         return redirect("nearby:study", number)
-    asked = rules.parse_siting_study_input(json.loads(row.asked))
+
+    question = rules.parse_siting_study_input(json.loads(old_study.asked))
     site = form.cleaned_data["site"]
     # Remove the site from every constraint first, so that the new one cannot contradict an old one.
-    rest: dict[str, Any] = {
-        name: tuple(one for one in getattr(asked, name) if one != site) for name in ("must", "never", "gone")
+    constraints: dict[str, Any] = {
+        name: tuple(other_site for other_site in getattr(question, name) if other_site != site)
+        for name in ("must", "never", "gone")
     }
-    rest[form.cleaned_data["change"]] += (site,)
+    constraints[form.cleaned_data["change"]] += (site,)
     with refusal_as_message(request):
         key = form.cleaned_data["key"]
         study = siting.request_siting_study(
-            asked=replace(asked, **rest), place=row.place, by=viewer, now=timezone.now(), key=key
+            asked=replace(question, **constraints), place=old_study.place, by=viewer, now=timezone.now(), key=key
         )
         return redirect_to_siting_study_progress(request, study)
+
     return redirect("nearby:study", number)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def try_alternative_site(request: Request, number: str, site: int) -> HttpResponse:
     """Show how walking times change when one of a study's sites is moved by hand."""
-    row = _get_staff_siting_study_or_404(request, number)
+    study = _get_staff_siting_study_or_404(request, number)
     now = timezone.now()
-    known = load_walking_map(now)
-    found = json.loads(row.answer or '{"sites":[]}')
-    if not 1 <= site <= len(found["sites"]):
+    walking_map = load_walking_map(now)
+    answer = json.loads(study.answer or '{"sites":[]}')
+    if not 1 <= site <= len(answer["sites"]):
         raise Http404
-    if known is None:
+    if walking_map is None:
         return render(request, "nearby/no_ways.html")
-    start = tuple(found["sites"][site - 1]["at"])
-    shown = build_map_picker(known, request.GET, start=start, points=[start])
+
+    start = tuple(answer["sites"][site - 1]["at"])
+    picker = build_map_picker(walking_map, request.GET, start=start, points=[start])
     door = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
-    with catch_refusal() as sought:
-        if not shown.apply_map_input(request.GET) and door.strip():
-            shown.points = [geocode_address(row.place.path, door)]
-            shown.middle = shown.points[0]
-    lon, lat = shown.points[0] if shown.points else start
-    context = build_siting_study_context(row, now, everybody=False) | {
-        "placing": shown,
+    with catch_refusal() as address_search:
+        if not picker.apply_map_input(request.GET) and door.strip():
+            picker.points = [geocode_address(study.place.path, door)]
+            picker.middle = picker.points[0]
+
+    lon, lat = picker.points[0] if picker.points else start
+
+    context = build_siting_study_context(study, now, everybody=False) | {
+        "placing": picker,
         "number": site,
-        "door": door if sought.refusal else "",
-        "wrong": sought.why,
+        "door": door if address_search.refusal else "",
+        "wrong": address_search.why,
         "spot": f"{lon},{lat}",
-        "tried": convert_walking_times_to_minutes(evaluate_moved_site(known, row, site - 1, (lon, lat), now)),
+        "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site - 1, (lon, lat), now)),
         "key": StudyConstraintForm().fields["key"].initial,
     }
     return render(request, "nearby/study_tried.html", context)
