@@ -43,9 +43,9 @@ def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
     opinions = [record for record in rows if isinstance(record, Opinion)]
     objections = [record for record in rows if isinstance(record, ResolutionObjection)]
 
-    return erase_objections(objections, SYSTEM, now) + redact_sealed_texts(
-        list_speech_and_opinion_texts(speeches, opinions), by=SYSTEM, now=now
-    )
+    erased_objection_count = erase_objections(objections, SYSTEM, now)
+    texts = list_speech_and_opinion_texts(speeches, opinions)
+    return erased_objection_count + redact_sealed_texts(texts, by=SYSTEM, now=now)
 
 
 def register_retention() -> None:

@@ -22,13 +22,8 @@ def list_resolution_export_rows(rows: QuerySet[Resolution]) -> Iterator[tuple[ob
             to_local_date(resolution.passed_at),
         )
         for duty in resolution.duties.all():
-            yield (
-                *resolution_cells,
-                duty.owner.title,
-                duty.what,
-                duty.due_on,
-                to_local_date(duty.done_at) if duty.done_at else "",
-            )
+            done_on = to_local_date(duty.done_at) if duty.done_at else ""
+            yield *resolution_cells, duty.owner.title, duty.what, duty.due_on, done_on
 
         if not resolution.duties.all():
             yield *resolution_cells, "", "", "", ""

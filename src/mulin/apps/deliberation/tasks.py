@@ -37,9 +37,8 @@ def _build_meeting_organiser_task_query(
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
     def list_rows_in_organiser_scope(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
-        return gate.filter_visible(
-            model.objects.filter(viewer.build_scope_filter(MANAGE_PERMISSION), *conditions), viewer, "list"
-        )
+        rows = model.objects.filter(viewer.build_scope_filter(MANAGE_PERMISSION), *conditions)
+        return gate.filter_visible(rows, viewer, "list")
 
     return list_rows_in_organiser_scope
 
@@ -68,9 +67,8 @@ def _list_accepted_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invita
         return Invitation.objects.none()
 
     invitations = Invitation.objects.filter(unit__uuid__in=viewer.groups, meeting__state=State.NOTICED)
-    return gate.filter_visible(
-        invitations.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer"
-    )
+    invitations = invitations.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now)
+    return gate.filter_visible(invitations, viewer, "answer")
 
 
 def _list_duties_in_posted_resolutions(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:

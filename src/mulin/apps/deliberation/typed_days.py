@@ -34,9 +34,8 @@ def _list_correctable_dates(resolution: Resolution) -> Iterator[CorrectableDate]
         require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", hung))
         return {"until": compute_resolution_posting_end(procedure, hung).isoformat()}
 
-    for day in list_entry_dates(
-        load_thread_entries(resolution.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}
-    ):
+    entries = load_thread_entries(resolution.thread)
+    for day in list_entry_dates(entries, {"resolution_posted": ("posted_at", _("张贴时间"))}):
         yield replace(day, derive=derive_posting_period_end)
 
 

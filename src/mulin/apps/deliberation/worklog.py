@@ -76,9 +76,11 @@ def _build_event(meeting: Meeting, seat_count: int) -> Event:
 
 
 def _list_events(query: EventQuery) -> Iterator[Event]:
-    states = [*HELD_STATES, *((Meeting.State.NOTICED, Meeting.State.OPEN) if query.unfinished else ())]
-    chosen = query.build_filter(number="thread__number", path="place_path", group="convenor")
-    meetings = _list_loggable_meetings(query.viewer).filter(chosen, state__in=states)
+    states = [*HELD_STATES]
+    if query.unfinished:
+        states += [Meeting.State.NOTICED, Meeting.State.OPEN]
+    query_filter = query.build_filter(number="thread__number", path="place_path", group="convenor")
+    meetings = _list_loggable_meetings(query.viewer).filter(query_filter, state__in=states)
 
     # After a sitting without a quorum people sign in again, so only the seats of the last one count.
     in_last_sitting = Q(attendance__came_at__gte=F("starts_at") - SIGN_IN_LEAD_TIME)

@@ -68,8 +68,9 @@ class DateTimeListField(forms.CharField):
 
     def to_python(self, value: Any) -> tuple[datetime, ...]:  # type: ignore[override]
         """Parse each space-separated value as a datetime."""
-        single = MomentField()
-        return tuple(cast("datetime", single.clean(one)) for one in (super().to_python(value) or "").split())
+        moment_field = MomentField()
+        typed_moments = (super().to_python(value) or "").split()
+        return tuple(cast("datetime", moment_field.clean(typed_moment)) for typed_moment in typed_moments)
 
 
 class DiaryForm(BaseEntryForm):
@@ -129,13 +130,17 @@ class TagPeopleForm(forms.Form):
 
     def __init__(self, *args: Any, people: Any, households: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        born = _("%(name)s（%(year)s 年生）")
-        self.fields["person"].widget.choices = [
-            (str(one.uuid), born % {"name": one.name, "year": one.birth_year} if one.birth_year else one.name)
-            for one in people
-        ]
-        homes = [(str(one.uuid), one.label or _("本户")) for one in households]
-        self.fields["household"].widget.choices = [*homes, ("", _("不关联"))]
+        label_with_year = _("%(name)s（%(year)s 年生）")
+        person_choices = []
+        for person in people:
+            label = (
+                label_with_year % {"name": person.name, "year": person.birth_year} if person.birth_year else person.name
+            )
+            person_choices.append((str(person.uuid), label))
+        self.fields["person"].widget.choices = person_choices
+
+        household_choices = [(str(household.uuid), household.label or _("本户")) for household in households]
+        self.fields["household"].widget.choices = [*household_choices, ("", _("不关联"))]
 
 
 class VisitResultForm(forms.Form):

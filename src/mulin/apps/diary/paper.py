@@ -23,17 +23,17 @@ from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 
 def render_diary_volume(
-    rows: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
+    entries: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
 ) -> HttpResponse:
     """Render a year's diary entries, or one part of them, as a book."""
-    first_day = to_local_date(rows[0].heard_at)
-    last_day = to_local_date(rows[-1].heard_at)
-    span_values = {"from": format_short_date(first_day), "to": format_short_date(last_day), "count": len(rows)}
+    first_day = to_local_date(entries[0].heard_at)
+    last_day = to_local_date(entries[-1].heard_at)
+    span_values = {"from": format_short_date(first_day), "to": format_short_date(last_day), "count": len(entries)}
     cover_notes = [_("%(from)s至%(to)s，共 %(count)s 条") % span_values]
     if until:
         cover_notes.append(_("交接副本，内容截至 %(day)s") % {"day": format_short_date(to_local_date(until))})
 
-    community, phone = _get_community_and_phone(rows[-1])
+    community, phone = _get_community_and_phone(entries[-1])
     period = _("%(year)s年") % {"year": year}
     piece = typeset.Volume(
         title=_("民情日记"),
@@ -41,21 +41,21 @@ def render_diary_volume(
         community=community,
         period=_("%(period)s 第 %(part)s 册") % {"period": period, "part": part} if part else period,
         phone=phone,
-        notes=[_build_printed_diary_entry(entry) for entry in rows],
+        notes=[_build_printed_diary_entry(entry) for entry in entries],
         about=cover_notes,
         found=_("本册为个人工作笔记。如有拾获，请勿翻阅，请来电告知，我们会前来领取。"),
         english=is_english_active(),
     )
 
-    people = [person.uuid for entry in rows for person in entry.people.all()]
+    people = [person.uuid for entry in entries for person in entry.people.all()]
     disclosure = Disclosure(people, "diary", gettext_noop("民情日记装订本"))
     return render_pdf_response(
-        "volume", piece, file=f"diary-{year}", place_path=rows[-1].place.path, discloses=disclosure
+        "volume", piece, file=f"diary-{year}", place_path=entries[-1].place.path, discloses=disclosure
     )
 
 
 def render_diary_excerpts_for_person(
-    person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date
+    person: Person, entries: Sequence[DiaryEntry], *, writer: str, today: date
 ) -> HttpResponse:
     """Render the diary entries about one person in large print, hiding the names of other tagged people."""
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
@@ -64,21 +64,24 @@ def render_diary_excerpts_for_person(
         )
     ]
 
-    for entry in rows:
-        other_names = [one.name for one in entry.people.all() if one.pk != person.pk and one.name != person.name]
-        heard = entry.heard_at.astimezone(ZONE)
-        blocks.append(typeset.Heading(f"{_format_full_date(heard.date())}　{_format_diary_entry_place(entry)}"[:120]))
-        blocks.append(typeset.Paragraph(redact_names(entry.text, other_names)))
-        blocks += [
-            typeset.Paragraph(redact_names(_describe_diary_issue_resolution(thing), other_names))
-            for thing in entry.things.all()
+    for entry in entries:
+        other_names = [
+            other.name for other in entry.people.all() if other.pk != person.pk and other.name != person.name
         ]
-        for more in entry.additions.all():
-            blocks.append(
-                typeset.Paragraph(f"{_format_diary_addition_label(more.at)}\n{redact_names(more.text, other_names)}")
-            )
+        heard_on = entry.heard_at.astimezone(ZONE).date()
+        heading = f"{_format_full_date(heard_on)}　{_format_diary_entry_place(entry)}"
+        blocks.append(typeset.Heading(heading[:120]))
+        blocks.append(typeset.Paragraph(redact_names(entry.text, other_names)))
 
-    community, phone = _get_community_and_phone(rows[-1])
+        for issue in entry.things.all():
+            description = _describe_diary_issue_resolution(issue)
+            blocks.append(typeset.Paragraph(redact_names(description, other_names)))
+
+        for addition in entry.additions.all():
+            label = _format_diary_addition_label(addition.at)
+            blocks.append(typeset.Paragraph(f"{label}\n{redact_names(addition.text, other_names)}"))
+
+    community, phone = _get_community_and_phone(entries[-1])
     piece = typeset.LargePrint(
         title=_("日记中与您有关的内容"),
         blocks=blocks,
@@ -91,7 +94,7 @@ def render_diary_excerpts_for_person(
 
     disclosure = Disclosure([person.uuid], "diary", gettext_noop("把日记抄给本人"))
     return render_pdf_response(
-        "large_print", piece, file="diary-copy", place_path=rows[-1].place.path, discloses=disclosure
+        "large_print", piece, file="diary-copy", place_path=entries[-1].place.path, discloses=disclosure
     )
 
 
@@ -135,8 +138,10 @@ def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
 
 def _format_diary_entry_place(entry: DiaryEntry) -> str:
     """Return an entry's door or building by its official name, so that each gets one line in the index."""
-    named: str = entry.place.name
-    return (entry.door or named if entry.place.kind == Kind.COMMUNITY else named)[:120]
+    place_name: str = entry.place.name
+    if entry.place.kind == Kind.COMMUNITY and entry.door:
+        place_name = entry.door
+    return place_name[:120]
 
 
 def _format_diary_addition_label(at: datetime) -> str:

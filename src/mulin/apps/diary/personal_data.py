@@ -33,22 +33,23 @@ def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
     """Return the entries that tag a person, or name the person in the community if the name is unique there."""
     mentions_person = Q(people=person)
     community_path = get_community_path(person.place_path)
-    if len(person.name) > 1 and not list_residents_by_name(person.name, community_path).exclude(pk=person.pk).exists():
-        contains_name = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
-        contains_name |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
-        mentions_person |= contains_name & Q(place__path__startswith=community_path)
-    return DiaryEntry.objects.filter(pk__in=DiaryEntry.objects.filter(mentions_person).values("pk")).order_by(
-        "heard_at", "pk"
-    )
+    if len(person.name) > 1:
+        namesakes = list_residents_by_name(person.name, community_path).exclude(pk=person.pk)
+        if not namesakes.exists():
+            contains_name = Q(text__contains=person.name) | Q(additions__text__contains=person.name)
+            contains_name |= Q(things__what__contains=person.name) | Q(things__whom__contains=person.name)
+            mentions_person |= contains_name & Q(place__path__startswith=community_path)
+
+    entry_ids = DiaryEntry.objects.filter(mentions_person).values("pk")
+    return DiaryEntry.objects.filter(pk__in=entry_ids).order_by("heard_at", "pk")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     entries = list(select_entries_mentioning_person(person))
     writer_names = get_public_actor_names({entry.author for entry in entries})
     for entry in entries:
-        description = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {
-            "name": writer_names.get(entry.author, _("已离职的社工"))
-        }
+        writer_name = writer_names.get(entry.author, _("已离职的社工"))
+        description = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {"name": writer_name}
         yield PersonalDataRow(entry.heard_at, _("社工的民情日记中提及"), description, _("民情日记"))
 
 
@@ -64,26 +65,27 @@ def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureR
     return ErasureResult(len(entries))
 
 
-def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
+def redact_person_from_entry(entry: DiaryEntry, person: Person) -> None:
     """Remove a person from a diary entry: the tag, household, name, address, photos and recording."""
-    row.photos.all().delete()  # nobody can tell whether the photos show the person
-    DiaryRecording.objects.filter(entry=row).delete()
-    row.people.remove(person)
-    row.household = None
+    entry.photos.all().delete()  # nobody can tell whether the photos show the person
+    DiaryRecording.objects.filter(entry=entry).delete()
+    entry.people.remove(person)
+    entry.household = None
 
-    row.text = row.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
-    if row.place_id == person.place_id:
-        row.text = (row.text.replace(row.door, "") if row.door else row.text).strip() or REDACTED_NAME
-        row.door = ""
-        row.place = Place.objects.get(path=get_community_path(row.place.path))
+    entry.text = entry.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
+    if entry.place_id == person.place_id:
+        text_without_door = entry.text.replace(entry.door, "") if entry.door else entry.text
+        entry.text = text_without_door.strip() or REDACTED_NAME
+        entry.door = ""
+        entry.place = Place.objects.get(path=get_community_path(entry.place.path))
 
-    row.save(update_fields=["household", "text", "door", "place"])
+    entry.save(update_fields=["household", "text", "door", "place"])
 
-    for addition in row.additions.filter(text__contains=person.name):
+    for addition in entry.additions.filter(text__contains=person.name):
         addition.text = addition.text.replace(person.name, REDACTED_NAME)
         addition.save(update_fields=["text"])
 
-    for issue in row.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
+    for issue in entry.things.filter(Q(what__contains=person.name) | Q(whom__contains=person.name)):
         issue.what = issue.what.replace(person.name, REDACTED_NAME)[:300]
         issue.whom = issue.whom.replace(person.name, REDACTED_NAME)[:120]
         issue.save(update_fields=["what", "whom"])

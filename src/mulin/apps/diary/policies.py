@@ -30,7 +30,7 @@ class DiaryPolicy:
         """Allow reading whatever `visible` returns; anything else is for the writer only."""
         if verb == "read":
             return self.visible(DiaryEntry.objects.filter(pk=row.pk), viewer, "read").exists()
-        return row.author == viewer.ref != ""
+        return viewer.ref != "" and row.author == viewer.ref
 
 
 def register_policies() -> None:

@@ -30,7 +30,9 @@ def _list_diary_history(person: Person, viewer: Viewer, most: int) -> Iterator[H
     is_about_person = Q(pk__in=DiaryEntry.objects.filter(people=person).values("pk"))
     if person.left_on is None:
         is_about_person |= Q(place=person.place_id, place__kind=Kind.DOOR)
-    for entry in _select_own_diary_entries(viewer).filter(is_about_person).order_by("-heard_at", "-pk")[:most]:
+
+    entries = _select_own_diary_entries(viewer).filter(is_about_person).order_by("-heard_at", "-pk")
+    for entry in entries[:most]:
         url = reverse("diary:entry", args=[entry.uuid])
         yield HistoryItem(entry.heard_at, _("民情日记"), entry.text, url=url, icon="lock", private=True)
 

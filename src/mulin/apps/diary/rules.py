@@ -43,11 +43,11 @@ def format_diary_version_id(at: datetime) -> str:
     return str((at - EPOCH) // timedelta(microseconds=1))
 
 
-def validate_diary_entry_time(heard: datetime, now: datetime) -> None:
+def validate_diary_entry_time(heard_at: datetime, now: datetime) -> None:
     """Refuse an entry's time if it is in the future or implausibly old."""
-    if heard > now + CLOCK_TOLERANCE:
+    if heard_at > now + CLOCK_TOLERANCE:
         raise Refusal(_("时间不能晚于当前时间。"))
-    if heard < now - MAX_ENTRY_AGE:
+    if heard_at < now - MAX_ENTRY_AGE:
         raise Refusal(_("时间过早，请核对年份。"))
 
 
@@ -59,7 +59,7 @@ def validate_diary_issue_resolution(way: str, whom: str, due_on: date | None) ->
         raise Refusal(_("选择限期督办时，请填写督办期限。"))
 
 
-def can_edit_entry_text(received: datetime, now: datetime) -> bool:
+def can_edit_entry_text(received_at: datetime, now: datetime) -> bool:
     """Return whether a diary entry's text is still within its editing window.
 
     >>> from datetime import UTC
@@ -69,7 +69,7 @@ def can_edit_entry_text(received: datetime, now: datetime) -> bool:
     >>> can_edit_entry_text(noon, noon + timedelta(hours=24, seconds=1))
     False
     """
-    return now - received <= EDIT_WINDOW
+    return now - received_at <= EDIT_WINDOW
 
 
 def is_name_mentioned(name: str, text: str) -> bool:

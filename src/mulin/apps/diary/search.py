@@ -34,12 +34,9 @@ def _list_diary_search_index_texts(keys: Sequence[int] | None) -> Iterator[Searc
     for entry_id, what, whom in issues.values_list("entry_id", "what", "whom"):
         extra_texts.setdefault(entry_id, []).extend(part for part in (what, whom) if part)
 
-    for entry_id2, author, text, door in entries.values_list("pk", "author", "text", "door").iterator(chunk_size=2000):
-        yield SearchText(
-            entry_id2,
-            "\n".join(part for part in (door, text, *extra_texts.get(entry_id2, ())) if part),
-            get_author_search_tags(author),
-        )
+    for entry_id, author, text, door in entries.values_list("pk", "author", "text", "door").iterator(chunk_size=2000):
+        parts = (door, text, *extra_texts.get(entry_id, ()))
+        yield SearchText(entry_id, "\n".join(part for part in parts if part), get_author_search_tags(author))
 
 
 def register_search() -> None:

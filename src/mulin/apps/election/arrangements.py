@@ -48,7 +48,8 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
     history = HoursHistory(facility.pk for facility in facilities)
 
     for election in elections:
-        if (room := _find_election_venue_facility(election, facilities)) is None:
+        room = _find_election_venue_facility(election, facilities)
+        if room is None:
             continue
 
         title = election.thread.title

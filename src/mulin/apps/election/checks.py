@@ -69,12 +69,8 @@ def _verify_elections() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="election"):
         election = Election.objects.select_related(*ELECTION_RELATIONS).filter(thread=thread).first()
         try:
-            yield from (
-                checks.Finding(thread.number, what)
-                for what in (
-                    _describe_election_faults(load_election_with_state(election)) if election else ["选举不见了"]
-                )
-            )
+            faults = _describe_election_faults(load_election_with_state(election)) if election else ["选举不见了"]
+            yield from (checks.Finding(thread.number, fault) for fault in faults)
         except (Refusal, LookupError, TypeError, ValueError) as error:  # a changed entry may be malformed in any way
             yield checks.Finding(thread.number, f"台账里有不合规矩的一步：{error}")
 

@@ -19,8 +19,8 @@ def format_replacement_task_key(row: Candidate | Seat) -> str:
 
 
 def _handle_person_departure(work: DepartureContext) -> None:
-    def open_replacement_task(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
-        title = f"{election.group.name}换届选举 {what}"
+    def open_replacement_task(row: Candidate | Seat, election: Election, role: str, url: str) -> None:
+        title = f"{election.group.name}换届选举 {role}"
         work.open_vacancy(
             format_replacement_task_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
         )
@@ -28,10 +28,9 @@ def _handle_person_departure(work: DepartureContext) -> None:
     candidacies = Candidate.objects.filter(
         person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING
     )
-    for row in candidacies.order_by("pk"):
-        open_replacement_task(
-            row, row.election, "候选人", reverse("election:candidate", args=[row.election.thread.number, row.order])
-        )
+    for candidate in candidacies.order_by("pk"):
+        url = reverse("election:candidate", args=[candidate.election.thread.number, candidate.order])
+        open_replacement_task(candidate, candidate.election, "候选人", url)
 
     seats = Seat.objects.filter(person=work.person, relieved=False, table__election__phase__in=AT_TABLES)
     for seat in seats.order_by("pk"):

@@ -37,11 +37,11 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
             f"有选举权的{first_vote.due}人，发出选票{first_vote.papers.issued}张，收回{first_vote.papers.returned}张。",
             f"当选人员：{'、'.join(winners)}。",
         ]
-        paragraphs += [
-            f"{one.row}承诺：{'；'.join(row.text.rstrip('。') for row in one.pledges)}。"
-            for one in schedule.list_candidate_rows(file)
-            if one.won and one.pledges
-        ]
+        for candidate in schedule.list_candidate_rows(file):
+            if candidate.won and candidate.pledges:
+                pledges = "；".join(pledge.text.rstrip("。") for pledge in candidate.pledges)
+                paragraphs.append(f"{candidate.row}承诺：{pledges}。")
+
         yield news.Story(
             key=f"election:{file.number}",
             section=news.TALKS,

@@ -34,9 +34,13 @@ TABLE_OVER = Q(table__election__phase__in=ENDED_PHASES)
 def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:
     """Erase the author, text and ruling of election objections."""
     objections = rows.select_related("election__thread", "text", "ruling")
-    redact_sealed_texts(
-        [(one.election.thread, text) for one in objections for text in (one.text, one.ruling) if text], by=by, now=now
-    )
+    texts = [
+        (objection.election.thread, text)
+        for objection in objections
+        for text in (objection.text, objection.ruling)
+        if text
+    ]
+    redact_sealed_texts(texts, by=by, now=now)
     return rows.update(person=None)
 
 
@@ -52,10 +56,10 @@ def _list_person_ballot_box_custodies(person: Person) -> list[Custody]:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     def build_data_row(
-        election: Election, what: object, text: str, stays: object = KEPT_WHILE_RUNNING
+        election: Election, label: object, text: str, keep_reason: object = KEPT_WHILE_RUNNING
     ) -> PersonalDataRow:
-        shown_reason = "" if stays is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES else str(stays)
-        return PersonalDataRow(election.starts_at, str(what), text, election.thread.number, shown_reason)
+        shown_reason = "" if keep_reason is KEPT_WHILE_RUNNING and election.phase in ENDED_PHASES else str(keep_reason)
+        return PersonalDataRow(election.starts_at, str(label), text, election.thread.number, shown_reason)
 
     for voter in Voter.objects.filter(person=person):
         yield build_data_row(voter.election, _("选民登记"), voter.get_ground_display())
@@ -63,12 +67,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
             yield build_data_row(voter.election, _("委托投票"), voter.holder.name)
 
     for objection in Objection.objects.filter(person=person):
-        to_result = (
-            objection.order in election_file.load_election_with_state(objection.election).state.result_objections
-        )
-        yield build_data_row(
-            objection.election, _("对结果的异议") if to_result else _("选民名单申诉表"), objection.text.text
-        )
+        state = election_file.load_election_with_state(objection.election).state
+        label = _("对结果的异议") if objection.order in state.result_objections else _("选民名单申诉表")
+        yield build_data_row(objection.election, label, objection.text.text)
 
     for seat in Seat.objects.filter(person=person):
         yield build_data_row(seat.table.election, _("唱票、计票"), seat.get_role_display())
@@ -105,14 +106,9 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
         rows.filter(person=person).update(person=None) for rows in (Voter.objects, Objection.objects, Seat.objects)
     )
     candidacy_count = Candidate.objects.filter(person=person).update(person=None)
-    return ErasureResult(
-        erased_count,
-        tuple(
-            (n, str(why))
-            for n, why in ((running_count, KEPT_WHILE_RUNNING), (candidacy_count, KEPT_AS_PUBLIC_RECORD))
-            if n
-        ),
-    )
+
+    kept_counts = ((running_count, KEPT_WHILE_RUNNING), (candidacy_count, KEPT_AS_PUBLIC_RECORD))
+    return ErasureResult(erased_count, tuple((count, str(reason)) for count, reason in kept_counts if count))
 
 
 def _require_not_registered_twice(work: merging.MergeContext) -> None:

@@ -43,11 +43,11 @@ def list_elections_viewer_may_run(viewer: Viewer) -> QuerySet[Election]:
     return Election.objects.filter(_build_may_run_election_filter(viewer))
 
 
-def may_oversee_election(viewer: Viewer, row: Election) -> bool:
+def may_oversee_election(viewer: Viewer, election: Election) -> bool:
     """Return whether the viewer acts for the higher body; a candidate's household never does, even afterwards."""
     return (
-        viewer.can(OVERSEE_PERMISSION, row.place.path)
-        and not list_household_candidacies(viewer.name, viewer.person).filter(election=row).exists()
+        viewer.can(OVERSEE_PERMISSION, election.place.path)
+        and not list_household_candidacies(viewer.name, viewer.person).filter(election=election).exists()
     )
 
 
@@ -73,16 +73,20 @@ class ElectionRowPolicy:
         """Return the rows that the viewer may see; for the purpose `run`, only those of elections the viewer runs."""
         if self.public and purpose != "run":
             return rows
-        seen = (
-            _build_may_run_election_filter(viewer)
-            if rows.model is Election
-            else Q((self.lookup, list_elections_viewer_may_run(viewer)))
-        )
-        return rows.filter(seen | self.build_resident_filter(viewer) if viewer.person and purpose != "run" else seen)
+
+        if rows.model is Election:
+            is_visible = _build_may_run_election_filter(viewer)
+        else:
+            is_visible = Q((self.lookup, list_elections_viewer_may_run(viewer)))
+
+        if viewer.person and purpose != "run":
+            is_visible |= self.build_resident_filter(viewer)
+        return rows.filter(is_visible)
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Return whether the viewer may read the row or, for any other action, runs its election."""
-        return self.visible(type(row).objects.filter(pk=row.pk), viewer, "read" if verb == "read" else "run").exists()
+        purpose = "read" if verb == "read" else "run"
+        return self.visible(type(row).objects.filter(pk=row.pk), viewer, purpose).exists()
 
 
 class VoterPolicy(ElectionRowPolicy):

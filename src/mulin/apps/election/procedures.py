@@ -52,14 +52,15 @@ def _is_laxer_than_mandatory_rule(above: ElectionRules, name: str, value: Any) -
     if above.get_legal_source(name) in {LOCAL, UNVERIFIED} or value == binding_value:
         return False
     # More proxies are laxer; for the other figures, fewer is. Any change of a binding choice counts as laxer.
-    return name not in RANGES or bool(value > binding_value if name == "proxies" else value < binding_value)
+    if name not in RANGES:
+        return True
+    return bool(value > binding_value if name == "proxies" else value < binding_value)
 
 
 def _summarize_turnout_and_majority_rules(rules: ElectionRules) -> str:
-    said = gettext("%(title)s：%(words)s")
-    return gettext("；").join(
-        said % vars(rules_text.get_election_rule_description(rules, one)) for one in ("turnout", "majority")
-    )
+    template = gettext("%(title)s：%(words)s")
+    descriptions = [rules_text.get_election_rule_description(rules, name) for name in ("turnout", "majority")]
+    return gettext("；").join(template % vars(description) for description in descriptions)
 
 
 def register_procedures() -> None:

@@ -88,12 +88,14 @@ def _list_correctable_days(election: Election) -> Iterator[CorrectableDate]:
 def _update_election_after_date_correction(row: Election, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     entries = writer.list_thread_entries(row.thread)
     _save_corrected_custody_times(row, entries)
-    Election.objects.filter(pk=row.pk).update(
-        **(fresh := build_election_column_values(fold.compute_election_state(entries)))
-    )
-    writer.update_thread(row.thread, state=fresh["phase"])
-    for order, line in enumerate((line for line in entries if line.verb in OBJECTIONS), 1):
-        row.objections.filter(order=order).update(on=line.payload["on"])
+
+    column_values = build_election_column_values(fold.compute_election_state(entries))
+    Election.objects.filter(pk=row.pk).update(**column_values)
+    writer.update_thread(row.thread, state=column_values["phase"])
+
+    objection_entries = [entry for entry in entries if entry.verb in OBJECTIONS]
+    for order, entry in enumerate(objection_entries, 1):
+        row.objections.filter(order=order).update(on=entry.payload["on"])
 
 
 register(

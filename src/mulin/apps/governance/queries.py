@@ -30,11 +30,12 @@ from mulin.core.practices.state import get_feature_switches
 
 def list_representatives(place: Place, day: date) -> list[ServingMember]:
     """Return the members of the representatives' group or, without one, those listed for their latest meeting."""
-    lines = Listed.objects.filter(meeting__place=place, meeting__kind="delegates", capacity=Capacity.REPRESENTATIVE)
-    latest = lines.filter(meeting=Subquery(lines.order_by("-meeting").values("meeting")[:1])).select_related("person")
-    return list_serving_members(GroupKind.DELEGATES, place.path, day) or [
-        ServingMember(one.person, one.name) for one in latest
-    ]
+    roll = Listed.objects.filter(meeting__place=place, meeting__kind="delegates", capacity=Capacity.REPRESENTATIVE)
+    latest_meeting = Subquery(roll.order_by("-meeting").values("meeting")[:1])
+    latest_roll = roll.filter(meeting=latest_meeting).select_related("person")
+
+    group_members = list_serving_members(GroupKind.DELEGATES, place.path, day)
+    return group_members or [ServingMember(member.person, member.name) for member in latest_roll]
 
 
 def list_demand_signers(demand: Demand) -> QuerySet[Person]:
@@ -45,18 +46,29 @@ def list_demand_signers(demand: Demand) -> QuerySet[Person]:
 def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.DemandSupport]:
     """Count a demand's signatures by every method that the procedure allows, ignoring people who have left."""
     procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
-    people = list(list_demand_signers(demand).exclude(left_on__lte=day))
-    if share := procedure.demand_share:
-        total = count_electorate(demand.area.path, day)
-        homes = {one.place for one in people if one.place_path.startswith(demand.area.path)}
-        doors = sum(home.kind == Kind.DOOR for home in homes), total["households"]
-        ways = {"owners": doors} if demand.body == Demand.Body.OWNERS else {"adults": (len(people), total["adults"])}
-        if procedure.held_in == Kind.COMMUNITY:  # the village law has no count by household
-            ways["households"] = doors
-        yield from (rules.DemandSupport(way, n, of, share.least(of)) for way, (n, of) in ways.items() if of)
+    signers = list(list_demand_signers(demand).exclude(left_on__lte=day))
 
-    if (share := procedure.demand_representatives) and (members := list_representatives(demand.place, day)):
-        signed = sum(any(member.is_same_person(one.pk, one.name) for one in people) for member in members)
+    share = procedure.demand_share
+    if share:
+        electorate = count_electorate(demand.area.path, day)
+        homes = {signer.place for signer in signers if signer.place_path.startswith(demand.area.path)}
+        household_counts = sum(home.kind == Kind.DOOR for home in homes), electorate["households"]
+
+        # Each counting method maps to the number signed and the total.
+        if demand.body == Demand.Body.OWNERS:
+            counts_by_method = {"owners": household_counts}
+        else:
+            counts_by_method = {"adults": (len(signers), electorate["adults"])}
+        if procedure.held_in == Kind.COMMUNITY:  # the village law has no count by household
+            counts_by_method["households"] = household_counts
+
+        for method, (signed, total) in counts_by_method.items():
+            if total:
+                yield rules.DemandSupport(method, signed, total, share.least(total))
+
+    share = procedure.demand_representatives
+    if share and (members := list_representatives(demand.place, day)):
+        signed = sum(any(member.is_same_person(signer.pk, signer.name) for signer in signers) for member in members)
         yield rules.DemandSupport("representatives", signed, len(members), share.least(len(members)))
 
 
@@ -106,12 +118,7 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
             if procedure.every_months:
                 last_day = to_local_date(last_starts_at) if last_starts_at else None
                 since = switches.get_enabled_since("governance", place.path)
-                regular_meetings.append(
-                    RegularMeeting(
-                        procedure,
-                        last_day,
-                        rules.compute_next_meeting_deadline(last_day, procedure.every_months, today, since=since),
-                    )
-                )
+                due_on = rules.compute_next_meeting_deadline(last_day, procedure.every_months, today, since=since)
+                regular_meetings.append(RegularMeeting(procedure, last_day, due_on))
 
         yield place, regular_meetings

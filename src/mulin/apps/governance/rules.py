@@ -75,9 +75,11 @@ def compute_next_meeting_deadline(last: date | None, months: int, today: date, *
 
     Periods that ended before `since`, when the practice was switched on, are ignored.
     """
-    return compute_period_end(
-        max(since, compute_period_end(last, months) + timedelta(days=1)) if last else today, months
-    )
+    if not last:
+        return compute_period_end(today, months)
+
+    next_period_start = compute_period_end(last, months) + timedelta(days=1)
+    return compute_period_end(max(since, next_period_start), months)
 
 
 def compute_appraisal_grade(fit: int, unfit: int, present: int) -> str:

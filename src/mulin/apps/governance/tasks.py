@@ -46,7 +46,7 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
         return Place.objects.none()
 
     communities = list_communities().filter(path__in=paths)
-    code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
+    procedure_code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
     is_in_force = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
     subdistrict_months = _build_meeting_interval_subquery(ProcedureVersion.objects.filter(is_in_force), "facts")
     community_months = _build_meeting_interval_subquery(
@@ -54,7 +54,7 @@ def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: dat
     )
 
     # The key reads "<sub-district's months>,<community's months>:<place code>".
-    return communities.alias(procedure=code).alias(
+    return communities.alias(procedure=procedure_code).alias(
         task=Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
     )
 
@@ -66,13 +66,14 @@ def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Su
 
 def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tasks.Task | None:
     """Replace a task's last-meeting date with the next meeting's deadline; None if this period has had one."""
-    written, _colon, code = task.key.partition(":")
-    if not (months := min((int(one) for one in written.split(",") if one), default=0)):
+    intervals, _colon, code = task.key.partition(":")
+    months = min((int(interval) for interval in intervals.split(",") if interval), default=0)
+    if not months:
         return None
+
     since = get_feature_switches().get_enabled_since("governance", task.place)
-    due = rules.compute_next_meeting_deadline(
-        None if task.due == NEVER.date() else task.due, months, today, since=since
-    )
+    last_meeting_day = None if task.due == NEVER.date() else task.due
+    due = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=since)
     return replace(task, key=code, due=due) if due <= rules.compute_period_end(today, months) else None
 
 

@@ -103,7 +103,9 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             path = self.case.place.path
             who = get_or_create_guest(name=who.name, phone=who.phone, place_path=path, now=self.writer.now)
 
-        person, name = (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 120))
+        person = who if isinstance(who, Person) else None
+        name = who.name if isinstance(who, Person) else clean_place_name(who, 120)
+
         parties = self.case.parties
         require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
         parties.create(order=parties.count() + 1, person=person, name=name)
@@ -117,8 +119,10 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         self.case.mediator = clean_required_line(mediator, 40, _("请填写调解员姓名。"))
         family = Person.objects.filter(household__in=self.case.parties.values("person__household"))
         names = [*self.case.parties.values_list("name", flat=True), *family.values_list("name", flat=True)]
-        typed = {build_name_key(one) for one in (mediator, *mediator.replace("、", " ").replace("，", " ").split())}
-        require(typed.isdisjoint(map(build_name_key, names)), _("当事人及其同户成员不能担任调解员。"))
+
+        typed_names = (mediator, *mediator.replace("、", " ").replace("，", " ").split())
+        mediator_keys = {build_name_key(name) for name in typed_names}
+        require(mediator_keys.isdisjoint(map(build_name_key, names)), _("当事人及其同户成员不能担任调解员。"))
 
     def update_meeting(self) -> None:
         """Pass the parties' consent on to the public meeting, and cancel the meeting if consent is withdrawn."""
@@ -166,9 +170,9 @@ def _case_transaction(
         case = lock_row_or_404(Case, "thread", "place", thread__number=number)
         return _CaseTransaction(writer, rules.compute_mediation_state(writer.list_thread_entries(case.thread)), case)
 
-    def require_case_permission(held: _CaseTransaction) -> None:
-        if not (by.person and held.case.parties.filter(order=party, person__uuid=by.person).exists()):
-            gate.require_permission(by, "work", held.case)
+    def require_case_permission(locked: _CaseTransaction) -> None:
+        if not (by.person and locked.case.parties.filter(order=party, person__uuid=by.person).exists()):
+            gate.require_permission(by, "work", locked.case)
 
     with action_transaction(lock_case, require_case_permission, by=by, now=now, key=key) as locked:
         yield locked
@@ -204,9 +208,8 @@ def open_mediation_case(
         thread = writer.open_thread(
             kind="mediation", place_code=place.code, place_path=place.path, state="asking", year=to_local_date(now).year
         )
-        locked = _CaseTransaction(
-            writer, rules.MediationState(), Case.objects.create(thread=thread, place=place, meeting=meeting)
-        )
+        case = Case.objects.create(thread=thread, place=place, meeting=meeting)
+        locked = _CaseTransaction(writer, rules.MediationState(), case)
         locked.create_party(first)
         locked.create_party(second)
         locked.appoint_mediator(mediator)

@@ -53,10 +53,12 @@ class StepForm(TokenForm):
     def __init__(self, *args: Any, parties: list[tuple[int, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         for name in ("party", "parties"):
-            if isinstance(field := self.fields.get(name), forms.ChoiceField):
+            field = self.fields.get(name)
+            if isinstance(field, forms.ChoiceField):
                 field.choices = parties
         if len(parties) == 1:
-            self.initial["party"] = parties[0][0]
+            order, _label = parties[0]
+            self.initial["party"] = order
 
 
 class PartyConsentForm(StepForm):

@@ -24,22 +24,23 @@ def build_party_addressees(parties: QuerySet[Party]) -> list[Addressee]:
 
     A party known only by name gets no guest record, because every worker could list that.
     """
-    return [
-        direct_recipients.build_person_addressee(one.person)
-        if one.person
-        else bare_names.build_name_only_addressee(
-            _compute_party_uuid(one.case.thread.number, one.order), one.case.place.path
-        )
-        for one in parties.exclude(person=None, name=ERASED_NAME).select_related(
-            "person", "case__thread", "case__place"
-        )
-    ]
+    addressees = []
+    reachable_parties = parties.exclude(person=None, name=ERASED_NAME)
+    for party in reachable_parties.select_related("person", "case__thread", "case__place"):
+        if party.person:
+            addressees.append(direct_recipients.build_person_addressee(party.person))
+        else:
+            party_uuid = _compute_party_uuid(party.case.thread.number, party.order)
+            addressees.append(bare_names.build_name_only_addressee(party_uuid, party.case.place.path))
+
+    return addressees
 
 
 def _find_unregistered_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     for number, order, name in Party.objects.filter(person=None).values_list("case__thread__number", "order", "name"):
-        if (line := _compute_party_uuid(number, order)) in lines:
-            yield line, name
+        party_uuid = _compute_party_uuid(number, order)
+        if party_uuid in lines:
+            yield party_uuid, name
 
 
 def _list_party_recipients(topics: audience.AgendaTopics) -> Iterator[audience.Recipient]:

@@ -21,9 +21,9 @@ def _list_cases_viewer_may_handle(viewer: Viewer) -> QuerySet[Case]:
     is_conflicted = Q(name=viewer.name)
     if viewer.person:
         is_conflicted |= Q(person__uuid=viewer.person) | Q(person__household__people__uuid=viewer.person)
-    return Case.objects.filter(viewer.build_scope_filter(WORKER_PERMISSION, "place__path")).exclude(
-        pk__in=Party.objects.filter(is_conflicted).values("case")
-    )
+
+    cases = Case.objects.filter(viewer.build_scope_filter(WORKER_PERMISSION, "place__path"))
+    return cases.exclude(pk__in=Party.objects.filter(is_conflicted).values("case"))
 
 
 class CaseFilePolicy:
@@ -40,14 +40,14 @@ class CaseFilePolicy:
         """Return the rows of cases the viewer works on and, unless the purpose is `work`, is a party to."""
         is_visible = Q((self.lookup, _list_cases_viewer_may_handle(viewer)))
         if viewer.person and purpose != "work":
-            is_visible |= (
-                Q((self.lookup, Party.objects.filter(person__uuid=viewer.person).values("case"))) & self.shared
-            )
+            own_cases = Party.objects.filter(person__uuid=viewer.person).values("case")
+            is_visible |= Q((self.lookup, own_cases)) & self.shared
         return rows.filter(is_visible)
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
         """Allow reading to workers and parties, and anything else to workers only."""
-        return self.visible(type(row).objects.filter(pk=row.pk), viewer, "read" if verb == "read" else "work").exists()
+        purpose = "read" if verb == "read" else "work"
+        return self.visible(type(row).objects.filter(pk=row.pk), viewer, purpose).exists()
 
 
 def register_policies() -> None:

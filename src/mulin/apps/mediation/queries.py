@@ -52,11 +52,13 @@ class CaseFile:
 
     def history(self) -> Iterator[tuple[date, str, str]]:
         """Yield the date, description and parties of each step in the case."""
-        for line in self.lines:
-            fact = line.payload
-            who = [one.name for one in self.parties if one.order in fact.get("parties", [fact.get("party")])]
-            day = date.fromisoformat(fact["on"]) if "on" in fact else to_local_date(line.at)
-            yield day, str(rules.ANSWERS.get(fact.get("answer", ""), ENTRY_TITLES[line.verb])), _("、").join(who)
+        for entry in self.lines:
+            payload = entry.payload
+            orders = payload.get("parties", [payload.get("party")])
+            names = [party.name for party in self.parties if party.order in orders]
+            day = date.fromisoformat(payload["on"]) if "on" in payload else to_local_date(entry.at)
+            description = rules.ANSWERS.get(payload.get("answer", ""), ENTRY_TITLES[entry.verb])
+            yield day, str(description), _("、").join(names)
 
 
 def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
@@ -76,10 +78,8 @@ def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
 
 def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:
     """Return the mediation cases that the viewer may list, earliest deadline first."""
-    rows = gate.filter_visible(
-        Case.objects.select_related("thread", "place").prefetch_related("parties"), viewer, "list"
-    )
-    return rows.order_by(F("due_on").asc(nulls_last=True), "-pk")
+    cases = Case.objects.select_related("thread", "place").prefetch_related("parties")
+    return gate.filter_visible(cases, viewer, "list").order_by(F("due_on").asc(nulls_last=True), "-pk")
 
 
 def list_own_open_mediations(viewer: Viewer) -> QuerySet[Case]:

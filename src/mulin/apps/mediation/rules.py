@@ -190,6 +190,6 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
     return _STEPS[line.verb](replace(state, moved_on=to_local_date(line.at)), line.payload)
 
 
-def compute_mediation_state(lines: Iterable[EntryData]) -> MediationState:
+def compute_mediation_state(entries: Iterable[EntryData]) -> MediationState:
     """Compute a mediation's state by applying all its entries in order."""
-    return reduce(apply_mediation_entry, lines, MediationState())
+    return reduce(apply_mediation_entry, entries, MediationState())

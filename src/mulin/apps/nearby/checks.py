@@ -39,9 +39,8 @@ def _verify_facilities() -> Iterator[int | Finding]:
 def _verify_siting_studies() -> Iterator[int | Finding]:
     """Check that each siting study's stored proof matches the register's check code and still verifies."""
     payloads_by_number = {}
-    for number, payload in Entry.objects.filter(verb__in=[f"{kind}_{FOUND}" for kind in (SITING, ROOMS)]).values_list(
-        "thread__number", "payload"
-    ):
+    verbs = [f"{kind}_{FOUND}" for kind in (SITING, ROOMS)]
+    for number, payload in Entry.objects.filter(verb__in=verbs).values_list("thread__number", "payload"):
         payloads_by_number[number] = json.loads(payload)
 
     for study in Study.objects.exclude(code="").select_related("thread").iterator(chunk_size=20):

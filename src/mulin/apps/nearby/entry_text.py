@@ -73,9 +73,9 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
 def describe_map_or_facility_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about the map, a facility or a study."""
     payload = line.payload
-    return ENTRY_TEXTS[line.verb](
-        {**payload, "name": FACILITY_NAMES.translate_name(payload["name"])} if "name" in payload else payload
-    )
+    if "name" in payload:
+        payload = {**payload, "name": FACILITY_NAMES.translate_name(payload["name"])}
+    return ENTRY_TEXTS[line.verb](payload)
 
 
 def register_entry_text() -> None:

@@ -42,9 +42,8 @@ class OptionBallotSummary:
     def result(self) -> BudgetResult:
         """Describe which spending options are funded, with a note on the number of ballots counted."""
         state = self.state
-        budget_result = priorities.build_budget_result(
-            self.title, [name for name, _cost in state.options], self.outcome
-        )
+        option_names = [name for name, _cost in state.options]
+        budget_result = priorities.build_budget_result(self.title, option_names, self.outcome)
 
         counts = {
             "voters": state.voters,
@@ -80,18 +79,18 @@ class OptionBallotSummary:
     @property
     def motion(self) -> str:
         """Return a suggested motion that funds the chosen options, or "" if none is chosen."""
-        chosen = [row for row in self.result.rows if row.state == budget.State.CHOSEN]
-        what = _("、").join(_("%(name)s（%(title)s）") % {"name": row.name, "title": row.cost} for row in chosen)
-        return (
-            _("安排 %(spent)s用于：%(what)s。") % {"spent": amounts.format_amount(self.outcome.spent), "what": what}
-            if chosen
-            else ""
-        )
+        chosen_rows = [row for row in self.result.rows if row.state == budget.State.CHOSEN]
+        if not chosen_rows:
+            return ""
+
+        option_labels = [_("%(name)s（%(title)s）") % {"name": row.name, "title": row.cost} for row in chosen_rows]
+        spent_amount = amounts.format_amount(self.outcome.spent)
+        return _("安排 %(spent)s用于：%(what)s。") % {"spent": spent_amount, "what": _("、").join(option_labels)}
 
 
-def find_option_ballots(said: Room, order: int, title: str) -> OptionBallotSummary | None:
+def find_option_ballots(room_state: Room, order: int, title: str) -> OptionBallotSummary | None:
     """Return the summary of an agenda item's option ballots, or None if it has no options."""
-    return OptionBallotSummary(title, said.tickings[order]) if order in said.tickings else None
+    return OptionBallotSummary(title, room_state.tickings[order]) if order in room_state.tickings else None
 
 
 def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[BudgetResult]:
@@ -100,9 +99,13 @@ def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[Budget
     if meeting is None:
         return []
 
-    held, said = room.compute_meeting_and_room_states(load_thread_entries(meeting.thread))
-    return [
-        OptionBallotSummary(item.title, one).result
-        for order, one in said.tickings.items()
-        if one.returned and (item := held.items[order]).disposition and not item.postponed
-    ]
+    meeting_state, room_state = room.compute_meeting_and_room_states(load_thread_entries(meeting.thread))
+    results: list[BudgetResult] = []
+    for order, poll in room_state.tickings.items():
+        if not poll.returned:
+            continue
+        agenda_item = meeting_state.items[order]
+        if agenda_item.disposition and not agenda_item.postponed:
+            results.append(OptionBallotSummary(agenda_item.title, poll).result)
+
+    return results

@@ -72,15 +72,15 @@ class MeetingFollowUp:
         """Return the motions that were voted on, with their figures and any doubt about the vote's validity."""
         return [
             MotionRow(
-                name,
-                one,
-                "",
-                "",
-                vote_counts.describe_motion_result(self.state, one),
-                vote_counts.find_reason_vote_is_invalid(self.state, one),
+                uuid=motion_id,
+                motion=motion,
+                mover="",
+                seconder="",
+                result=vote_counts.describe_motion_result(self.state, motion),
+                doubt=vote_counts.find_reason_vote_is_invalid(self.state, motion),
             )
-            for name, one in self.record.room_state.motions.items()
-            if one.vote
+            for motion_id, motion in self.record.room_state.motions.items()
+            if motion.vote
         ]
 
     @property
@@ -96,13 +96,13 @@ class MeetingFollowUp:
 def load_meeting_follow_up(meeting: Meeting, *, now: datetime) -> MeetingFollowUp:
     """Load a meeting's record with its latest minutes and its passed motions."""
     record = load_meeting_record(meeting)
-    passed = Motion.objects.filter(meeting=meeting, state=Motion.State.PASSED, amends=None)
+    latest_minutes = meeting.minutes.order_by("-version").first() if record.meeting_state.minutes else None
+
+    passed_motions: list[Motion] = []
+    if record.room_state.motions:
+        motions = Motion.objects.filter(meeting=meeting, state=Motion.State.PASSED, amends=None)
+        passed_motions = list(motions.select_related("resolution__thread").order_by("order", "pk"))
+
     return MeetingFollowUp(
-        record=record,
-        minutes=meeting.minutes.order_by("-version").first() if record.meeting_state.minutes else None,
-        passed=list(passed.select_related("resolution__thread").order_by("order", "pk"))
-        if record.room_state.motions
-        else [],
-        today=to_local_date(now),
-        now=now,
+        record=record, minutes=latest_minutes, passed=passed_motions, today=to_local_date(now), now=now
     )

@@ -16,9 +16,10 @@ from mulin.core.worklog.models import Note
 
 def build_matter_origin_meetings_filter(numbers: Collection[str]) -> Q:
     """Return a filter for the meetings at which an attendee's remark gave rise to one of these matters."""
-    voices = Thread.objects.filter(Q(number__in=numbers) | Q(continues_in__in=numbers)).values("number")
-    remarked = Q(pk__in=Remark.objects.filter(number__in=voices).values("meeting"))
-    return remarked | Q(thread__in=Note.objects.filter(report_number__in=voices).values("writeup__thread"))
+    voice_numbers = Thread.objects.filter(Q(number__in=numbers) | Q(continues_in__in=numbers)).values("number")
+    remark_meetings = Remark.objects.filter(number__in=voice_numbers).values("meeting")
+    writeup_threads = Note.objects.filter(report_number__in=voice_numbers).values("writeup__thread")
+    return Q(pk__in=remark_meetings) | Q(thread__in=writeup_threads)
 
 
 def build_posting_period_end_subquery(numbers: Collection[str]) -> Subquery:
@@ -31,8 +32,10 @@ def build_posting_period_end_subquery(numbers: Collection[str]) -> Subquery:
 
 def list_linked_meetings(meeting: Meeting, numbers: Collection[str], viewer: Viewer) -> list[Meeting]:
     """Return all meetings in a meeting's series or on its matters; empty if the meeting stands alone."""
-    steps = SeriesStep.objects.filter(series__steps__meeting=meeting).values("meeting")
-    onward = Thread.objects.filter(number__in=numbers).exclude(continues_in="").values("continues_in")
-    later = AgendaItem.objects.filter(about__in=onward).values("meeting")
-    found = list_related_meetings(numbers, viewer, also=Q(pk=meeting.pk) | Q(pk__in=steps) | Q(pk__in=later))
-    return found if len(found) > 1 else []
+    series_meetings = SeriesStep.objects.filter(series__steps__meeting=meeting).values("meeting")
+    continuing_numbers = Thread.objects.filter(number__in=numbers).exclude(continues_in="").values("continues_in")
+    later_meetings = AgendaItem.objects.filter(about__in=continuing_numbers).values("meeting")
+    is_linked = Q(pk=meeting.pk) | Q(pk__in=series_meetings) | Q(pk__in=later_meetings)
+
+    linked_meetings = list_related_meetings(numbers, viewer, also=is_linked)
+    return linked_meetings if len(linked_meetings) > 1 else []

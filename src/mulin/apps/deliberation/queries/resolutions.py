@@ -87,36 +87,48 @@ def _format_optional_day(at: datetime | None) -> str:
     return format_short_date(to_local_date(at)) if at else ""
 
 
-def list_resolution_steps(row: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
+def list_resolution_steps(resolution: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
     """Return a resolution's stages, marking the current one; `undone` is set if a duty proved unfeasible."""
-    last_posting_day = format_short_date(row.posted_until) if row.posted_until else ""
+    last_posting_day = format_short_date(resolution.posted_until) if resolution.posted_until else ""
     stages = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
     delivery_label = _("均有结果，部分无法办理") if undone else _("全部办结")
     labels = [_("通过"), _("张贴公示"), _("生效办理"), delivery_label, _("居民评议")]
 
+    if resolution.state == State.POSTED:
+        posting_note = _("公示至 %(day)s") % {"day": last_posting_day}
+    else:
+        posting_note = _format_optional_day(resolution.posted_at)
     notes = [
-        _format_optional_day(row.passed_at),
-        _("公示至 %(day)s") % {"day": last_posting_day}
-        if row.state == State.POSTED
-        else _format_optional_day(row.posted_at),
-        _format_optional_day(row.in_force_at),
+        _format_optional_day(resolution.passed_at),
+        posting_note,
+        _format_optional_day(resolution.in_force_at),
         "",
         "",
     ]
 
-    if row.state == State.REVOKED:
+    if resolution.state == State.REVOKED:
         return [ResolutionStep(labels[0], notes[0], "done"), ResolutionStep(_("已撤销"), "", "now")]
 
-    reached = stages.index(State(row.state)) - (row.state in {State.POSTED, State.IN_FORCE})  # these two take time
-    return [
-        ResolutionStep(name, note, "done" if n <= reached else "now" if n == reached + 1 else "todo")
-        for n, (name, note) in enumerate(zip(labels, notes, strict=True))
-    ]
+    last_done_index = stages.index(State(resolution.state))
+    if resolution.state in {State.POSTED, State.IN_FORCE}:
+        last_done_index -= 1  # these two stages take time, so they are still in progress
+
+    steps: list[ResolutionStep] = []
+    for index, (label, note) in enumerate(zip(labels, notes, strict=True)):
+        if index <= last_done_index:
+            step_state = "done"
+        elif index == last_done_index + 1:
+            step_state = "now"
+        else:
+            step_state = "todo"
+        steps.append(ResolutionStep(label, note, step_state))
+
+    return steps
 
 
-def describe_resolution_vote(row: Resolution) -> str:
+def describe_resolution_vote(resolution: Resolution) -> str:
     """Describe the vote on a resolution in one sentence with its figures."""
-    motion = row.motion
+    motion = resolution.motion
     if motion.counted_at is None:
         return motion.get_state_display()
 
@@ -127,9 +139,9 @@ def describe_resolution_vote(row: Resolution) -> str:
     ) % {"entitled": motion.entitled, "present": motion.counted, "needed": motion.needed, **totals}
 
 
-def build_resolution_page(row: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
+def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
     """Build the contents of a resolution's page for a viewer."""
-    entries = load_thread_entries(row.thread)
+    entries = load_thread_entries(resolution.thread)
     state = rules.compute_resolution_state(entries)
     answer_labels = dict(ResolutionObjection.Answer.choices)
     actor_names = get_public_actor_names({entry.actor for entry in entries})
@@ -140,21 +152,27 @@ def build_resolution_page(row: Resolution, viewer: Viewer, *, now: datetime) -> 
         if "objection" not in entry.verb
     ]
 
-    attachments = gate.filter_visible(Attachment.objects.filter(thread=row.thread), viewer, "read").order_by("pk")
+    attachments = Attachment.objects.filter(thread=resolution.thread)
+    attachments = gate.filter_visible(attachments, viewer, "read").order_by("pk")
     matters = get_visible_threads_by_number(state.matters if state else (), viewer)
     objections = state.objections if state else {}
-    objectors = gate.filter_visible(row.objections.all() if objections else row.objections.none(), viewer, "read")
-    duties = list_duty_progress(list_duties_with_appraisals(Q(resolution=row)), to_local_date(now))
+
+    stored_objections = resolution.objections.all() if objections else resolution.objections.none()
+    objectors = gate.filter_visible(stored_objections, viewer, "read")
+    objection_rows = [
+        (order, objection, str(answer_labels.get(objection.answer, ""))) for order, objection in objections.items()
+    ]
+
+    duties = list_duty_progress(list_duties_with_appraisals(Q(resolution=resolution)), to_local_date(now))
+    has_unfeasible_duty = any(progress.standing == "closed" for progress in duties)
     return ResolutionPage(
-        resolution=row,
-        steps=list_resolution_steps(row, undone=any(progress.standing == "closed" for progress in duties)),
-        votes=describe_resolution_vote(row),
+        resolution=resolution,
+        steps=list_resolution_steps(resolution, undone=has_unfeasible_duty),
+        votes=describe_resolution_vote(resolution),
         duties=duties,
         matters=list(matters.values()),
         story=history,
-        objections=[
-            (order, objection, str(answer_labels.get(objection.answer, ""))) for order, objection in objections.items()
-        ],
+        objections=objection_rows,
         objectors=objectors.select_related("text", "person__place").order_by("order"),
-        photos=list(attachments) if row.posted_at else [],
+        photos=list(attachments) if resolution.posted_at else [],
     )

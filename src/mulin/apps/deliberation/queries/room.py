@@ -173,12 +173,15 @@ def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, 
     procedure = state.procedure or meeting_rules.NO_PROCEDURE
     people = list_current_sitting_attendees(meeting, state, viewer, now)
     phase = compute_meeting_room_phase(state, now)
-    builder = _RoomItemBuilder(
-        state, room, {str(each.uuid): each for each in people}, _load_meeting_contribution_texts(room), now
-    )
+
+    attendees_by_uuid = {str(attendee.uuid): attendee for attendee in people}
+    builder = _RoomItemBuilder(state, room, attendees_by_uuid, _load_meeting_contribution_texts(room), now)
     duties = _list_duties_to_appraise(state)
     items = [builder.build_item(order, duties) for order in state.items]
-    unsettled = [each for each in items if not each.item.disposition]
+
+    open_items = [room_item for room_item in items if not room_item.item.disposition]
+    first_open_item = open_items[0] if open_items else None
+    current_item = next((room_item for room_item in open_items if room_item.order == item), first_open_item)
 
     return RoomPage(
         meeting=meeting,
@@ -186,7 +189,7 @@ def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, 
         version=len(entries),
         people=people,
         items=items,
-        now=next((each for each in unsettled if each.order == item), unsettled[0] if unsettled else None),
+        now=current_item,
         head=meeting_rules.compute_headcount_at(procedure, state, now),
         lost=meeting_rules.describe_missing_quorum(procedure, state, now) if phase == "open" else "",
         since=meeting_rules.find_quorum_lost_time(procedure, state, now) if phase == "open" else None,
@@ -204,36 +207,38 @@ def _list_absent_members(
     if set(state.roll) <= signed_in_uuids:
         return []
 
-    rows = list(meetings.list_visible_meeting_roll(meeting, viewer))
-    names = Counter(row.name for row in rows)
-    return [
-        (
-            row.uuid,
-            row.name,
-            describe_listed_person_address(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "",
-        )
-        for row in rows
-        if str(row.uuid) not in signed_in_uuids
-    ]
+    roll = list(meetings.list_visible_meeting_roll(meeting, viewer))
+    name_counts = Counter(member.name for member in roll)
+
+    absent_members: list[tuple[UUID, str, str]] = []
+    for member in roll:
+        if str(member.uuid) in signed_in_uuids:
+            continue
+        needs_note = name_counts[member.name] > 1 or (member.person and member.person.left_on)
+        note = describe_listed_person_address(member) if needs_note else ""
+        absent_members.append((member.uuid, member.name, note))
+
+    return absent_members
 
 
 def _list_obstacles_to_opening_meeting(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
     """Return the reasons why the meeting cannot be opened yet."""
-    violations = meeting_rules.list_meeting_action_violations(
-        state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now
-    )
+    procedure = state.procedure or meeting_rules.NO_PROCEDURE
+    violations = meeting_rules.list_meeting_action_violations(procedure, state, "open", now)
     return [violation.words for violation in violations if violation.blocks]
 
 
 def load_meeting_room_state(meeting: Meeting) -> states.Room:
     """Compute a meeting's speeches, motions and opinions so far from its entries."""
-    return rules.compute_meeting_and_room_states(load_thread_entries(meeting.thread))[1]
+    _meeting_state, room_state = rules.compute_meeting_and_room_states(load_thread_entries(meeting.thread))
+    return room_state
 
 
 def _load_meeting_contribution_texts(room: states.Room) -> dict[str, str]:
     """Return the texts of a room's speeches, opinions and remarks by uuid; erased ones are empty."""
-    text_ids = [one.gist for one in room.speeches.values() if one.gist]
-    text_ids += [one.text for one in room.opinions.values()] + [one.text for one in room.remarks.values()]
+    text_ids = [speech.gist for speech in room.speeches.values() if speech.gist]
+    text_ids += [opinion.text for opinion in room.opinions.values()]
+    text_ids += [remark.text for remark in room.remarks.values()]
     rows = Sealed.objects.filter(uuid__in=text_ids).values_list("uuid", "text") if text_ids else ()
     return {str(uuid): text for uuid, text in rows}
 
@@ -283,31 +288,32 @@ class _RoomItemBuilder:
             key=lambda note: note.at,
             reverse=True,
         )
-        finished = [
-            (motion.vote.at if motion.vote else motion.moved_at, name)
-            for name, motion in self.room.motions.items()
+        finished_motions = [
+            (motion.vote.at if motion.vote else motion.moved_at, motion_id)
+            for motion_id, motion in self.room.motions.items()
             if motion.item == order and motion.state not in states.OPEN
         ]
-        violations = meeting_rules.list_meeting_action_violations(
-            self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, "vote", self.at, order
-        )
+
+        procedure = self.state.procedure or meeting_rules.NO_PROCEDURE
+        violations = meeting_rules.list_meeting_action_violations(procedure, self.state, "vote", self.at, order)
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
+
+        queue: list[QueuedSpeaker] = []
+        for speech_id in speaking_queue.order_speaking_queue(self.room, order, self.state.procedure):
+            speech = self.room.speeches[speech_id]
+            if speech.seat in self.people:
+                queue.append(QueuedSpeaker(speech_id, self.people[speech.seat], speech.side))
+
         return RoomAgendaItem(
             order=order,
             item=item,
-            queue=[
-                QueuedSpeaker(name, self.people[self.room.speeches[name].seat], self.room.speeches[name].side)
-                for name in speaking_queue.order_speaking_queue(self.room, order, self.state.procedure)
-                if self.room.speeches[name].seat in self.people
-            ],
+            queue=queue,
             pending_motion=self.build_motion_row(pending_id) if pending_id else None,
             pending_amendment=self.build_motion_row(amendment_ids[0]) if amendment_ids else None,
-            decided=[self.build_motion_row(name) for _at, name in sorted(finished)],
+            decided=[self.build_motion_row(motion_id) for _at, motion_id in sorted(finished_motions)],
             notes=notes[:MAX_NOTES_SHOWN],
             more=max(0, len(notes) - MAX_NOTES_SHOWN),
-            head=meeting_rules.compute_headcount_at(
-                self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, self.at, order
-            ),
+            head=meeting_rules.compute_headcount_at(procedure, self.state, self.at, order),
             barred="".join(violation.words for violation in violations if violation.code != "quorum"),
             duties=[duty for duty in duties if duty.number == item.about],
             ticked=find_option_ballots(self.room, order, item.title),

@@ -42,21 +42,21 @@ class SignInMatch:
 
 
 def find_people_to_sign_in(
-    typed: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
+    query: str, meeting: Meeting, viewer: Viewer, now: datetime, *, door: str = ""
 ) -> list[SignInMatch]:
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
-    card = find_scanned_or_typed_card(typed)
+    card = find_scanned_or_typed_card(query)
     if card is not None:
         roll_entry = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=card.person).first()
-        name, listed = (roll_entry.name, roll_entry.uuid) if roll_entry else (card.person.name, None)
-        return [SignInMatch(name, "", card.person, listed=listed)]
+        if roll_entry:
+            return [SignInMatch(roll_entry.name, "", card.person, listed=roll_entry.uuid)]
+        return [SignInMatch(card.person.name, "", card.person)]
 
-    person = (
-        find_resident_by_typed_name(f"{typed} {door}", meeting, viewer) if door else None
-    )  # refuses a door where the named person does not live
-    people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
-    office_holders = _find_office_holders(typed, meeting, to_local_date(now))
-    roll_matches = _find_matches_on_meeting_list(typed, meeting, viewer, people, office_holders)
+    # This refuses a door where the named person does not live.
+    person = find_resident_by_typed_name(f"{query} {door}", meeting, viewer) if door else None
+    people = [person] if person else meetings.search_possible_attendees(query, meeting, viewer)
+    office_holders = _find_office_holders(query, meeting, to_local_date(now))
+    roll_matches = _find_matches_on_meeting_list(query, meeting, viewer, people, office_holders)
 
     # A branch's secretary who is on the meeting's list attends as its member, and counts towards its quorum.
     listed_people = {match.person for match in roll_matches if match.person}
@@ -72,21 +72,20 @@ def find_people_to_sign_in(
 
     if door:
         ids_at_door = {resident.pk for resident in meetings.search_possible_attendees(door, meeting, viewer)}
-        matches = [one for one in matches if one.person and one.person.pk in ids_at_door] or [
-            one for one in matches if not one.person
-        ]
+        matches_at_door = [match for match in matches if match.person and match.person.pk in ids_at_door]
+        matches = matches_at_door or [match for match in matches if not match.person]
 
-    name_key = build_name_key(typed)
+    name_key = build_name_key(query)
     exact_matches = [match for match in matches if build_name_key(match.name) == name_key]
     # One more than the limit, so that the caller can tell when there are too many to offer.
     return (exact_matches or matches)[: MOST + 1]
 
 
-def describe_listed_person_address(line: Listed) -> str:
+def describe_listed_person_address(roll_entry: Listed) -> str:
     """Return a listed person's address, or a note of having moved away, to tell namesakes apart."""
-    if line.person is None:
+    if roll_entry.person is None:
         return ""
-    return _("居民档案显示已不在此居住") if line.person.left_on else str(line.person.place.title)
+    return _("居民档案显示已不在此居住") if roll_entry.person.left_on else str(roll_entry.person.place.title)
 
 
 def _find_matches_on_meeting_list(

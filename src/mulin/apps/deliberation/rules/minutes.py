@@ -31,21 +31,21 @@ class ParsedMinutes:
     parts: Sequence[MinutesSection] = field(default_factory=tuple)
 
 
-def format_minutes_text(text: ParsedMinutes) -> str:
+def format_minutes_text(minutes: ParsedMinutes) -> str:
     """Format structured minutes as one plain text."""
-    facts = [f"{name}：{value}" for name, value in text.facts]
-    parts = ["\n".join([part.heading, *part.paragraphs]) for part in text.parts]
-    return "\n\n".join([text.title, "\n".join(facts), *parts])
+    facts = [f"{name}：{value}" for name, value in minutes.facts]
+    parts = ["\n".join([part.heading, *part.paragraphs]) for part in minutes.parts]
+    return "\n\n".join([minutes.title, "\n".join(facts), *parts])
 
 
-def parse_minutes(written: str) -> ParsedMinutes:
+def parse_minutes(text: str) -> ParsedMinutes:
     """Parse possibly edited minutes into title, header lines and sections; other lines stay paragraphs.
 
     >>> found = parse_minutes("会议纪要" + chr(10) + "时间：19:00" + chr(10) + "一、停车" + chr(10) + "划线。")
     >>> found.facts, found.parts[0].heading, found.parts[0].paragraphs
     ((('时间', '19:00'),), '一、停车', ('划线。',))
     """
-    lines = [line.strip() for line in written.splitlines() if line.strip()]
+    lines = [line.strip() for line in text.splitlines() if line.strip()]
     title = lines.pop(0) if lines and not FACT.fullmatch(lines[0]) else ""
 
     facts: list[tuple[str, str]] = []
@@ -54,7 +54,9 @@ def parse_minutes(written: str) -> ParsedMinutes:
         if match:
             facts.append((match[1], match[2]))
         elif facts:
-            facts[-1] = (facts[-1][0], f"{facts[-1][1]}\n{lines[0]}".strip())
+            # A line without a name continues the previous header line.
+            name, value = facts[-1]
+            facts[-1] = (name, f"{value}\n{lines[0]}".strip())
         else:
             break
         lines.pop(0)
@@ -75,6 +77,7 @@ def _split_into_sections(lines: Iterable[str]) -> list[MinutesSection]:
         else:
             if not sections:
                 sections.append(("", []))
-            sections[-1][1].append(line)
+            _heading, paragraphs = sections[-1]
+            paragraphs.append(line)
 
     return [MinutesSection(heading, tuple(paragraphs)) for heading, paragraphs in sections]

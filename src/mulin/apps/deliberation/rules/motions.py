@@ -94,13 +94,11 @@ def apply_motion_withdrawn(room: Room, _meeting: MeetingState, entry: MeetingEnt
     motion_id = entry.payload["motion"]
     require(_get_motion(room, motion_id).state in OPEN, _("已表决的动议不能撤回。"))
     withdrawn_ids = {motion_id, *room.list_pending_amendments(motion_id)}
-    return replace(
-        room,
-        motions={
-            key: replace(motion, state="withdrawn") if key in withdrawn_ids else motion
-            for key, motion in room.motions.items()
-        },
-    )
+    motions = {
+        other_id: replace(motion, state="withdrawn") if other_id in withdrawn_ids else motion
+        for other_id, motion in room.motions.items()
+    }
+    return replace(room, motions=motions)
 
 
 def apply_debate_closed(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -128,26 +126,26 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     require(motion.state not in DECIDED or is_revote, _("该动议已登记票数。如有错误，请使用“更正票数”。"))
     require(motion.state == "closed" or is_revote, _("请先结束讨论，再表决。"))
     require_votable_agenda_item(meeting, motion.item, get_meeting_action_time(entry))
-    vote = vote_counts.compute_motion_vote_result(
-        meeting, motion.item, get_meeting_action_time(entry), vote_counts.parse_vote_counts(payload["counts"])
-    )
-    require(
-        vote_counts.serialize_vote_figures(vote)
-        == {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS},
-        _("登记的票数与计算结果不一致。"),
-    )
-    motion = _archive_superseded_motion_vote(motion)
-    after = _replace_motion(
-        room, payload["motion"], replace(motion, state="passed" if vote.passed else "failed", vote=vote)
-    )
-    if vote.passed and motion.amends:
-        after = _replace_motion(after, motion.amends, replace(_get_motion(after, motion.amends), text=motion.text))
 
-    return after
+    counts = vote_counts.parse_vote_counts(payload["counts"])
+    vote = vote_counts.compute_motion_vote_result(meeting, motion.item, get_meeting_action_time(entry), counts)
+    recorded_figures = {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS}
+    require(vote_counts.serialize_vote_figures(vote) == recorded_figures, _("登记的票数与计算结果不一致。"))
+
+    motion = _archive_superseded_motion_vote(motion)
+    decided_motion = replace(motion, state="passed" if vote.passed else "failed", vote=vote)
+    room = _replace_motion(room, payload["motion"], decided_motion)
+    if vote.passed and motion.amends:
+        main_motion = _get_motion(room, motion.amends)
+        room = _replace_motion(room, motion.amends, replace(main_motion, text=motion.text))
+
+    return room
 
 
 def _archive_superseded_motion_vote(motion: Motion, reason: str = "") -> Motion:
-    return replace(motion, vote=None, earlier=(*motion.earlier, (motion.vote, reason))) if motion.vote else motion
+    if not motion.vote:
+        return motion
+    return replace(motion, vote=None, earlier=(*motion.earlier, (motion.vote, reason)))
 
 
 def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -159,15 +157,12 @@ def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: Meeting
 
     require(meeting.confirmed_at is None, _("纪要已确认，不能修改，可以补充说明。"))
     require(payload["reason"], _("请填写更正原因，例如：已按计票单核对。"))
-    vote = vote_counts.compute_motion_vote_result(
-        meeting, motion.item, motion.vote.at, vote_counts.parse_vote_counts(payload["counts"])
-    )
+
+    counts = vote_counts.parse_vote_counts(payload["counts"])
+    vote = vote_counts.compute_motion_vote_result(meeting, motion.item, motion.vote.at, counts)
     require(vote.counts != motion.vote.counts, _("票数与现有记录相同，无需更正。"))
-    require(
-        vote_counts.serialize_vote_figures(vote)
-        == {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS},
-        _("登记的票数与计算结果不一致。"),
-    )
+    recorded_figures = {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS}
+    require(vote_counts.serialize_vote_figures(vote) == recorded_figures, _("登记的票数与计算结果不一致。"))
 
     # Reversing an amendment's verdict changes the main motion's text, which is possible only while that is
     # untouched.

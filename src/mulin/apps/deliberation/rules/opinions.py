@@ -17,9 +17,8 @@ from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import require
 
 ANSWERS = frozenset({"adopted", "partly", "refused"})
-CAPACITIES_BARRED_FROM_APPRAISAL = frozenset(
-    {"unit", "office", "worker"}
-)  # whose work is judged never enters the judgement
+# Those whose work is appraised take no part in the appraisal.
+CAPACITIES_BARRED_FROM_APPRAISAL = frozenset({"unit", "office", "worker"})
 
 
 def apply_opinion_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -61,13 +60,10 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
         _("承办单位、任职人员和工作人员不参加评议，评议由反映该事项的居民进行。"),
     )
     require(1 <= payload["satisfied"] <= 5, _("满意度请选择 1 至 5。"))
-    require(
-        all(
-            (appraisal.duty, appraisal.seat) != (payload["duty"], payload["seat"])
-            for appraisal in room.appraisals.values()
-        ),
-        _("此人已评议过该项承诺。"),
+    already_appraised = any(
+        (earlier.duty, earlier.seat) == (payload["duty"], payload["seat"]) for earlier in room.appraisals.values()
     )
+    require(not already_appraised, _("此人已评议过该项承诺。"))
 
     appraisal = Appraisal(
         payload["item"],

@@ -28,22 +28,27 @@ SPECIAL_BALLOT_WORDS: dict[str, OptionBallot] = {
 }
 
 
-def parse_option_ballot(line: str, top: int) -> OptionBallot:
+def parse_option_ballot(line: str, option_count: int) -> OptionBallot:
     """Parse a typed ballot into option numbers; digits may run together only if there are under ten options."""
-    spaced_line = re.sub("[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]", r" \g<0> ", line)
+    # Each numeral is an option of its own, except that with 十 in the line, Chinese numerals may form one number.
+    single_numerals = "[①-⑳]" if "十" in line else "[①-⑳一二三四五六七八九]"
+    spaced_line = re.sub(single_numerals, r" \g<0> ", line)
     text = parsing.normalize_input(spaced_line).lower()
     if text in SPECIAL_BALLOT_WORDS:
         return SPECIAL_BALLOT_WORDS[text]
 
     pieces = [piece for piece in re.split(r"[\s,、.。;/+]+", text) if piece]
-    if top < 10:
-        pieces = [one for piece in pieces for one in (piece if piece.isdecimal() else [piece])]
+    if option_count < 10:
+        split_pieces: list[str] = []
+        for piece in pieces:
+            split_pieces += list(piece) if piece.isdecimal() else [piece]  # "135" means 1, 3 and 5
+        pieces = split_pieces
 
     numbers = [parsing.convert_chinese_numerals(piece) for piece in pieces]
     for piece in numbers or [text]:
-        if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= top:
+        if not re.fullmatch("[0-9]{1,2}", piece) or not 1 <= int(piece) <= option_count:
             message = _("无法识别“%(typed)s”。请填写 1 至 %(top)s 的序号，用空格分隔；空白票填 0，废票填 x。")
-            raise Refusal(message % {"typed": line.strip()[:30], "top": top})
+            raise Refusal(message % {"typed": line.strip()[:30], "top": option_count})
 
     return tuple(sorted(map(int, numbers)))
 
@@ -69,7 +74,8 @@ def _clean_option_ballot(poll: OptionPoll, ticks: Any) -> OptionBallot:
         return str(ticks)
 
     message_values = {"typed": " ".join(map(str, ticks)), "most": poll.most}
-    require(set(ticks) <= set(range(1, len(poll.options) + 1)), _("“%(typed)s”包含不存在的选项序号。") % message_values)
+    option_numbers = set(range(1, len(poll.options) + 1))
+    require(set(ticks) <= option_numbers, _("“%(typed)s”包含不存在的选项序号。") % message_values)
     require(len(set(ticks)) == len(ticks), _("“%(typed)s”中有重复的序号。") % message_values)
     require(
         not poll.most or len(ticks) <= poll.most,
@@ -83,10 +89,9 @@ def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: Meetin
     item = entry.payload["item"]
     stored_poll = get_spending_option_poll(room, item)
     require(stored_poll.at <= get_meeting_action_time(entry), _("选项已重新设置，按原选项填写的勾选票无效。"))
-    voters = max(
-        stored_poll.voters,
-        vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted,
-    )
+
+    headcount = vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry))
+    voters = max(stored_poll.voters, headcount.counted)
     require(
         poll.returned <= voters,
         _("未保存：录入后共 %(n)s 张，多于有表决权的 %(voters)s 人。请核对是否重复录入。")
@@ -137,8 +142,8 @@ def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: Meet
     return _store_spending_option_poll(room, meeting, entry, replace(poll, slips=slips))
 
 
-def compute_spending_poll_outcome(ticking: OptionPoll) -> budget.Outcome:
+def compute_spending_poll_outcome(poll: OptionPoll) -> budget.Outcome:
     """Compute which options the budget pays for under the ballots so far, most ticks first."""
-    prices = {str(number): cost for number, (_name, cost) in enumerate(ticking.options, 1)}
-    ballots = [map(str, slip) for slip in ticking.slips if not isinstance(slip, str)]
-    return budget.most_ticks(prices, ballots, ticking.money)
+    prices = {str(number): cost for number, (_name, cost) in enumerate(poll.options, 1)}
+    ballots = [map(str, slip) for slip in poll.slips if not isinstance(slip, str)]
+    return budget.most_ticks(prices, ballots, poll.money)

@@ -174,8 +174,13 @@ def _advance_resolution_if_complete(state: Resolution) -> Resolution:
     """Advance a resolution to delivered once no duty is left, and to evaluated once its matters are closed."""
     if state.state == "in_force" and not state.left:
         state = replace(state, state="delivered")
-    over = state.matters and all(where in {"closed", EXPLAINED} for where in state.matters.values())
-    return replace(state, state="evaluated") if state.state == "delivered" and over else state
+
+    all_matters_closed = state.matters and all(
+        matter_state in {"closed", EXPLAINED} for matter_state in state.matters.values()
+    )
+    if state.state == "delivered" and all_matters_closed:
+        return replace(state, state="evaluated")
+    return state
 
 
 def _apply_duty_done(state: Resolution, entry: MeetingEntry) -> Resolution:
@@ -187,36 +192,37 @@ def _apply_duty_done(state: Resolution, entry: MeetingEntry) -> Resolution:
     require(not duty.number, _("该分工已转为关联事项的承诺，请在该事项中办结。"))
     require(payload["text"], _("请填写办理情况。"))
 
-    return _advance_resolution_if_complete(
-        replace(state, duties={**state.duties, payload["duty"]: replace(duty, done=True)})
-    )
+    duties = {**state.duties, payload["duty"]: replace(duty, done=True)}
+    return _advance_resolution_if_complete(replace(state, duties=duties))
 
 
 def _apply_commitment_delivered(state: Resolution, entry: MeetingEntry) -> Resolution:
     """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
     duty_id = entry.payload["duty"]
     require(duty_id in state.duties, _("该分工已办结或不存在。"))
-    return _advance_resolution_if_complete(
-        replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], done=True)})
-    )
+    duties = {**state.duties, duty_id: replace(state.duties[duty_id], done=True)}
+    return _advance_resolution_if_complete(replace(state, duties=duties))
 
 
 def _build_matter_state_recorder(reported_state: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
     """Return the transition that records a matter's new state on a resolution."""
 
-    def apply_matter_state(state: Resolution, said: MeetingEntry) -> Resolution:
-        number = said.payload["number"]
+    def apply_matter_state(state: Resolution, entry: MeetingEntry) -> Resolution:
+        number = entry.payload["number"]
         require(number in state.matters, _("该事项不在本决议范围内。"))
         require(state.state in {"in_force", "delivered", "evaluated"}, _("决议尚未生效。"))
-        stands = EXPLAINED if said.payload.get("explained") else reported_state
+
+        matter_state = EXPLAINED if entry.payload.get("explained") else reported_state
+        completes_duties = matter_state in {"delivered", "closed"}
         duties = {
-            name: replace(duty, done=True) if duty.number == number and stands in {"delivered", "closed"} else duty
-            for name, duty in state.duties.items()
+            duty_id: replace(duty, done=True) if duty.number == number and completes_duties else duty
+            for duty_id, duty in state.duties.items()
         }
-        after = replace(state, duties=duties, matters={**state.matters, number: stands})
-        return _advance_resolution_if_complete(
-            replace(after, state="in_force") if reported_state == "reopened" else after
-        )
+
+        new_state = replace(state, duties=duties, matters={**state.matters, number: matter_state})
+        if reported_state == "reopened":
+            new_state = replace(new_state, state="in_force")
+        return _advance_resolution_if_complete(new_state)
 
     return apply_matter_state
 
@@ -281,14 +287,14 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
 }
 
 
-def apply_resolution_entry(state: Resolution | None, said: MeetingEntry) -> Resolution:
+def apply_resolution_entry(state: Resolution | None, entry: MeetingEntry) -> Resolution:
     """Return a resolution's state after one more entry, refusing an entry that the rules forbid."""
-    transition = _STEPS.get(said.verb)
+    transition = _STEPS.get(entry.verb)
     if transition is None:
-        raise Refusal(_("决议不支持该操作：%(verb)s。") % {"verb": said.verb})
-    if (state is None) != (said.verb == "resolution_passed"):
+        raise Refusal(_("决议不支持该操作：%(verb)s。") % {"verb": entry.verb})
+    if (state is None) != (entry.verb == "resolution_passed"):
         raise Refusal(_("该决议不存在。") if state is None else _("该决议已创建。"))
-    return transition(state, said)
+    return transition(state, entry)
 
 
 def compute_resolution_state(entries: Iterable[MeetingEntry]) -> Resolution | None:

@@ -42,13 +42,9 @@ def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: Me
         require_attendee_present(meeting, payload["seat"], at)
 
     require(payload["voice"], _("请填写反映的内容。"))
-    return replace(
-        room,
-        remarks={
-            **room.remarks,
-            payload["act"]: Remark(payload["item"], payload["voice"], at, payload["seat"], payload["text"]),
-        },
-    )
+
+    remark = Remark(payload["item"], payload["voice"], at, payload["seat"], payload["text"])
+    return replace(room, remarks={**room.remarks, payload["act"]: remark})
 
 
 def _apply_meeting_joined_series(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
@@ -98,7 +94,8 @@ def apply_meeting_room_entry(room: Room, meeting: MeetingState, entry: MeetingEn
             _("会议未在进行中，无法登记。"),
         )
 
-    return replace(_TRANSITIONS[entry.verb](room, meeting, entry), acts=room.acts | {action_id})
+    new_room = _TRANSITIONS[entry.verb](room, meeting, entry)
+    return replace(new_room, acts=room.acts | {action_id})
 
 
 def compute_meeting_and_room_states(entries: Iterable[MeetingEntry]) -> tuple[MeetingState, Room]:

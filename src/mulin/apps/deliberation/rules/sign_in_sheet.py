@@ -52,7 +52,9 @@ def _split_name_and_door_number(words: str) -> tuple[str, str]:
     joined_match = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
     if joined_match and address.parse_address(joined_match[2]):
         return joined_match[1], joined_match[2]
-    names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]  # else a door or the number of a card
+
+    # A part with a digit is a door or a card number.
+    names = [part for part in parts if not _DIGIT.search(part)] or parts[:1]
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
 
@@ -60,11 +62,12 @@ def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, b
     """Return a line without its times, and each time with whether it is marked as a departure."""
     times = []
 
-    def collect_matched_clock_time(found: re.Match[str]) -> str:
-        parsed_time = parsing.match_time_of_day(found["clock"].lower())
+    def collect_matched_clock_time(match: re.Match[str]) -> str:
+        parsed_time = parsing.match_time_of_day(match["clock"].lower())
         if parsed_time is None:
-            return found[0]
-        times.append((parsed_time.time.replace(second=0), bool(found["leaves"] or found["left"])))
+            return match[0]
+        is_departure = bool(match["leaves"] or match["left"])
+        times.append((parsed_time.time.replace(second=0), is_departure))
         return " "
 
     return _TIME.sub(collect_matched_clock_time, _DAY.sub(" ", line)), times
@@ -86,22 +89,29 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
     """
     latest_arrival: time | None = None
     for line in filter(None, map(str.strip, sheet.splitlines())):
-        words, times = _extract_arrival_departure_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
+        normalized_line = " ".join(line.translate(_WIDE).split())
+        words, times = _extract_arrival_departure_times(normalized_line[:LONGEST_LINE])
         name, door = _split_name_and_door_number(words)
         if not name:
             continue
         if len(line) > LONGEST_LINE or not _is_line_fully_parsed(door, times):
-            yield ParsedSignInLine(line, line[:LONGEST_LINE])  # which is nobody's name, so the line goes back
+            # The whole line matches nobody's name, so it is returned for correction.
+            yield ParsedSignInLine(line, line[:LONGEST_LINE])
             continue
 
-        came = next((at for at, left in times if not left), None)
-        went = next((at for at, left in times if left), times[1][0] if times[1:] else None)
-        latest_arrival = latest_arrival if came is None else came
-        yield ParsedSignInLine(line, name, door, latest_arrival, went)
+        arrival = next((at for at, is_departure in times if not is_departure), None)
+        departure = next((at for at, is_departure in times if is_departure), None)
+        if departure is None and len(times) > 1:
+            departure, _is_departure = times[1]  # an unmarked second time is the departure
+        if arrival is not None:
+            latest_arrival = arrival
+
+        yield ParsedSignInLine(line, name, door, latest_arrival, departure)
 
 
-def resolve_clock_time_near_meeting(begins: datetime, at: time) -> datetime:
+def resolve_clock_time_near_meeting(starts_at: datetime, at: time) -> datetime:
     """Return the datetime nearest a meeting's start for a clock time: 7:05 may be evening, 0:30 the next day."""
-    moment = datetime.combine(begins.date(), at, tzinfo=begins.tzinfo)
-    meant = (moment + timedelta(hours=later) for later in ((0, 12, 24) if at.hour < 12 else (0,)))
-    return min(meant, key=lambda one: abs(one - begins))
+    moment = datetime.combine(starts_at.date(), at, tzinfo=starts_at.tzinfo)
+    hour_offsets = (0, 12, 24) if at.hour < 12 else (0,)
+    candidates = (moment + timedelta(hours=offset) for offset in hour_offsets)
+    return min(candidates, key=lambda candidate: abs(candidate - starts_at))

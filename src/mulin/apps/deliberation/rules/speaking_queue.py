@@ -50,8 +50,11 @@ def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> 
         )
         waiting_ids.remove(next_id)
         ordered_ids.append(next_id)
-        speech_counts[room.speeches[next_id].seat] += 1
-        last_side = room.speeches[next_id].side if room.speeches[next_id].side in OPPOSITE else last_side
+
+        speech = room.speeches[next_id]
+        speech_counts[speech.seat] += 1
+        if speech.side in OPPOSITE:
+            last_side = speech.side
 
     return ordered_ids
 
@@ -62,7 +65,9 @@ def _find_last_speaker_side(room: Room, item: int, motion_id: str) -> str:
         for speech in room.speeches.values()
         if (speech.item, speech.motion, speech.state) == (item, motion_id, "spoken") and speech.side in OPPOSITE
     ]
-    return max(speeches, key=lambda speech: speech.spoke_at or speech.asked_at).side if speeches else ""
+    if not speeches:
+        return ""
+    return max(speeches, key=lambda speech: speech.spoke_at or speech.asked_at).side
 
 
 def _require_within_speech_limit(room: Room, meeting: MeetingState, speech: Speech, besides: str = "") -> None:
@@ -96,13 +101,10 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
         get_meeting_action_time(entry),
         room.find_pending_motion(payload["item"]),
     )
-    require(
-        all(
-            (room.speeches[name].seat, room.speeches[name].item) != (speech.seat, speech.item)
-            for name in room.list_floor_requests(speech.item)
-        ),
-        _("此人已在发言队列中。"),
-    )
+
+    waiting_speeches = [room.speeches[speech_id] for speech_id in room.list_floor_requests(speech.item)]
+    is_already_waiting = any((other.seat, other.item) == (speech.seat, speech.item) for other in waiting_speeches)
+    require(not is_already_waiting, _("此人已在发言队列中。"))
     _require_within_speech_limit(room, meeting, speech)
     return replace(room, speeches={**room.speeches, payload["act"]: speech})
 

@@ -30,9 +30,10 @@ def parse_vote_counts(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, 
 
 def serialize_vote_count(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the dict that an entry stores."""
-    return build_vote_count_column_values(count) | (
-        {"area": count.area, "area_yes": count.area_yes} if count.area else {}
-    )
+    values = build_vote_count_column_values(count)
+    if count.area:
+        return values | {"area": count.area, "area_yes": count.area_yes}
+    return values
 
 
 def build_vote_count_column_values(count: ChannelCount) -> dict[str, Any]:
@@ -80,9 +81,9 @@ def compute_motion_vote_result(
         raise Refusal(quorum_problem)
 
     headcount = compute_agenda_item_headcount(meeting, item, at)
-    verdict = compute_motion_verdict(
-        procedure, MotionTally(headcount.entitled, headcount.counted, counts, meeting.area)
-    )
+    tally = MotionTally(headcount.entitled, headcount.counted, counts, meeting.area)
+    verdict = compute_motion_verdict(procedure, tally)
+
     # Issued ballots count, not only returned ones: whoever took a ballot may not also raise a hand.
     participants = sum(count_voters_using_voting_method(count) for count in counts)
     if participants > headcount.counted:
@@ -111,9 +112,9 @@ def serialize_vote_figures(vote: Vote) -> dict[str, Any]:
 
 def describe_vote_verdict(meeting: MeetingState, vote: Vote) -> str:
     """Describe a vote's verdict in one sentence with its figures."""
-    return compute_motion_verdict(
-        get_meeting_procedure(meeting), MotionTally(vote.entitled, vote.counted, vote.counts, meeting.area)
-    ).words
+    procedure = get_meeting_procedure(meeting)
+    tally = MotionTally(vote.entitled, vote.counted, vote.counts, meeting.area)
+    return compute_motion_verdict(procedure, tally).words
 
 
 def count_non_voters(vote: Vote) -> int:
@@ -123,9 +124,12 @@ def count_non_voters(vote: Vote) -> int:
 
 def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     """Describe a motion's verdict, the number who did not vote, and every earlier count that was replaced."""
-    sentences = [describe_vote_verdict(meeting, motion.vote)] if motion.vote else []
-    if motion.vote and (non_voters := count_non_voters(motion.vote)):
-        sentences.append(_("另有 %(n)s 人在场未表决。") % {"n": non_voters})
+    sentences: list[str] = []
+    if motion.vote:
+        sentences.append(describe_vote_verdict(meeting, motion.vote))
+        non_voter_count = count_non_voters(motion.vote)
+        if non_voter_count:
+            sentences.append(_("另有 %(n)s 人在场未表决。") % {"n": non_voter_count})
 
     for vote, reason in motion.earlier:
         tally = MotionTally(vote.entitled, vote.counted, vote.counts)

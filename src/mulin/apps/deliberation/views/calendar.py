@@ -16,6 +16,6 @@ def download_meeting_ics(request: Request, number: str) -> HttpResponse:
     meeting = get_meeting_or_404(request, number)
     if meeting.starts_at is None:
         raise Http404
-    return serve_calendar_feed(
-        request, [queries.build_meeting_calendar_event(meeting)], title=meeting.title, file=f"{number}.ics"
-    )
+
+    event = queries.build_meeting_calendar_event(meeting)
+    return serve_calendar_feed(request, [event], title=meeting.title, file=f"{number}.ics")

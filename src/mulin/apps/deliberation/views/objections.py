@@ -35,7 +35,13 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     by = request.viewer
     now = timezone.now()
     is_worker = by.can("voice.record", resolution.place_path)
-    form_class = CounterObjectionForm if is_worker else OwnObjectionForm if by.person else VisitorObjectionForm
+    form_class: type[OwnObjectionForm]
+    if is_worker:
+        form_class = CounterObjectionForm
+    elif by.person:
+        form_class = OwnObjectionForm
+    else:
+        form_class = VisitorObjectionForm
 
     def save_objection(form: OwnObjectionForm) -> None:
         data = form.cleaned_data

@@ -49,20 +49,21 @@ class PrintoutRequest:
     now: datetime
     query: Any
 
-    def get_copy_count(self, usual: int) -> int:
+    def get_copy_count(self, default: int) -> int:
         """Return the number of copies in the query string, within limits, or the default if it is not a number."""
         text = self.query.get("n", "")
-        return min(max(int(text), 1), MAX_COPIES) if text.isascii() and text.isdecimal() and len(text) < 6 else usual
+        if not (text.isascii() and text.isdecimal() and len(text) < 6):
+            return default
+        return min(max(int(text), 1), MAX_COPIES)
 
     def count_voters(self) -> int:
         """Return the number of voters present or, if there are none, the number entitled to attend."""
         state = self.page.state
-        there = (
-            len(list_attendees_who_may_vote(state.procedure, state, state.closed_at or self.now))
-            if state.procedure
-            else self.page.total
-        )
-        return there or count_entitled_voters(state)
+        if state.procedure:
+            present_count = len(list_attendees_who_may_vote(state.procedure, state, state.closed_at or self.now))
+        else:
+            present_count = self.page.total
+        return present_count or count_entitled_voters(state)
 
     def motion(self) -> str:
         """Return the text to vote on: of the motion in the query string, else of the pending or latest motion.
@@ -92,9 +93,8 @@ class MeetingPrintoutType:
     kind: DocumentKind
     make: Callable[[PrintoutRequest], PrintoutPieces]
     kept: bool = False
-    discloses: Callable[[PrintoutRequest], Disclosure] = lambda _asked: (
-        NOBODY
-    )  # the others print what the public page shows
+    # By default a printout names nobody: it shows only what the public page shows.
+    discloses: Callable[[PrintoutRequest], Disclosure] = lambda _print_request: NOBODY
 
 
 def _build_requested_meeting_notice(asked: PrintoutRequest) -> PrintoutPieces:
@@ -108,7 +108,8 @@ def _build_latest_minutes(asked: PrintoutRequest) -> PrintoutPieces:
     if minutes is None and not meeting.summary:
         raise Http404
 
-    return build_minutes_printout(meeting, asked.page.state, minutes.text if minutes else meeting.summary, asked.frame)
+    text = minutes.text if minutes else meeting.summary
+    return build_minutes_printout(meeting, asked.page.state, text, asked.frame)
 
 
 def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
@@ -116,14 +117,16 @@ def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
     polls_by_item = {str(topic.order): topic.ticked for topic in asked.page.topics if topic.ticked}
     if not polls_by_item:
         raise Http404
-    ticked = polls_by_item.get(asked.query.get("item"), [*polls_by_item.values()][-1])
-    return room.build_option_ballots(
-        asked.page, asked.frame, ticked, count=asked.get_copy_count(min(MAX_COPIES, asked.count_voters() or 24))
-    )
+
+    last_poll = list(polls_by_item.values())[-1]
+    poll = polls_by_item.get(asked.query.get("item"), last_poll)
+    default_count = min(MAX_COPIES, asked.count_voters() or 24)
+    return room.build_option_ballots(asked.page, asked.frame, poll, count=asked.get_copy_count(default_count))
 
 
 def _build_sign_in_sheet_disclosure(asked: PrintoutRequest) -> Disclosure:
-    people = iter_column_uuids(list_visible_meeting_roll(asked.page.meeting, asked.viewer), "person__uuid")
+    roll = list_visible_meeting_roll(asked.page.meeting, asked.viewer)
+    people = iter_column_uuids(roll, "person__uuid")
     return Disclosure(people, "name", gettext_noop("打印会议签到表"))
 
 
@@ -207,35 +210,24 @@ def _prepare_printout(
 
     checksum_day = find_latest_day_with_checksum()
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
-    letterhead = build_meeting_letterhead(
-        meeting, link=link, day=to_local_date(now), day_code=checksum_day.code if checksum_day else ""
-    )
-    print_request = PrintoutRequest(
-        build_meeting_page(load_meeting_record(meeting), viewer, now=now, alone=True),
-        letterhead,
-        viewer,
-        now,
-        request.GET,
-    )
-    return (
-        printout_type,
-        printout_type.make(print_request),
-        meeting.thread.place_path,
-        printout_type.discloses(print_request),
-    )
+    day_code = checksum_day.code if checksum_day else ""
+    letterhead = build_meeting_letterhead(meeting, link=link, day=to_local_date(now), day_code=day_code)
+    page = build_meeting_page(load_meeting_record(meeting), viewer, now=now, alone=True)
+    print_request = PrintoutRequest(page, letterhead, viewer, now, request.GET)
+
+    pieces = printout_type.make(print_request)
+    return printout_type, pieces, meeting.thread.place_path, printout_type.discloses(print_request)
 
 
 @declare_page_access(everybody=True)
 def show_meeting_printout(request: Request, number: str, name: str) -> HttpResponse:
     """Show a meeting's printout as a web page for printing from any browser."""
-    kind, made, _whose, discloses = _prepare_printout(request, number, name, timezone.now())
-    pieces = [_build_html_print_context(piece) for piece in (made if isinstance(made, Sequence) else [made])]
-    return render_printout(
-        request,
-        "deliberation/paper.html",
-        {"kind": kind, "name": name, "number": number, "pieces": pieces},
-        discloses=discloses,
-    )
+    printout_type, content, _place_path, disclosure = _prepare_printout(request, number, name, timezone.now())
+    pieces = content if isinstance(content, Sequence) else [content]
+    piece_contexts = [_build_html_print_context(piece) for piece in pieces]
+
+    context = {"kind": printout_type, "name": name, "number": number, "pieces": piece_contexts}
+    return render_printout(request, "deliberation/paper.html", context, discloses=disclosure)
 
 
 def _build_html_print_context(piece: typeset.Piece) -> dict[str, Any]:

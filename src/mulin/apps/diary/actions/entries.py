@@ -149,10 +149,15 @@ def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tupl
 
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
     """
-    typed = door.strip()[:60]
-    begins = "" if typed else extract_leading_address(text)
-    place = find_place_by_address(community.path, typed or begins) if typed or begins else None
-    return typed or (begins if place else ""), place or community
+    typed_door = door.strip()[:60]
+    if typed_door:
+        return typed_door, find_place_by_address(community.path, typed_door) or community
+
+    leading_address = extract_leading_address(text)
+    place = find_place_by_address(community.path, leading_address) if leading_address else None
+    if place:
+        return leading_address, place
+    return "", community
 
 
 def _create_diary_issue_resolution(entry: DiaryEntry, resolution: Resolution, now: datetime) -> DiaryThing:
@@ -188,10 +193,14 @@ def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, n
 
     entry.follow_on = note.follow_on or entry.follow_on
     entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions", "follow_on"])
-    if (way := note.settled) and not entry.things.filter(
-        way=way.way, whom=way.whom.strip(), due_on=way.due_on
-    ).exists():
-        _create_diary_issue_resolution(entry, way, now)
+
+    resolution = note.settled
+    if resolution:
+        same_resolutions = entry.things.filter(
+            way=resolution.way, whom=resolution.whom.strip(), due_on=resolution.due_on
+        )
+        if not same_resolutions.exists():
+            _create_diary_issue_resolution(entry, resolution, now)
 
     search.refresh_search_index(DIARY, [entry.pk])
     return entry
@@ -233,12 +242,8 @@ def update_diary_entry(
         entry.text = cleaned_text
         entry.heard_at = heard_at
         entry.written_at = now
-        entry.versions = " ".join(
-            [
-                *(entry.versions.split() or [rules.format_diary_version_id(former_written_at)]),
-                rules.format_diary_version_id(now),
-            ]
-        )
+        earlier_versions = entry.versions.split() or [rules.format_diary_version_id(former_written_at)]
+        entry.versions = " ".join([*earlier_versions, rules.format_diary_version_id(now)])
         entry.door, entry.place = _resolve_diary_entry_address(community, door, cleaned_text)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
 
@@ -285,7 +290,8 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         person_uuids = set(people)
-        visible_people = list(gate.filter_visible(list_current_residents().filter(uuid__in=person_uuids), by, "read"))
+        residents = list_current_residents().filter(uuid__in=person_uuids)
+        visible_people = list(gate.filter_visible(residents, by, "read"))
         if len(visible_people) != len(person_uuids):
             raise Http404
 
@@ -382,11 +388,15 @@ def create_voice_from_diary_entry(
 
 def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
     """Store a diary note and file it as a report (voice) with place, photos and recording; once per uuid."""
-    words = "" if note.recording and not note.text.strip() else rules.clean_entry_text(note.text)
+    is_recording_only = note.recording and not note.text.strip()
+    words = "" if is_recording_only else rules.clean_entry_text(note.text)
+
     with transaction.atomic():
-        entry = lock_own_diary_entry(save_diary_entry(note=note, by=by, now=now).uuid, by=by)
-        if earlier := entry.drawn.select_related("voice__thread").order_by("pk").first():
-            return earlier.voice
+        saved_entry = save_diary_entry(note=note, by=by, now=now)
+        entry = lock_own_diary_entry(saved_entry.uuid, by=by)
+        earlier_link = entry.drawn.select_related("voice__thread").order_by("pk").first()
+        if earlier_link:
+            return earlier_link.voice
 
         location = parse_problem_location(entry.door, home=entry.place)
         return create_voice_from_diary_entry(

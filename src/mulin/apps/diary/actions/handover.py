@@ -34,11 +34,14 @@ def hand_over_diary(*, successor: UUID, by: Viewer, now: datetime) -> None:
     with log_access(
         subjects=list(person_uuids), field="diary", purpose=gettext_noop("民情日记交接"), by=reader, now=now
     ):
-        if not DiaryHandOver.objects.filter(author=by.ref, successor=reader.ref, ended_at=None).update(at=now):
+        open_handovers = DiaryHandOver.objects.filter(author=by.ref, successor=reader.ref, ended_at=None)
+        renewed_count = open_handovers.update(at=now)
+        if not renewed_count:
             DiaryHandOver.objects.create(author=by.ref, successor=reader.ref, at=now)
 
 
 def revoke_diary_handover(*, handover: UUID, by: Viewer, now: datetime) -> None:
     """End a colleague's access to the actor's diary."""
-    if not DiaryHandOver.objects.filter(uuid=handover, author=by.ref, ended_at=None).update(ended_at=now):
+    ended_count = DiaryHandOver.objects.filter(uuid=handover, author=by.ref, ended_at=None).update(ended_at=now)
+    if not ended_count:
         raise Http404

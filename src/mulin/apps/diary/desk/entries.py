@@ -75,16 +75,23 @@ def _build_diary_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
 
 def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
     tags = []
-    for thing in entry.things.all():
-        late = not thing.done_at and thing.due_on and thing.due_on < today
-        due = "" if thing.done_at else build_due_cell(thing.due_on, today).text
-        tags.append((f"{thing.get_way_display()} {due}".strip(), "warm" if late else "gold" if due else ""))
+    for issue in entry.things.all():
+        is_overdue = not issue.done_at and issue.due_on and issue.due_on < today
+        due_text = "" if issue.done_at else build_due_cell(issue.due_on, today).text
+        if is_overdue:
+            tone = "warm"
+        elif due_text:
+            tone = "gold"
+        else:
+            tone = ""
+        tags.append((f"{issue.get_way_display()} {due_text}".strip(), tone))
 
     if entry.follow_on and not entry.followed_at:
         tags.append((_("%(day)s跟进") % {"day": format_short_date(entry.follow_on, today)}, "gold"))
 
-    numbers = " ".join(one.voice.thread.number for one in entry.drawn.all())
-    return Cell(tags=tuple(tags), note=_("已转诉求 %(number)s") % {"number": numbers} if numbers else "")
+    voice_numbers = " ".join(link.voice.thread.number for link in entry.drawn.all())
+    note = _("已转诉求 %(number)s") % {"number": voice_numbers} if voice_numbers else ""
+    return Cell(tags=tuple(tags), note=note)
 
 
 def build_diary_list_columns(today: date) -> list[Column]:

@@ -86,35 +86,35 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
     viewer = request.viewer
     action_arguments: dict[str, Any] = {"uuid": entry.uuid, "by": viewer, "now": now}
     households, people = queries.list_residents_at_diary_address(entry, viewer)
-    likely_person_uuids = [
-        str(one.uuid) for one in list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)
-    ]
+    likely_people = list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)
+    likely_person_uuids = [str(person.uuid) for person in likely_people]
+
     voice_initial = {"words": entry.text, "person": likely_person_uuids[0] if len(likely_person_uuids) == 1 else ""}
-    voice_initial["door" if extract_leading_address(entry.door) else "where"] = (
-        entry.door
-    )  # 北门车棚 is a place, but no door
-    edit_initial = {"community": get_community_path(entry.place.path), "door": entry.door, "text": entry.text}
-    edit_initial |= {"heard_at": to_local_time(entry.heard_at), "seen": compute_text_digest(entry.text)}  # type: ignore[dict-item]
+    address_field = "door" if extract_leading_address(entry.door) else "where"  # 北门车棚 is a location, not a door
+    voice_initial[address_field] = entry.door
+
+    edit_initial = {
+        "community": get_community_path(entry.place.path),
+        "door": entry.door,
+        "text": entry.text,
+        "heard_at": to_local_time(entry.heard_at),
+        "seen": compute_text_digest(entry.text),
+    }
     tag_initial = {"person": likely_person_uuids, "household": str(entry.household.uuid) if entry.household else ""}
 
     recordings = DiaryRecording.objects.filter(entry=entry)
 
     def record_issue_resolution(form: ResolutionForm) -> None:
         data = form.cleaned_data
-        actions.record_diary_issue_resolution(
-            settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]),
-            key=data["key"],
-            **action_arguments,
-        )
+        resolution = Resolution(data["way"], data["what"], data["whom"], data["due_on"])
+        actions.record_diary_issue_resolution(settled=resolution, key=data["key"], **action_arguments)
 
     def tag_people(form: TagPeopleForm) -> None:
-        chosen = form.cleaned_data["person"]
-        household = form.cleaned_data["household"]
-        actions.tag_diary_entry(
-            people=map(_parse_uuid_or_404, chosen or ()),
-            household=household and _parse_uuid_or_404(household),
-            **action_arguments,
-        )
+        person_uuids = map(_parse_uuid_or_404, form.cleaned_data["person"] or ())
+        household_uuid = form.cleaned_data["household"]
+        if household_uuid:
+            household_uuid = _parse_uuid_or_404(household_uuid)
+        actions.tag_diary_entry(people=person_uuids, household=household_uuid, **action_arguments)
 
     return {
         "draw": Action(
@@ -208,20 +208,26 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
     is_own = gate.has_permission(viewer, "own", entry)
 
     def build_context() -> dict[str, Any]:
-        parts = queries.select_diary_entry_related_rows(
-            entry, None if is_own else queries.get_diary_handover_time(viewer, entry.author)
-        )
+        handed_over_at = None if is_own else queries.get_diary_handover_time(viewer, entry.author)
+        related_rows = queries.select_diary_entry_related_rows(entry, handed_over_at)
+        recording_uuid = DiaryRecording.objects.filter(entry=entry).values_list("uuid", flat=True).first()
+
         today = to_local_date(now)
+        open_issues = [
+            (issue, build_due_cell(issue.due_on, today)) for issue in related_rows["things"] if not issue.done_at
+        ]
+        history = sorted(_list_diary_entry_history(related_rows), key=lambda event: event.at or now, reverse=True)
+
         return {
             "entry": entry,
             "own": is_own,
-            "additions": parts["additions"],
+            "additions": related_rows["additions"],
             "photos": entry.photos.order_by("pk").values_list("uuid", flat=True),
-            "recording": DiaryRecording.objects.filter(entry=entry).values_list("uuid", flat=True).first(),
+            "recording": recording_uuid,
             "tagged": entry.people.all(),
-            "open_things": [(one, build_due_cell(one.due_on, today)) for one in parts["things"] if not one.done_at],
+            "open_things": open_issues,
             "follow_due": build_due_cell(entry.follow_on, today),
-            "history": sorted(_list_diary_entry_history(parts), key=lambda item: item.at or now, reverse=True),
+            "history": history,
         }
 
     heard_on = format_short_date(to_local_date(entry.heard_at), to_local_date(now))

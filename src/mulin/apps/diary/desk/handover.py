@@ -53,10 +53,12 @@ def list_diary_handovers(request: Request) -> HttpResponse:
     )
     if request.method == "POST":
         return serve_action(request, ActionSubject(title=title, url=request.path, parent=parent), action, "give")
-    handovers = list(
-        DiaryHandOver.objects.filter(Q(author=viewer.ref) | Q(successor=viewer.ref), ended_at=None).order_by("pk")
+
+    involves_viewer = Q(author=viewer.ref) | Q(successor=viewer.ref)
+    handovers = list(DiaryHandOver.objects.filter(involves_viewer, ended_at=None).order_by("pk"))
+    actor_names = get_public_actor_names(
+        [ref for handover in handovers for ref in (handover.author, handover.successor)]
     )
-    actor_names = get_public_actor_names([ref for row in handovers for ref in (row.author, row.successor)])
 
     def build_diary_cell(row: DiaryHandOver) -> Cell:
         if row.author == viewer.ref:
@@ -111,6 +113,6 @@ def show_handed_over_diary(request: Request, uuid: UUID) -> HttpResponse:
         empty=_("暂无日记"),
         per_page=queries.ROWS,
     )
-    return serve_list(
-        request, listing, "diary/handed.html", {"books": list_diary_volumes(viewer, author=author), "of": uuid}
-    )
+
+    context = {"books": list_diary_volumes(viewer, author=author), "of": uuid}
+    return serve_list(request, listing, "diary/handed.html", context)

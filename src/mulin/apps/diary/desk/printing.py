@@ -50,15 +50,11 @@ def list_diary_entries_about_person(request: Request, uuid: UUID) -> HttpRespons
     if not page.paginator.count:
         raise Http404
 
-    selected_entries = (
-        queries.filter_selected_diary_entries(entries, set(request.POST.getlist("entry")))
-        if request.method == "POST"
-        else []
-    )
-    if request.method == "POST" and not selected_entries:
-        messages.error(request, _("请先勾选要打印的日记。"))
-        return redirect("diary:about", uuid=uuid)
-    if selected_entries:
+    if request.method == "POST":
+        selected_entries = queries.filter_selected_diary_entries(entries, set(request.POST.getlist("entry")))
+        if not selected_entries:
+            messages.error(request, _("请先勾选要打印的日记。"))
+            return redirect("diary:about", uuid=uuid)
         return render_diary_excerpts_for_person(person, selected_entries, writer=viewer.name, today=to_local_date(now))
 
     with log_access(subjects=[person.uuid], field="diary", purpose=gettext_noop("把日记抄给本人"), by=viewer, now=now):

@@ -51,7 +51,9 @@ def _find_visited_person(visit: str, viewer: Viewer) -> Person | None:
     record = Person.records.filter(uuid=uuid).first() if uuid else None
     if record is None:
         return None
-    return gate.filter_visible(Person.objects.filter(pk=record.merged_into_id or record.pk), viewer, "read").first()
+
+    current_record = Person.objects.filter(pk=record.merged_into_id or record.pk)
+    return gate.filter_visible(current_record, viewer, "read").first()
 
 
 def _describe_saved_visit(entry: DiaryEntry, *, was_inferred: bool) -> str:
@@ -73,7 +75,9 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
     # A note that waited on the phone cannot be given another time, so a clock that runs fast must not refuse it.
     heard_at = min(data["heard_at"] or now, now)
     is_visit = bool(data["visit"] or data["result"])
-    visit_result = data["result"] or (infer_visit_result(data["text"]) if is_visit else "")
+    visit_result = data["result"]
+    if not visit_result:
+        visit_result = infer_visit_result(data["text"]) if is_visit else ""
     is_wordless = data["result"] and not data["text"].strip() and not data["recording"]
 
     note = DiaryInput(
@@ -148,11 +152,8 @@ def receive_quick_note(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_offline_note_page(request: Request) -> HttpResponse:
     """Return the quick-note page that a phone caches for offline use; it holds no personal data."""
-    return render(
-        request,
-        "diary/note_shell.html",
-        {"form": QuickNoteForm(communities=list_communities_allowed_for_intake(Viewer()))},
-    )
+    form = QuickNoteForm(communities=list_communities_allowed_for_intake(Viewer()))
+    return render(request, "diary/note_shell.html", {"form": form})
 
 
 @declare_page_access(everybody=True)

@@ -29,7 +29,9 @@ def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | 
     return prefetch_diary_entry_relations(entries, until).order_by("-heard_at", "-written_at", "-pk")
 
 
-def prefetch_diary_entry_relations(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
+def prefetch_diary_entry_relations(
+    entries: QuerySet[DiaryEntry], until: datetime | None = None
+) -> QuerySet[DiaryEntry]:
     """Prefetch diary entries' people, issues and voices, the last two only as written up to `until`."""
     voice_links = DiaryVoice.objects.select_related("voice__thread")
     issues = DiaryThing.objects.all()
@@ -38,7 +40,7 @@ def prefetch_diary_entry_relations(rows: QuerySet[DiaryEntry], until: datetime |
         issues = issues.filter(at__lte=until)
 
     prefetches = [Prefetch("drawn", voice_links.order_by("pk")), Prefetch("things", issues.order_by("pk"))]
-    return rows.select_related("place").prefetch_related("people", *prefetches)
+    return entries.select_related("place").prefetch_related("people", *prefetches)
 
 
 def get_diary_handover_time(viewer: Viewer, author: str) -> datetime:
@@ -51,21 +53,25 @@ def get_diary_handover_time(viewer: Viewer, author: str) -> datetime:
 
 def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
     """Return the viewer's own diary entries that contain every word, most recently written first."""
-    rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
-    return prefetch_diary_entry_relations(
-        search.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref))
-    )
+    entries = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
+    matching_entries = search.filter_by_search(entries, DIARY, words, marks=get_author_search_tags(viewer.ref))
+    return prefetch_diary_entry_relations(matching_entries)
 
 
-def filter_entries_by_year(rows: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
-    return rows.filter(heard_at__gte=start_of_day(date(year, 1, 1)), heard_at__lt=start_of_day(date(year + 1, 1, 1)))
+def filter_entries_by_year(entries: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
+    return entries.filter(heard_at__gte=start_of_day(date(year, 1, 1)), heard_at__lt=start_of_day(date(year + 1, 1, 1)))
 
 
 def select_diary_entry_related_rows(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]:
     """Return a diary entry's issues, additions and voices, as written up to `until`."""
-    drawn = entry.drawn.select_related("voice__thread", "voice__words")
-    found: dict[str, QuerySet[Any]] = {"things": entry.things.all(), "additions": entry.additions.all(), "drawn": drawn}
-    return {name: (rows.filter(at__lte=until) if until else rows).order_by("pk") for name, rows in found.items()}
+    related_rows: dict[str, QuerySet[Any]] = {
+        "things": entry.things.all(),
+        "additions": entry.additions.all(),
+        "drawn": entry.drawn.select_related("voice__thread", "voice__words"),
+    }
+    if until:
+        related_rows = {name: rows.filter(at__lte=until) for name, rows in related_rows.items()}
+    return {name: rows.order_by("pk") for name, rows in related_rows.items()}
 
 
 @dataclass(frozen=True)
@@ -113,9 +119,14 @@ def select_open_diary_items(viewer: Viewer) -> QuerySet[Any, tuple[date, datetim
 def load_due_diary_items(keys: Iterable[tuple[date, datetime, int, int | None]], *, today: date) -> list[DueDiaryItem]:
     """Load the diary entries and issues for some keys from `select_open_diary_items`."""
     keys = list(keys)
-    rows = DiaryEntry.objects.select_related("place").in_bulk({entry for _on, _heard, entry, _thing in keys})
-    pressing = DiaryThing.objects.in_bulk({thing for *_rest, thing in keys if thing})
-    return [DueDiaryItem(rows[entry], pressing.get(thing), on, on < today) for on, _heard, entry, thing in keys]
+    entries = DiaryEntry.objects.select_related("place").in_bulk(
+        {entry_id for _due_on, _heard_at, entry_id, _issue_id in keys}
+    )
+    issues = DiaryThing.objects.in_bulk({issue_id for *_rest, issue_id in keys if issue_id})
+    return [
+        DueDiaryItem(entries[entry_id], issues.get(issue_id), due_on, due_on < today)
+        for due_on, _heard_at, entry_id, issue_id in keys
+    ]
 
 
 def count_open_diary_items(viewer: Viewer, *, today: date) -> tuple[int, int]:
@@ -126,12 +137,13 @@ def count_open_diary_items(viewer: Viewer, *, today: date) -> tuple[int, int]:
 
 def list_residents_at_diary_address(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
     """Return the households and people at a diary entry's address that the viewer may see."""
-    households = list(
-        gate.filter_visible(Household.objects.filter(door=entry.place_id), viewer, "read").order_by("label", "pk")
-    )
-    chosen = Q(pk__in=entry.people.values("pk"))
-    rows = list_current_residents().filter(Q(place=entry.place_id) | chosen).filter(Q(place__kind="door") | chosen)
-    people = list(gate.filter_visible(rows, viewer, "read").order_by("birth_year", "pk")[:50])
+    households_at_door = Household.objects.filter(door=entry.place_id)
+    households = list(gate.filter_visible(households_at_door, viewer, "read").order_by("label", "pk"))
+
+    is_tagged = Q(pk__in=entry.people.values("pk"))
+    residents = list_current_residents().filter(Q(place=entry.place_id) | is_tagged)
+    residents = residents.filter(Q(place__kind="door") | is_tagged)
+    people = list(gate.filter_visible(residents, viewer, "read").order_by("birth_year", "pk")[:50])
     return households, people
 
 

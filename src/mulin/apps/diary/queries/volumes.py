@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
@@ -20,9 +21,8 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 
 _ADDED = DiaryAddition.objects.order_by("pk")
-ENTRIES_PER_VOLUME = (
-    2000  # entries of one volume: 250 pages are as many as one can bind, and printed within ten seconds
-)
+# About 250 pages: as many as can be bound, and printed within ten seconds.
+ENTRIES_PER_VOLUME = 2000
 
 
 @dataclass(frozen=True)
@@ -36,13 +36,17 @@ class DiaryVolume:
 
 def list_diary_volumes(viewer: Viewer, *, author: str = "") -> list[DiaryVolume]:
     """Return the volumes of the viewer's own or a handed-over diary, latest year first."""
-    rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
-    years = rows.annotate(year=ExtractYear("heard_at", tzinfo=ZONE)).order_by().values("year").annotate(n=Count("pk"))
-    found = []
-    for year, count in sorted(years.values_list("year", "n"), reverse=True):
-        parts = range(1, -(-count // ENTRIES_PER_VOLUME) + 1) if count > ENTRIES_PER_VOLUME else (0,)
-        found += [DiaryVolume(year, part, count) for part in parts]
-    return found
+    entries = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
+    entries = entries.annotate(year=ExtractYear("heard_at", tzinfo=ZONE))
+    counts_by_year = entries.order_by().values("year").annotate(n=Count("pk"))
+
+    volumes = []
+    for year, count in sorted(counts_by_year.values_list("year", "n"), reverse=True):
+        part_count = math.ceil(count / ENTRIES_PER_VOLUME)
+        parts = range(1, part_count + 1) if part_count > 1 else (0,)
+        volumes += [DiaryVolume(year, part, count) for part in parts]
+
+    return volumes
 
 
 def list_diary_volume_entries(
@@ -50,9 +54,9 @@ def list_diary_volume_entries(
 ) -> list[DiaryEntry]:
     """Return a diary volume's entries in the order of the conversations noted; raise 404 if there are none."""
     entries = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
-    entries = _prefetch_diary_entries_with_additions(filter_entries_by_year(entries, year), until).order_by(
-        "heard_at", "written_at", "pk"
-    )
+    entries = _prefetch_diary_entries_with_additions(filter_entries_by_year(entries, year), until)
+    entries = entries.order_by("heard_at", "written_at", "pk")
+
     start = max(0, part - 1) * ENTRIES_PER_VOLUME
     volume_entries = list(entries[start : start + ENTRIES_PER_VOLUME])
     if not volume_entries:
@@ -63,19 +67,19 @@ def list_diary_volume_entries(
 
 def get_person_and_diary_mentions(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
     """Return a person and the viewer's own entries that tag or name that person, oldest first."""
-    whom = Person.objects.filter(uuid=person).first()
-    if whom is None:
+    resident = Person.objects.filter(uuid=person).first()
+    if resident is None:
         raise Http404
-    rows = gate.filter_visible(
-        select_entries_mentioning_person(whom).filter(author=viewer.ref), viewer, "print"
-    ).select_related("place")
-    parts = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDED)]
-    return whom, rows.prefetch_related("people", *parts)
+
+    own_entries = select_entries_mentioning_person(resident).filter(author=viewer.ref)
+    entries = gate.filter_visible(own_entries, viewer, "print").select_related("place")
+    prefetches = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDED)]
+    return resident, entries.prefetch_related("people", *prefetches)
 
 
-def filter_selected_diary_entries(rows: QuerySet[DiaryEntry], wanted: Collection[str]) -> list[DiaryEntry]:
+def filter_selected_diary_entries(entries: QuerySet[DiaryEntry], selected_uuids: Collection[str]) -> list[DiaryEntry]:
     """Return the diary entries whose uuids were selected for copying."""
-    return [entry for entry in rows if str(entry.uuid) in wanted]
+    return [entry for entry in entries if str(entry.uuid) in selected_uuids]
 
 
 def _prefetch_diary_entries_with_additions(

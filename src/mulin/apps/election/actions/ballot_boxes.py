@@ -35,7 +35,7 @@ def add_ballot_box(
         box_name = clean_required_line(name, 40, _("请填写票箱名称。"))
         require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
         require(not boxes.filter(name=box_name).exists(), _("票箱名称已存在。"))
-        is_first_station = all(locked.state.boxes.values())
+        is_first_station = all(locked.state.boxes.values())  # the values say whether each box is mobile
         require(mobile or is_first_station or places, _("请选择本站覆盖的楼栋或村组。"))
         require(not (mobile and places), _("流动票箱不按住址分配，请在选民名单中为需要上门的选民安排。"))
         if conflicting_box := boxes.filter(places__in=places).first():
@@ -43,19 +43,25 @@ def add_ballot_box(
 
         order = locked.row.boxes.aggregate(last=Max("order", default=0))["last"] + 1
         locked.apply_entry("box_added", {"box": order, "mobile": mobile})
-        Box.objects.create(election=locked.row, order=order, name=box_name, mobile=mobile).places.set(places)
+        new_box = Box.objects.create(election=locked.row, order=order, name=box_name, mobile=mobile)
+        new_box.places.set(places)
 
 
 def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a ballot box and send its voters to the first polling station."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
-        if not locked.is_replay:
-            require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
-            locked.apply_entry("box_removed", {"box": box})
-            require(not locked.state.running or not all(locked.state.boxes.values()), _("请先设置投票站。"))
-            served = locked.row.voters.filter(box__order=box)
-            locked.notify_people([one.person for one in served.select_related("person")], MOBILE_BOX_CANCELLED_NOTICE)
-            served.update(box=None)
+        if locked.is_replay:
+            return
+
+        require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
+        locked.apply_entry("box_removed", {"box": box})
+        require(not locked.state.running or not all(locked.state.boxes.values()), _("请先设置投票站。"))
+
+        box_voters = locked.row.voters.filter(box__order=box)
+        locked.notify_people(
+            [voter.person for voter in box_voters.select_related("person")], MOBILE_BOX_CANCELLED_NOTICE
+        )
+        box_voters.update(box=None)
 
 
 def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:
@@ -135,7 +141,8 @@ def record_ballot_box_custody(
 
 
 def _build_voter_attendance_payload(locked: ElectionTransaction) -> dict[str, int | None]:
-    return dict(zip(("due", "present"), locked.headcount, strict=True))
+    listed_count, present_count = locked.headcount
+    return {"due": listed_count, "present": present_count}
 
 
 def record_ballot_box_opened(
@@ -165,10 +172,12 @@ def record_ballot_box_opened(
                 **_build_voter_attendance_payload(locked),
             },
         )
+
         vote = locked.state.running
-        waits = vote and vote.phase == "voting" and locked.state.rules.in_hall
-        if vote and waits and not voting.compute_turnout_and_faults(locked.state, vote, *locked.headcount).faults:
-            locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
+        if vote and vote.phase == "voting" and locked.state.rules.in_hall:
+            faults = voting.compute_turnout_and_faults(locked.state, vote, *locked.headcount).faults
+            if not faults:
+                locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
 
 
 def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:

@@ -46,12 +46,14 @@ def _get_candidate_or_404(locked: ElectionTransaction, order: int) -> Candidate:
     return locked.candidates[str(order)]
 
 
-def list_candidates_in_same_family(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
+def list_candidates_in_same_family(
+    locked: ElectionTransaction, candidate: Candidate, kin_orders: Sequence[int]
+) -> list[str]:
     """Return the keys of the candidates named as a candidate's close relatives or living at the same door."""
-    other_candidates = held.row.candidates.exclude(pk=row.pk)
-    relatives = other_candidates.filter(order__in=said)
-    if row.person and row.person.place.kind == Kind.DOOR:
-        relatives |= other_candidates.filter(person__place=row.person.place)
+    other_candidates = locked.row.candidates.exclude(pk=candidate.pk)
+    relatives = other_candidates.filter(order__in=kin_orders)
+    if candidate.person and candidate.person.place.kind == Kind.DOOR:
+        relatives |= other_candidates.filter(person__place=candidate.person.place)
     return [str(order) for order in relatives.values_list("order", flat=True)]
 
 
@@ -59,9 +61,8 @@ def _record_eligibility_check(
     locked: ElectionTransaction, candidate: Candidate, checker: str, kin: Sequence[int] = ()
 ) -> None:
     candidate.checker = clean_required_line(checker, 80, _("请填写审查人。"))
-    candidate.save(
-        update_fields=["checker"]
-    )  # first: with it a name that was written in stands, and cannot check itself
+    # Saved first: with a checker, a write-in counts as a candidate, and so cannot be their own checker.
+    candidate.save(update_fields=["checker"])
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
 
@@ -73,35 +74,34 @@ def _cancel_conflicted_eligibility_checks(locked: ElectionTransaction, candidate
     """Cancel the eligibility checks that a new candidate or their household made, except of those elected."""
     elected_keys = {key for keys in locked.state.seated.values() for key in keys}
     checked_candidates = locked.row.candidates.filter(withdrawn=False).exclude(checker="").select_related("person")
-    hers = {
-        checker
-        for checker in {one.checker for one in checked_candidates}
-        if any(
-            list_household_candidacies(name).filter(pk=candidate.pk).exists()
-            for name in ballot_marks.split_typed_names(checker)
-        )
-    }
-    for one in checked_candidates:
-        key = str(one.order)
-        if one.checker in hers and locked.state.runners[key].checked and key not in elected_keys:
+
+    conflicted_checkers = set()
+    for checker in {rival.checker for rival in checked_candidates}:
+        checker_names = ballot_marks.split_typed_names(checker)
+        if any(list_household_candidacies(name).filter(pk=candidate.pk).exists() for name in checker_names):
+            conflicted_checkers.add(checker)
+
+    for rival in checked_candidates:
+        key = str(rival.order)
+        if rival.checker in conflicted_checkers and locked.state.runners[key].checked and key not in elected_keys:
             locked.apply_entry("candidate_check_lapsed", {"key": key})
-            said = f"因审查人{one.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
-            locked.notify_people([one.person], said)
+            message = f"因审查人{rival.checker}或其家人成为候选人，您的资格将由他人重新审查，提名仍然有效。"
+            locked.notify_people([rival.person], message)
 
 
 def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Candidate) -> None:
     """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
     by = locked.writer.by
     election = locked.row
-    hers = (
-        election.voters.filter(person=candidate.person)
-        if candidate.person
-        else election.voters.filter(name=candidate.name)
-    )
-    holds = hers.filter(held__isnull=False)
+    if candidate.person:
+        own_voter_rows = election.voters.filter(person=candidate.person)
+    else:
+        own_voter_rows = election.voters.filter(name=candidate.name)
+    holds_proxy = own_voter_rows.filter(held__isnull=False).exists()
     require(
-        not holds.exists(), _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": candidate.name}
+        not holds_proxy, _("%(name)s 已接受他人委托。候选人不得接受委托，请先撤回委托。") % {"name": candidate.name}
     )
+
     message = _("本人或家庭成员成为候选人后，须回避本次选举的工作。请由街道办登记该候选人。")
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), message)
 
@@ -139,10 +139,8 @@ def nominate_candidate(
             for other in locked.candidates.values()
             if not other.withdrawn and build_name_key(other.name) == build_name_key(name)
         ]
-        require(
-            not any(other.person == person for other in namesakes if person),
-            _("%(name)s 已是候选人。") % {"name": name},
-        )
+        is_already_candidate = person and any(other.person == person for other in namesakes)
+        require(not is_already_candidate, _("%(name)s 已是候选人。") % {"name": name})
         message = _("已有同名候选人%(name)s。如确为另一人，请填写“同名区分”，例如所住小区或出生年份。")
         require(not namesakes or collapse_whitespace(note), message % {"name": name})
 
@@ -238,30 +236,42 @@ def update_candidate_profile(
 
         candidate = _get_candidate_or_404(locked, order)
         state = locked.state
-        before = (candidate.speech, [(one.text, one.due_on) for one in candidate.pledges.all()])
-        said = [(clean_required_line(text, 120, _("请填写竞选承诺。")), day) for text, day in pledges[:MAX_PLEDGES]]
-        last = state.day + timedelta(days=366 * state.rules.term_years)
+        old_profile = (candidate.speech, [(pledge.text, pledge.due_on) for pledge in candidate.pledges.all()])
+        cleaned_pledges = [
+            (clean_required_line(text, 120, _("请填写竞选承诺。")), day) for text, day in pledges[:MAX_PLEDGES]
+        ]
+        term_end = state.day + timedelta(days=366 * state.rules.term_years)
         require(
-            all(day is None or state.day < day <= last for _text, day in said),
+            all(day is None or state.day < day <= term_end for _text, day in cleaned_pledges),
             _("承诺的完成时限须在选举日之后、任期之内。"),
         )
+
         candidate.note = collapse_whitespace(note)[:30]
         candidate.speech = clean_long_text(speech, 1000)
         candidate.save(update_fields=["note", "speech"])
         candidate.pledges.all().delete()
-        rows = Pledge.objects.bulk_create(Pledge(candidate=candidate, text=text, due_on=day) for text, day in said)
-        relatives = list_candidates_in_same_family(locked, candidate, kin)
-        known = {one for pair in state.relatives if str(order) in pair for one in pair} - {str(order)}
-        same = (
-            before == (candidate.speech, said) and woman == state.runners[str(order)].woman and known == set(relatives)
+        new_pledges = Pledge.objects.bulk_create(
+            Pledge(candidate=candidate, text=text, due_on=day) for text, day in cleaned_pledges
         )
-        fact = {
+
+        candidate_key = str(order)
+        relatives = list_candidates_in_same_family(locked, candidate, kin)
+        old_relatives = {member for pair in state.relatives if candidate_key in pair for member in pair} - {
+            candidate_key
+        }
+        only_note_changed = (
+            old_profile == (candidate.speech, cleaned_pledges)
+            and woman == state.runners[candidate_key].woman
+            and old_relatives == set(relatives)
+        )
+        payload = {
+            "key": candidate_key,
             "woman": woman,
             "kin": relatives,
-            "digest": compute_candidate_digest(candidate, rows),
-            "note_only": same,
+            "digest": compute_candidate_digest(candidate, new_pledges),
+            "note_only": only_note_changed,
         }
-        locked.apply_entry("candidate_described", {"key": str(order), **fact})
+        locked.apply_entry("candidate_described", payload)
 
 
 def confirm_candidate_eligible(
@@ -292,11 +302,14 @@ def confirm_several_candidates(
 ) -> None:
     """Confirm several candidates as eligible at once, the most recommended first."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
-        if not locked.is_replay:
-            for order in sorted(
-                orders, key=lambda one: -preparation.count_best_recommendation_votes(locked.state, str(one))[0]
-            ):
-                confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
+        if locked.is_replay:
+            return
+
+        def count_recommendations(order: int) -> int:
+            return preparation.count_best_recommendation_votes(locked.state, str(order))[0]
+
+        for order in sorted(orders, key=count_recommendations, reverse=True):
+            confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
 
 
 def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -306,9 +319,9 @@ def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now:
             return
 
         candidate = _get_candidate_or_404(locked, order)
-        locked.apply_entry(
-            "candidate_withdrew", {"key": str(order), "reason": clean_required_line(reason, 120, _("请填写原因。"))}
-        )
+        cleaned_reason = clean_required_line(reason, 120, _("请填写原因。"))
+        locked.apply_entry("candidate_withdrew", {"key": str(order), "reason": cleaned_reason})
+
         candidate.withdrawn = True
         candidate.save(update_fields=["withdrawn"])
         fill_vacancy(format_replacement_task_key(candidate))

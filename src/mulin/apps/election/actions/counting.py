@@ -50,11 +50,11 @@ def _create_counting_table_seat(locked: ElectionTransaction, table: Table, role:
         require(not person.left_on, _("档案显示，%(name)s 已迁出或去世。") % {"name": name})
 
     for other_seat in Seat.objects.filter(table__election=locked.row, table__vote=table.vote).select_related("table"):
-        is_same_person = (
-            other_seat.person_id == person.pk
-            if person and other_seat.person_id
-            else build_name_key(other_seat.name) == build_name_key(name)
-        )
+        if person and other_seat.person_id:
+            is_same_person = other_seat.person_id == person.pk
+        else:
+            is_same_person = build_name_key(other_seat.name) == build_name_key(name)
+
         # A relieved member has already worked on this table's ballots, and may return only to the same seat.
         if is_same_person and (not other_seat.relieved or (other_seat.table == table and other_seat.role != role)):
             message = _("%(name)s 已是第 %(table)s 桌的%(role)s，每人只能担任一个岗位。")
@@ -91,7 +91,8 @@ def create_counting_table(
             _create_counting_table_seat(locked, table, role, who)
 
         require(declared, _("请逐一确认计票人员没有近亲属是候选人。"))
-        locked.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
+        paper_payload = {"on_paper": True} if on_paper else {}
+        locked.apply_entry("table_seated", {"table": table.order, **paper_payload})
 
 
 def replace_counting_table_member(
@@ -137,13 +138,15 @@ def _require_table_types_each_ballot(locked: ElectionTransaction, seat: Seat) ->
 def bind_counting_seat_to_device(*, seat: Seat, device: str) -> None:
     """Bind a counting seat to the device that showed its code, refusing any other device from then on."""
     # One conditional update, so that two devices cannot both claim the seat.
-    if not Seat.objects.filter(pk=seat.pk, device__in=("", device)).update(device=device):
-        how = (
-            _("如是您本人更换了设备，请监票人点击“允许更换设备”；如不是，请立即告知监票人。")
-            if seat.role in TYPISTS
-            else _("请联系选举工作人员更换口令。")
-        )
-        raise Refusal(_("该口令已在其他设备上使用。") + how)
+    claimed_count = Seat.objects.filter(pk=seat.pk, device__in=("", device)).update(device=device)
+    if claimed_count:
+        return
+
+    if seat.role in TYPISTS:
+        advice = _("如是您本人更换了设备，请监票人点击“允许更换设备”；如不是，请立即告知监票人。")
+    else:
+        advice = _("请联系选举工作人员更换口令。")
+    raise Refusal(_("该口令已在其他设备上使用。") + advice)
 
 
 def unbind_counting_seat_from_device(*, seat: Seat) -> None:
@@ -223,12 +226,12 @@ def rule_on_ballot(*, seat: Seat, number: int, reading: tally.Reading, now: date
             return
 
         _require_table_types_each_ballot(locked, seat)
-        text = _validate_and_serialize_ballot_marks(voting.get_running_vote(locked.state, "counting").ballot, reading)
+        vote = voting.get_running_vote(locked.state, "counting")
+        text = _validate_and_serialize_ballot_marks(vote.ballot, reading)
+
         twice_typed_sheets = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
-        require(
-            twice_typed_sheets.update(agreed=text, decided=True),
-            _("第 %(n)s 张须两人均录入后才能认定。") % {"n": number},
-        )
+        updated_count = twice_typed_sheets.update(agreed=text, decided=True)
+        require(updated_count, _("第 %(n)s 张须两人均录入后才能认定。") % {"n": number})
         locked.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
 
 
@@ -254,13 +257,13 @@ def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
             return
 
         _require_table_types_each_ballot(locked, seat)
-        if one := seat.table.sheets.filter(agreed="").order_by("number").first():
-            said = (
-                _("第 %(n)s 张两人录入不一致，尚未认定。")
-                if one.first and one.second
-                else _("第 %(n)s 张仅有一人录入。")
-            )
-            raise Refusal(said % {"n": one.number})
+        open_sheet = seat.table.sheets.filter(agreed="").order_by("number").first()
+        if open_sheet:
+            if open_sheet.first and open_sheet.second:
+                message = _("第 %(n)s 张两人录入不一致，尚未认定。")
+            else:
+                message = _("第 %(n)s 张仅有一人录入。")
+            raise Refusal(message % {"n": open_sheet.number})
 
         locked.apply_entry(
             "table_closed",

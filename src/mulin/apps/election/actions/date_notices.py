@@ -30,9 +30,9 @@ DATE_WORDING = DateWordingStyle(
 )
 
 
-def get_election_time_and_room(held: ElectionTransaction) -> Slot:
+def get_election_time_and_room(locked: ElectionTransaction) -> Slot:
     """Return the time and room of the vote."""
-    return Slot(held.state.starts_at, place=held.state.room)
+    return Slot(locked.state.starts_at, place=locked.state.room)
 
 
 def _list_voters_with_arrangements(election: Election) -> QuerySet[Voter]:
@@ -40,23 +40,24 @@ def _list_voters_with_arrangements(election: Election) -> QuerySet[Voter]:
     return election.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
 
 
-def list_people_affected_by_rescheduling(row: Election) -> list[Person]:
+def list_people_affected_by_rescheduling(election: Election) -> list[Person]:
     """Return the people whom a change affects: candidates, and voters with a proxy or a mobile ballot box."""
-    candidates = row.candidates.filter(withdrawn=False).select_related("person")
-    people = [one.person for one in candidates] + [
-        one.person for one in _list_voters_with_arrangements(row).select_related("person")
-    ]
+    candidates = election.candidates.filter(withdrawn=False).select_related("person")
+    voters = _list_voters_with_arrangements(election).select_related("person")
+    people = [candidate.person for candidate in candidates] + [voter.person for voter in voters]
     return [person for person in people if person]
 
 
-def list_addressees_without_person_record(row: Election) -> list[tuple[str, Addressee]]:
+def list_addressees_without_person_record(election: Election) -> list[tuple[str, Addressee]]:
     """Return the notification addressees (with app label) of affected candidates and voters known only by name."""
-    lists = row.candidates.filter(withdrawn=False), _list_voters_with_arrangements(row)
-    lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
+    uuids: list[UUID] = []
+    for rows in (election.candidates.filter(withdrawn=False), _list_voters_with_arrangements(election)):
+        uuids += rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid", flat=True)
+
     # The join to the proxies held repeats a voter who holds several, so duplicates are dropped.
     return [
-        (direct_recipients.APP, bare_names.build_name_only_addressee(line, row.place.path))
-        for (line,) in dict.fromkeys(lines)
+        (direct_recipients.APP, bare_names.build_name_only_addressee(uuid, election.place.path))
+        for uuid in dict.fromkeys(uuids)
     ]
 
 
@@ -66,17 +67,19 @@ def list_candidate_and_voter_names(lines: Collection[UUID]) -> Iterator[tuple[UU
     yield from Voter.objects.filter(uuid__in=lines).values_list("uuid", "name")
 
 
-def notify_election_date_change(held: ElectionTransaction, before: Slot, after: Slot | None, why: str = "") -> None:
+def notify_election_date_change(
+    locked: ElectionTransaction, before: Slot, after: Slot | None, reason: str = ""
+) -> None:
     """Notify the affected candidates and voters that an election was rescheduled or cancelled."""
     with translation.override("zh-hans"):
         subject = AppointmentSubject(
-            held.number, DATE_WORDING, str(held.row), reverse("election:election", args=[held.number])
+            locked.number, DATE_WORDING, str(locked.row), reverse("election:election", args=[locked.number])
         )
 
-    change = DateChange("vote", before, after, why)
-    notices = appointments.build_notices_for_people(list_people_affected_by_rescheduling(held.row), subject, change)
+    change = DateChange("vote", before, after, reason)
+    notices = appointments.build_notices_for_people(list_people_affected_by_rescheduling(locked.row), subject, change)
     notices += [
         DateChangeNotice(addressee, subject, change, app)
-        for app, addressee in list_addressees_without_person_record(held.row)
+        for app, addressee in list_addressees_without_person_record(locked.row)
     ]
-    appointments.announce_date_changes(notices, now=held.writer.now, bystanders=[(subject, change)])
+    appointments.announce_date_changes(notices, now=locked.writer.now, bystanders=[(subject, change)])

@@ -35,9 +35,8 @@ PersonOrName = Person | str  # a resident, or somebody known by name only
 
 def build_election_column_values(state: ElectionState) -> dict[str, Any]:
     """Return the column values of an election's row that derive from its state."""
-    return {name: getattr(state, name) for name in ("starts_at", "room", "phase", "due_on")} | {
-        "listed_on": state.find_first_posting_date("list")
-    }
+    values = {name: getattr(state, name) for name in ("starts_at", "room", "phase", "due_on")}
+    return values | {"listed_on": state.find_first_posting_date("list")}
 
 
 @dataclass
@@ -67,18 +66,18 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         if (self.row.thread.state, self.row.thread.changed_at) != (self.row.phase, self.writer.now):
             self.writer.update_thread(self.row.thread, state=self.row.phase)
 
-        if before.running and (vote := self.state.votes[-1]).phase == "void":  # three different steps can make it so
-            keys = sorted({key for _post, key in vote.ballot.lines} - vote.ballot.struck)
-            self.notify_people(
-                [self.candidates[key].person for key in keys], "本次投票作废，将重新投票，您仍是候选人。"
-            )
+        # Three different kinds of entry can void a vote, so this is noticed here.
+        if before.running and self.state.votes[-1].phase == "void":
+            ballot = self.state.votes[-1].ballot
+            candidate_keys = sorted({key for _post, key in ballot.lines} - ballot.struck)
+            people = [self.candidates[key].person for key in candidate_keys]
+            self.notify_people(people, "本次投票作废，将重新投票，您仍是候选人。")
 
     def require_no_conflict(self, who: PersonOrName) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""
         person, name = get_person_record_and_name(who)
-        candidate = (
-            list_household_candidacies(name, str(person.uuid) if person else "").filter(election=self.row).first()
-        )
+        person_uuid = str(person.uuid) if person else ""
+        candidate = list_household_candidacies(name, person_uuid).filter(election=self.row).first()
         if candidate is None:
             return
 
@@ -128,13 +127,12 @@ def election_transaction(
 
     def lock_election(writer: RegisterWriter) -> ElectionTransaction:
         election = lock_row_or_404(Election, *ELECTION_RELATIONS, thread__number=number)
-        return ElectionTransaction(
-            writer, fold.compute_election_state(writer.list_thread_entries(election.thread)), election
-        )
+        state = fold.compute_election_state(writer.list_thread_entries(election.thread))
+        return ElectionTransaction(writer, state, election)
 
-    def require_run_permission(held: ElectionTransaction) -> None:
+    def require_run_permission(locked: ElectionTransaction) -> None:
         if by.ref != SYSTEM.ref:
-            gate.require_permission(by, "run", held.row)
+            gate.require_permission(by, "run", locked.row)
 
     with action_transaction(
         lock_election, require_run_permission if check_permission else None, by=by, now=now, key=key
@@ -142,6 +140,6 @@ def election_transaction(
         yield locked
 
 
-def require_election_ongoing(held: ElectionTransaction) -> None:
+def require_election_ongoing(locked: ElectionTransaction) -> None:
     """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
-    require(not held.state.over, fold.ELECTION_OVER_MESSAGE)
+    require(not locked.state.over, fold.ELECTION_OVER_MESSAGE)

@@ -27,10 +27,14 @@ from mulin.core.refusals import Refusal, require
 ONE_DAY = timedelta(days=1)
 
 
-def may_object_to_result(row: Election, person: Person) -> bool:
+def may_object_to_result(election: Election, person: Person) -> bool:
     """Return whether a person may contest an election, as a local resident, a registered voter or a candidate."""
-    lives_there = person.place_path.startswith(row.place.path)
-    return lives_there or row.voters.filter(person=person).exists() or row.candidates.filter(person=person).exists()
+    lives_there = person.place_path.startswith(election.place.path)
+    return (
+        lives_there
+        or election.voters.filter(person=person).exists()
+        or election.candidates.filter(person=person).exists()
+    )
 
 
 def object_to_result(
@@ -119,9 +123,9 @@ def _list_replaced_terms_of_office(
 
     Older entries do not list these offices, so they are then found by their end date.
     """
-    installation_entry = next(
-        one for one in reversed(locked.writer.list_thread_entries(locked.row.thread)) if one.verb == "offices_begun"
-    )
+    entries = locked.writer.list_thread_entries(locked.row.thread)
+    installation_entry = next(entry for entry in reversed(entries) if entry.verb == "offices_begun")
+
     offices = locked.row.group.offices.select_related("person").order_by("pk")
     previous_end_dates = installation_entry.payload.get("ended")
     if previous_end_dates is None:
@@ -138,9 +142,9 @@ def _reinstate_previous_office_holders(locked: ElectionTransaction, begun_on: da
     lock_row(Group, pk=group.pk)
     later_elections = Election.objects.filter(group=group, pk__gt=locked.row.pk).exclude(phase=Election.Phase.CANCELLED)
     require(not later_elections.exists(), _("该组织此后已另行选举，本次结果不能撤销。"))
-    for office, previous_end in _list_replaced_terms_of_office(
-        locked, begun_on, _end_newly_elected_terms(locked, today)
-    ):
+
+    new_office_ids = _end_newly_elected_terms(locked, today)
+    for office, previous_end in _list_replaced_terms_of_office(locked, begun_on, new_office_ids):
         try:
             require_eligible_for_office(group, office.person, today)
             require_supervisor_independence(group, office.person, office.holder_name, today)
@@ -169,12 +173,19 @@ def _invalidate_election_result(
     locked.apply_entry(
         verb, {"reason": cleaned_reason, "body": _get_viewer_election_authority(locked), **extra_payload}
     )
-    elected = {
-        key for vote in locked.state.votes if vote.result for keys in vote.result.seated.values() for key in keys
-    }
-    told = [one.person for key, one in locked.candidates.items() if one.stands or key in elected]
-    told += [one.person for one in locked.row.objections.filter(order__in=locked.state.result_objections)]
-    locked.notify_people(list(dict.fromkeys(told)), f"{news}：{cleaned_reason}")
+
+    elected_keys: set[str] = set()
+    for vote in locked.state.votes:
+        if vote.result:
+            elected_keys.update(*vote.result.seated.values())
+
+    people = [
+        candidate.person for key, candidate in locked.candidates.items() if candidate.stands or key in elected_keys
+    ]
+    objections = locked.row.objections.filter(order__in=locked.state.result_objections)
+    people += [objection.person for objection in objections]
+    locked.notify_people(list(dict.fromkeys(people)), f"{news}：{cleaned_reason}")
+
     if begun_on:
         _reinstate_previous_office_holders(locked, begun_on)
 

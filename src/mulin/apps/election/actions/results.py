@@ -51,13 +51,13 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
     """
     is_name_shared = any(build_name_key(other.name) == build_name_key(name) for other in locked.candidates.values())
     person = None if is_name_shared else find_write_in_person(locked, name)
-    ineligibility = (
-        "无法确认是哪一位"
-        if is_name_shared
-        else "没有被选举权"
-        if barred or describe_ineligibility_for_office(person, locked.state.day)
-        else ""
-    )
+    if is_name_shared:
+        ineligibility = "无法确认是哪一位"
+    elif barred or describe_ineligibility_for_office(person, locked.state.day):
+        ineligibility = "没有被选举权"
+    else:
+        ineligibility = ""
+
     candidate = locked.row.candidates.create(
         order=len(locked.candidates) + 1,
         person=person,
@@ -74,23 +74,27 @@ def _create_write_in_candidate(locked: ElectionTransaction, name: str, *, woman:
         "barred": ineligibility,
         "digest": compute_candidate_digest(candidate, []),
     }
-    return payload | ({"kin": kin} if (kin := list_candidates_in_same_family(locked, candidate, ())) else {})
+    kin = list_candidates_in_same_family(locked, candidate, ())
+    return payload | {"kin": kin} if kin else payload
 
 
 def _clean_write_in_spelling_merges(
     locked: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]
 ) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
-    joined = dict(joins)
-    key_of = locked.build_write_in_resolver(vote)
-    alike = {
-        (one.name, one.target)
-        for one in suggest_write_in_spelling_merges(locked, count.compute_vote_totals(locked, vote))
-    }
-    require(alike.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
-    apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
-    require(apart, _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。"))
-    return {compute_write_in_spelling_digest(name): target for name, target in joined.items()}
+    targets_by_spelling = dict(joins)
+    resolve_write_in = locked.build_write_in_resolver(vote)
+    suggestions = suggest_write_in_spelling_merges(locked, count.compute_vote_totals(locked, vote))
+    allowed_joins = {(suggestion.name, suggestion.target) for suggestion in suggestions}
+    require(allowed_joins.issuperset(joins), _("只能合并读音相近的另选人姓名。"))
+
+    has_one_target_each = len(targets_by_spelling) == len(joins)
+    merged_keys = map(resolve_write_in, targets_by_spelling)
+    require(
+        has_one_target_each and set(merged_keys).isdisjoint(targets_by_spelling.values()),
+        _("一种写法只能计给一人；已合并给他人的写法，不能再作为合并对象。"),
+    )
+    return {compute_write_in_spelling_digest(name): target for name, target in targets_by_spelling.items()}
 
 
 def _store_tally_sheet_photos(locked: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
@@ -99,9 +103,10 @@ def _store_tally_sheet_photos(locked: ElectionTransaction, vote: Vote, photos: M
     unpooled_tables = {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
         audience = Attachment.PUBLIC if table in unpooled_tables else Attachment.STAFF
-        digests_by_table[str(table)] = create_attachment(
+        attachment = create_attachment(
             locked.row.thread, photos[table], role="sheet", audience=audience, now=locked.writer.now
-        ).sha256
+        )
+        digests_by_table[str(table)] = attachment.sha256
     return digests_by_table
 
 
@@ -126,39 +131,36 @@ def announce_vote_result(
             return
 
         vote = voting.get_running_vote(locked.state, "counting")
-        require(
-            not voting.describe_obstacle_to_announcing_result(vote), voting.describe_obstacle_to_announcing_result(vote)
-        )
+        obstacle = voting.describe_obstacle_to_announcing_result(vote)
+        require(not obstacle, obstacle)
         vote = replace(vote, joined=_clean_write_in_spelling_merges(locked, vote, joins) if joins else {})
+
+        # Each name that was written in becomes a candidate.
+        total_lines = count.compute_vote_totals(locked, vote).lines
         names = sorted(
-            {
-                locked.get_candidate_name(one.name)
-                for one in count.compute_vote_totals(locked, vote).lines
-                if one.name.startswith(WRITE_IN_PREFIX)
-            }
+            {locked.get_candidate_name(line.name) for line in total_lines if line.name.startswith(WRITE_IN_PREFIX)}
         )
-        typed = count.list_write_in_spellings(locked, vote) if names else {}
-        written = [
-            _create_write_in_candidate(locked, typed[name], woman=name in women, barred=name in barred)
+        spellings = count.list_write_in_spellings(locked, vote) if names else {}
+        write_ins = [
+            _create_write_in_candidate(locked, spellings[name], woman=name in women, barred=name in barred)
             for name in names
         ]
-        keys = {WRITE_IN_PREFIX + name: one["key"] for name, one in zip(names, written, strict=True)}
-        vote = replace(vote, joined={digest: keys.get(target, target) for digest, target in vote.joined.items()})
-        piles = [
-            voting.serialize_table_group_totals(
-                TableGroupTotals(tables, count.compute_vote_totals(locked, vote, tables))
-            )
-            for tables in voting.pool_small_counting_tables(vote)
-        ]
-        more = {"joined": vote.joined, "photos": _store_tally_sheet_photos(locked, vote, photos or {})}
-        locked.apply_entry(
-            "result_announced", {"piles": piles, "written": written, **{name: one for name, one in more.items() if one}}
-        )
+        new_keys = {WRITE_IN_PREFIX + name: write_in["key"] for name, write_in in zip(names, write_ins, strict=True)}
+        vote = replace(vote, joined={digest: new_keys.get(target, target) for digest, target in vote.joined.items()})
+
+        piles = []
+        for tables in voting.pool_small_counting_tables(vote):
+            totals = TableGroupTotals(tables, count.compute_vote_totals(locked, vote, tables))
+            piles.append(voting.serialize_table_group_totals(totals))
+
+        optional_fields = {"joined": vote.joined, "photos": _store_tally_sheet_photos(locked, vote, photos or {})}
+        filled_fields = {field: value for field, value in optional_fields.items() if value}
+        locked.apply_entry("result_announced", {"piles": piles, "written": write_ins, **filled_fields})
+
         if locked.state.open_seats and not vote.recommending:
-            again = {key for _post, key in ballots.build_next_ballot(locked.state).lines}
-            locked.notify_people(
-                [locked.candidates[key].person for key in sorted(again)], "名额未选满，您仍是下一次投票的候选人。"
-            )
+            next_ballot_keys = {key for _post, key in ballots.build_next_ballot(locked.state).lines}
+            people = [locked.candidates[key].person for key in sorted(next_ballot_keys)]
+            locked.notify_people(people, "名额未选满，您仍是下一次投票的候选人。")
 
 
 def compute_last_day_in_office(day: date, years: int) -> date:
@@ -228,9 +230,8 @@ def install_elected_officers(
         record_posted_notice(locked, "result", today, where, photo)
 
         # The terms that end now are written down, so that they can go on if the result is set aside.
-        payload: dict[str, Any] = {
-            "ended": {str(one.uuid): str(one.ends_on or "") for one in _list_current_terms_of_office(locked, today)}
-        }
+        current_offices = _list_current_terms_of_office(locked, today)
+        payload: dict[str, Any] = {"ended": {str(office.uuid): str(office.ends_on or "") for office in current_offices}}
         if rules.party:
             payload["approved_by"] = clean_required_line(
                 approved_by, 80, _("党组织的选举结果须经上级党委批准，请填写批准单位和文号。")

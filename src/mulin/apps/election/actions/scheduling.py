@@ -188,10 +188,11 @@ def reschedule_election(
         if locked.is_replay:
             return
 
-        _record_and_announce_election_move(
-            locked, _clean_election_date_and_venue(starts_at, room, locked.row.place.path, now)
-        )
-        if (meeting := locked.row.meeting) is None:
+        payload = _clean_election_date_and_venue(starts_at, room, locked.row.place.path, now)
+        _record_and_announce_election_move(locked, payload)
+
+        meeting = locked.row.meeting
+        if meeting is None:
             return
 
         if meeting.state in (*HELD_STATES, Meeting.State.CANCELLED):
@@ -214,9 +215,8 @@ def on_meeting_called(event: MeetingCalled) -> None:
         return
 
     with election_transaction(election.thread.number, by=SYSTEM, now=event.at) as locked:
-        meeting_state = meeting_rules.replay_meeting_entries(
-            locked.writer.list_thread_entries(election.meeting.thread)
-        )  # its columns are not written yet
+        # The meeting's columns are not written yet, so its room is read from the entries.
+        meeting_state = meeting_rules.replay_meeting_entries(locked.writer.list_thread_entries(election.meeting.thread))
         if meeting_state and (locked.state.starts_at, locked.state.room) != (event.starts_at, meeting_state.room):
             _record_and_announce_election_move(
                 locked, {"starts_at": event.starts_at.isoformat(), "room": meeting_state.room}
@@ -237,9 +237,9 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
             return
 
         locked.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请填写取消原因。"))})
-        private_notices.cancel_pending_private_notices(
-            [number], now=now
-        )  # nominations, proxies and the mobile box have ended with it
+
+        # Nominations, proxies and the mobile box end with the election.
+        private_notices.cancel_pending_private_notices([number], now=now)
         if locked.state.starts_at > now:
             notify_election_date_change(locked, get_election_time_and_room(locked), None, locked.state.cancelled)
         else:
@@ -251,7 +251,7 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
             meetings.cancel_meeting(number=meeting.thread.number, reason=reason, by=locked.convenor, now=now)
 
 
-def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
+def record_posted_notice(locked: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
     location = clean_required_line(where, 200, _("请填写张贴位置。"))
     sha256 = ""
@@ -260,13 +260,13 @@ def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: 
         audience = Attachment.STAFF if kind in preparation.NOTICES_NAMING_VOTERS else Attachment.PUBLIC
         try:
             sha256 = create_attachment(
-                held.row.thread, photo, role="notice", audience=audience, now=held.writer.now
+                locked.row.thread, photo, role="notice", audience=audience, now=locked.writer.now
             ).sha256
         except BadFile as error:
             raise Refusal(str(error)) from error
 
-    list_payload = {"listed": held.headcount[0]} if kind == "list" else {}
-    held.apply_entry(
+    list_payload = {"listed": locked.headcount[0]} if kind == "list" else {}
+    locked.apply_entry(
         "notice_hung", {"kind": kind, "on": on.isoformat(), "where": location, "photo": sha256, **list_payload}
     )
 
@@ -285,9 +285,11 @@ def post_election_notices(
 ) -> None:
     """Record where and when an election notice was posted, along with any notices posted with it."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
-        if not locked.is_replay:
-            kinds = list(dict.fromkeys([kind, *also]))
-            # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
-            shown = next((one for one in kinds if one in preparation.NOTICES_NAMING_VOTERS), kind)
-            for one in kinds:
-                record_posted_notice(locked, one, on, where, photo if one == shown else None)
+        if locked.is_replay:
+            return
+
+        kinds = list(dict.fromkeys([kind, *also]))
+        # One photo shows them all, so it goes with a notice that keeps it off the web, if there is one.
+        kind_with_photo = next((other for other in kinds if other in preparation.NOTICES_NAMING_VOTERS), kind)
+        for notice_kind in kinds:
+            record_posted_notice(locked, notice_kind, on, where, photo if notice_kind == kind_with_photo else None)

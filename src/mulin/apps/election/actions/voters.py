@@ -63,9 +63,9 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
     return ""
 
 
-def find_already_registered_voters(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
+def find_already_registered_voters(locked: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
     """Return a refusal text, by person id, for voters already in this election or one for a like body."""
-    election = held.row
+    election = locked.row
     person_ids = [person.pk for person in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
     list(Person.objects.select_for_update().filter(pk__in=person_ids).order_by("pk").values_list("pk"))
@@ -167,8 +167,9 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
         registered_voter = _get_registered_voter(locked, voter)
         _record_voter_register_change(locked, -1)
         givers = list(registered_voter.held.select_related("person"))
-        if ended := len(givers) + (registered_voter.holder_id is not None):
-            locked.apply_entry("proxy_changed", {"by": -ended})
+        ended_proxy_count = len(givers) + (registered_voter.holder_id is not None)
+        if ended_proxy_count:
+            locked.apply_entry("proxy_changed", {"by": -ended_proxy_count})
 
         locked.notify_people([giver.person for giver in givers], "您的受托人已不在选民名单中，请另行委托。")
         if registered_voter.holder:
@@ -202,11 +203,13 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         require(giver.holder_id is None, _("%(giver)s 已委托他人。如需更换受托人，请先撤回委托。") % message_values)
         require(not giver.held.exists(), _("%(giver)s 已接受他人委托，不能再委托他人。") % message_values)
         require(taker.holder_id is None, _("%(name)s 本人已委托他人，不能接受委托。") % message_values)
-        standing = [one for one in locked.candidates.values() if one.stands]
-        stands = any(
-            one.person == taker.person if one.person and taker.person else one.name == taker.name for one in standing
+
+        candidates = [candidate for candidate in locked.candidates.values() if candidate.stands]
+        taker_is_candidate = any(
+            candidate.person == taker.person if candidate.person and taker.person else candidate.name == taker.name
+            for candidate in candidates
         )
-        require(not stands, _("%(name)s 是候选人，不能接受委托。") % message_values + citation)
+        require(not taker_is_candidate, _("%(name)s 是候选人，不能接受委托。") % message_values + citation)
         require(taker.held.count() < rules.proxies, _("%(name)s 已接受 %(n)s 人委托。") % message_values + citation)
 
         locked.apply_entry("proxy_changed", {"by": 1, "on": on.isoformat()})
@@ -243,8 +246,10 @@ def assign_mobile_ballot_box(
         preparation.require_open_voter_register(locked.state, now)
         require(box is None or locked.state.boxes.get(box), _("请选择流动票箱。"))
         require(box is None or registered_voter.holder_id is None, _("该选民已委托他人投票。"))
-        locked.row.voters.filter(pk=registered_voter.pk).update(box=locked.boxes[box] if box else None)
-        if registered_voter.box_id != (locked.boxes[box].pk if box else None):
+
+        new_box = locked.boxes[box] if box else None
+        locked.row.voters.filter(pk=registered_voter.pk).update(box=new_box)
+        if registered_voter.box_id != (new_box.pk if new_box else None):
             locked.notify_people([registered_voter.person], MOBILE_BOX_NOTICE if box else MOBILE_BOX_CANCELLED_NOTICE)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.http import Http404, HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -41,9 +43,14 @@ STATES = {
 }
 
 
-def _get_candidate_state(one: schedule.CandidateRow) -> str:
-    states = {"withdrawn": one.withdrawn, "elected": one.won, "checked": one.checked, "lapsed": one.lapsed}
-    return next((name for name, holds in states.items() if holds), "unchecked")
+def _get_candidate_state(candidate: schedule.CandidateRow) -> str:
+    if candidate.withdrawn:
+        return "withdrawn"
+    if candidate.won:
+        return "elected"
+    if candidate.checked:
+        return "checked"
+    return "lapsed" if candidate.lapsed else "unchecked"
 
 
 def _build_candidate_state_cell(candidate: schedule.CandidateRow) -> Cell:
@@ -58,9 +65,8 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
     desk = ElectionDesk(request, file)
     state = file.state
     needs_candidates = not state.over and not state.running and state.open_seats > 0
-    note = _(
-        "姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。"
-    ) + rules_text.describe_eligibility_criteria(state.rules)
+    criteria = rules_text.describe_eligibility_criteria(state.rules)
+    note = _("姓名和参选职务会公开。候选人及其同住人员须回避本次选举的工作。") + criteria
     candidates = schedule.list_candidate_rows(file)
 
     nominate_several = desk.build_action(
@@ -73,16 +79,14 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         fields="election/nominations_fields.html",
         icon="users-round",
     )
+    has_unchecked = any(not (candidate.checked or candidate.withdrawn) for candidate in candidates)
     confirm_several = desk.build_action(
         _("确定正式候选人"),
         forms.ConfirmCandidatesForm,
         candidate_actions.confirm_several_candidates,
         then=desk.build_page_url("keep"),
-        offered=needs_candidates
-        and not state.recommending
-        and any(not (one.checked or one.withdrawn) for one in candidates),
-        note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。")
-        + rules_text.describe_eligibility_criteria(state.rules),
+        offered=needs_candidates and not state.recommending and has_unchecked,
+        note=_("审查通过即为正式候选人，本人会收到通知。审查人公开。") + criteria,
         icon="shield-check",
     )
     nominate_one = desk.build_action(
@@ -132,15 +136,19 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         primary="nominate" if candidates else "several",
         empty=_("暂无候选人。"),
     )
-    context = desk.build_context("candidates") | {
-        "against": [
+
+    if needs_candidates:
+        obstacles = [
             *ballots.list_candidate_problems_blocking_vote(state),
             *schedule.list_ballot_candidate_name_problems(file),
         ]
-        if needs_candidates
-        else []
-        if state.over
-        else list(list_obstacles_to_taking_office(file, timezone.localdate())),
+    elif state.over:
+        obstacles = []
+    else:
+        obstacles = list(list_obstacles_to_taking_office(file, timezone.localdate()))
+
+    context = desk.build_context("candidates") | {
+        "against": obstacles,
         "papers": [desk.build_printout_link(_("候选人公告"), "candidates")],
     }
     return serve_list(request, listing, "election/section_list.html", context)
@@ -150,9 +158,8 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
 def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     """Show one candidate's staff page, with the eligibility check, pledges and withdrawal."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    candidate = next(
-        (candidate for candidate in schedule.list_candidate_rows(file) if candidate.row.order == order), None
-    )
+    candidates = schedule.list_candidate_rows(file)
+    candidate = next((other for other in candidates if other.row.order == order), None)
     if candidate is None:
         raise Http404
 
@@ -193,20 +200,21 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             icon="log-out",
         ),
     }
+
+    def build_context() -> dict[str, Any]:
+        return desk.build_context("candidates") | {
+            "one": candidate,
+            "status": _build_candidate_state_cell(candidate),
+            "to_check": actions["check"].offered,
+            "history": list_election_history(file, order),
+        }
+
     record = Record(
         title=str(candidate.row),
         url=request.path,
         parent=Link(_("候选人"), desk.build_page_url("candidates")),
         template="election/candidate.html",
         facts="election/candidate_facts.html",
-        context=lambda: (
-            desk.build_context("candidates")
-            | {
-                "one": candidate,
-                "status": _build_candidate_state_cell(candidate),
-                "to_check": actions["check"].offered,
-                "history": list_election_history(file, order),
-            }
-        ),
+        context=build_context,
     )
     return serve_record(request, record, actions, next_step="check" if actions["check"].offered else "describe")

@@ -22,26 +22,26 @@ from mulin.core.web.pages import Request, declare_page_access
 def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
     state = file.state
     vote = file.state.running
-    custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number)) if vote and vote.custody else []
-    sizes = (
-        voter_register.StationAssigner(file).count_ballots_by_box(file.row.voters.all())
-        if len(state.boxes) > 1
-        else None
-    )
-    context: dict[str, Any] = {"vote": vote}
-    context["boxes"] = [
-        (
-            box,
-            vote.boxes.get(order) if vote else None,
-            [one for one in custody if one.box_id == box.pk],
-            None if sizes is None else sizes[box],
-        )
-        for order, box in file.boxes.items()
-        if order in state.boxes
-    ]
+    custody: list[Custody] = []
+    if vote and vote.custody:
+        custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number))
+
+    ballots_by_box = None
+    if len(state.boxes) > 1:
+        ballots_by_box = voter_register.StationAssigner(file).count_ballots_by_box(file.row.voters.all())
+
+    box_rows = []
+    for order, box in file.boxes.items():
+        if order in state.boxes:
+            figures = vote.boxes.get(order) if vote else None
+            handovers = [handover for handover in custody if handover.box_id == box.pk]
+            ballot_count = None if ballots_by_box is None else ballots_by_box[box]
+            box_rows.append((box, figures, handovers, ballot_count))
+
+    context: dict[str, Any] = {"vote": vote, "boxes": box_rows}
     if vote:
-        firsts = range(1, vote.printed + 1, BALLOTS_PER_FILE)
-        context["runs"] = [(first, min(vote.printed, first + BALLOTS_PER_FILE - 1)) for first in firsts]
+        first_numbers = range(1, vote.printed + 1, BALLOTS_PER_FILE)
+        context["runs"] = [(first, min(vote.printed, first + BALLOTS_PER_FILE - 1)) for first in first_numbers]
         context["vote_title"] = result_text.format_vote_title(state, vote)
 
     if state.votes and state.votes[-1].phase == "void":
@@ -62,15 +62,19 @@ def manage_ballot_boxes(request: Request, number: str) -> HttpResponse:
 def _build_counting_tables_context(file: ElectionFile, seats: list[Seat]) -> dict[str, Any]:
     vote = file.state.running
     # The caller types nothing and needs no code; a code already bound to a device is not shown again.
-    coded = [
-        (seat, "" if seat.role == Seat.Role.CALLER or seat.device else counting.compute_counting_seat_access_code(seat))
-        for seat in seats
-    ]
-    shown = [
-        (one, [pair for pair in coded if pair[0].table.order == one.order])
-        for one in (count.list_counting_table_progress(file, vote) if vote else [])
-    ]
-    return {"vote": vote, "tables": shown}
+    seats_with_codes = []
+    for seat in seats:
+        hides_code = seat.role == Seat.Role.CALLER or seat.device
+        code = "" if hides_code else counting.compute_counting_seat_access_code(seat)
+        seats_with_codes.append((seat, code))
+
+    tables = []
+    if vote:
+        for progress in count.list_counting_table_progress(file, vote):
+            table_seats = [(seat, code) for seat, code in seats_with_codes if seat.table.order == progress.order]
+            tables.append((progress, table_seats))
+
+    return {"vote": vote, "tables": tables}
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)

@@ -48,8 +48,11 @@ def _describe_history_entry(file: ElectionFile, line: EntryData) -> str:
         parts = [str(NOTICES[payload["kind"]]), payload["where"]]
     elif line.verb.startswith("candidate_"):
         parts = [file.get_candidate_name(payload["key"])]
+    elif line.verb.startswith("box_"):
+        parts = [file.boxes[payload["box"]].name]
     else:
-        parts = [file.boxes[payload["box"]].name] if line.verb.startswith("box_") else []
+        parts = []
+
     return " · ".join(filter(None, [*parts, payload.get("reason"), payload.get("approved_by")]))
 
 

@@ -30,11 +30,12 @@ def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
             _("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
         )
 
-    if file.headcount[0] and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
+    listed_count, _present_count = file.headcount
+    if listed_count and (file.row.meeting or not state.find_first_posting_date("list") or "list" in state.stale):
         text = _("张贴选民名单。") if file.row.meeting else _("核对“选民名单”，登记完成后打印张贴。")
         return NextStep(text, Link(_("登记公告张贴"), desk.build_page_url("keep", do="notice", kind="list")))
 
-    page = "register" if file.headcount[0] or file.row.meeting or state.rules.party else "many"
+    page = "register" if listed_count or file.row.meeting or state.rules.party else "many"
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
@@ -102,17 +103,19 @@ def _find_next_objection_step(desk: ElectionDesk) -> NextStep:
     return NextStep(_("答复对结果的异议。如需重新计票，请在“更多操作”中办理。"), "answer")
 
 
+def _find_next_running_vote_step(desk: ElectionDesk, vote: Vote, step: str, section: str) -> NextStep:
+    if step == "result":
+        return NextStep(_("各桌已计完，张数相符，可以公布票数。"), "announce")
+    if step == "boxes":
+        return _find_next_ballot_box_step(desk.file.state, vote)
+    return _find_next_vote_counting_step(desk, vote, section)
+
+
 def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep") -> NextStep:
     """Return an election's next step, which is empty only once the election is over and handed over."""
     state = desk.file.state
-    if vote := state.running:
-        if step == "result":
-            return NextStep(_("各桌已计完，张数相符，可以公布票数。"), "announce")
-        return (
-            _find_next_ballot_box_step(state, vote)
-            if step == "boxes"
-            else _find_next_vote_counting_step(desk, vote, section)
-        )
+    if state.running:
+        return _find_next_running_vote_step(desk, state.running, step, section)
 
     if state.contested:
         return _find_next_objection_step(desk)

@@ -47,13 +47,17 @@ STATES = {"preparing": "state state--waiting", "done": "state state--done", "can
 RECUSED = _("您或同住人员是候选人，本次选举须由街道办或其他工作人员办理。")
 
 
-def _build_election_phase_cell(row: Election | None) -> Cell:
-    return Cell(row.get_phase_display(), style=STATES.get(row.phase, "state state--doing")) if row else Cell()
+def _build_election_phase_cell(election: Election | None) -> Cell:
+    if not election:
+        return Cell()
+    return Cell(election.get_phase_display(), style=STATES.get(election.phase, "state state--doing"))
 
 
-def _build_election_cell(row: Election, hers: set[int]) -> Cell:
-    href = reverse("election:keep" if row.pk in hers else "election:election", args=[row.thread.number])
-    return Cell(str(row), href, row.thread.number if row.pk in hers else RECUSED)
+def _build_election_cell(election: Election, runnable_ids: set[int]) -> Cell:
+    number = election.thread.number
+    if election.pk in runnable_ids:
+        return Cell(str(election), reverse("election:keep", args=[number]), number)
+    return Cell(str(election), reverse("election:election", args=[number]), RECUSED)
 
 
 def _build_committee_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
@@ -62,18 +66,14 @@ def _build_committee_terms_listing(request: Request, hers: set[int], **common: A
     today = timezone.localdate()
     is_current_office = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
     groups = Group.objects.filter(by.build_scope_filter(RUN_PERMISSION), kind=GroupKind.COMMITTEE, ended_on=None)
-    latest_by_group = {
-        row.group_id: row
-        for row in list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")).reverse()
-    }
+    elections = list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path"))
+    latest_by_group = {election.group_id: election for election in elections.reverse()}
 
     def build_latest_election_cell(group: Group) -> Cell:
-        row = latest_by_group.get(group.pk)
-        return (
-            Cell(timezone.localdate(row.starts_at), _build_election_cell(row, hers).href)
-            if row
-            else Cell(_("暂无记录"))
-        )
+        election = latest_by_group.get(group.pk)
+        if not election:
+            return Cell(_("暂无记录"))
+        return Cell(timezone.localdate(election.starts_at), _build_election_cell(election, hers).href)
 
     return Listing(
         rows=groups.annotate(until=Min("offices__ends_on", filter=is_current_office)).order_by("place_path", "pk"),
@@ -116,7 +116,7 @@ def list_managed_elections(request: Request) -> HttpResponse:
     listing = Listing(
         rows=list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")),
         columns=[
-            Column(_("选举"), partial(_build_election_cell, hers=runnable_ids)),
+            Column(_("选举"), partial(_build_election_cell, runnable_ids=runnable_ids)),
             Column(_("编号"), "thread__number", shown=False),
             Column(_("状态"), _build_election_phase_cell, sort="phase"),
             Column(_("投票时间"), "starts_at", sort="starts_at"),

@@ -34,9 +34,8 @@ STAFF_PRINTOUTS: PrintoutBuilders = {
 def download_election_printout(request: Request, number: str, name: str) -> HttpResponse:
     """Return any election printout except the ballots as PDF, for the election's staff."""
     with refusal_as_message(request, messages.WARNING):
-        return render_election_pdf(
-            request, get_election_file_or_404(number, request.viewer, "run"), PUBLIC_PRINTOUTS | STAFF_PRINTOUTS, name
-        )
+        file = get_election_file_or_404(number, request.viewer, "run")
+        return render_election_pdf(request, file, PUBLIC_PRINTOUTS | STAFF_PRINTOUTS, name)
     return redirect("election:keep", number)
 
 
@@ -54,7 +53,8 @@ def download_election_ballots(request: Request, number: str, order: int) -> Http
         missing_glyphs = ()  # `render_pdf_response` reports the missing font
 
     if missing_glyphs and "anyway" not in request.GET:
-        characters = "、".join(chr(int(one.split()[0].replace("U+", ""), 16)) for one in missing_glyphs)
+        code_points = [glyph.split()[0].replace("U+", "") for glyph in missing_glyphs]
+        characters = "、".join(chr(int(code_point, 16)) for code_point in code_points)
         message = _(
             "本机字体缺少“%(signs)s”，选票上将印成编码。请管理员安装包含该字的字体；如时间来不及，"
             "可照常打印后逐张手写。"

@@ -123,14 +123,14 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     has_stations = not state.rules.in_hall
     is_voting = vote is not None and vote.phase == "voting"
     all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
-    can_arrange_boxes = has_stations and (not vote.boxes if vote else not state.over and state.open_seats > 0)
+    if vote:
+        can_arrange_boxes = has_stations and not vote.boxes
+    else:
+        can_arrange_boxes = has_stations and not state.over and state.open_seats > 0
 
     def choose_url_after_box_opened() -> str:
-        return (
-            tables_url
-            if get_election_file_or_404(desk.file.number, desk.request.viewer).state.phase == "counting"
-            else day_url
-        )
+        fresh_file = get_election_file_or_404(desk.file.number, desk.request.viewer)
+        return tables_url if fresh_file.state.phase == "counting" else day_url
 
     def build_voting_action(*args: Any, then: str | Callable[[], str] = day_url, **options: Any) -> Action:
         return desk.build_action(*args, then=then, group=_("投票和计票"), **options)
@@ -227,14 +227,16 @@ def _list_election_step_obstacles(file: ElectionFile, plan: schedule.ElectionPla
     obstacles = list(plan.against)
     if vote is None:
         may_take_office = not state.over and (not state.open_seats or state.may_leave_vacant)
-        return [*obstacles, *(list_obstacles_to_taking_office(file, timezone.localdate()) if may_take_office else ())]
+        if may_take_office:
+            obstacles += list_obstacles_to_taking_office(file, timezone.localdate())
+        return obstacles
 
     all_boxes_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
-    if all_boxes_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
-        obstacles.append(
-            result_text.describe_void_vote(state, judged)
-            + _("如清点有误，请重新登记开箱票数；如无误，请点击“确认票数”。")
-        )
+    if all_boxes_open:
+        checked_vote = voting.compute_turnout_and_faults(state, vote, *file.headcount)
+        if checked_vote.faults:
+            description = result_text.describe_void_vote(state, checked_vote)
+            obstacles.append(description + _("如清点有误，请重新登记开箱票数；如无误，请点击“确认票数”。"))
 
     if file.row.meeting and file.row.meeting.state == Meeting.State.NOTICED:
         obstacles.append(_("代表会议尚未开始。请进入会场，签到后点击“宣布开会”。"))

@@ -101,7 +101,8 @@ def _describe_how_voter_votes(voter: Voter) -> str:
 
 
 def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QuerySet[Voter]:
-    return rows.filter(Q(*(VOTING_METHODS[name][1] for name in ticked), _connector=Q.OR))
+    conditions = [VOTING_METHODS[name][1] for name in ticked]
+    return rows.filter(Q(*conditions, _connector=Q.OR))
 
 
 def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
@@ -111,12 +112,12 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
         file.row.voters.select_related("person__place", "holder", "box").only(*VOTER_LIST_COLUMNS).order_by("-pk")
     )
 
-    def build_name_cell(row: Voter) -> Cell:
-        tags = ((_("已迁出或去世"), "warm"),) if row.person and row.person.left_on else ()
-        return Cell(row.name, f"{register_url}{row.uuid}/", tags=tags)
+    def build_name_cell(voter: Voter) -> Cell:
+        tags = ((_("已迁出或去世"), "warm"),) if voter.person and voter.person.left_on else ()
+        return Cell(voter.name, f"{register_url}{voter.uuid}/", tags=tags)
 
-    def build_export_disclosure(found: QuerySet[Voter]) -> Disclosure:
-        people = iter_column_uuids(found, "person__uuid", "holder__person__uuid")
+    def build_export_disclosure(exported_voters: QuerySet[Voter]) -> Disclosure:
+        people = iter_column_uuids(exported_voters, "person__uuid", "holder__person__uuid")
         return Disclosure(people, "address", gettext_noop("导出选民名单"))
 
     filters: list[SearchFilter | ChoiceFilter] = [
@@ -127,7 +128,7 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
         ChoiceFilter(
             "way",
             _("投票方式"),
-            [(name, way[0]) for name, way in VOTING_METHODS.items()],
+            [(name, label) for name, (label, _condition) in VOTING_METHODS.items()],
             apply=_filter_by_voting_method,
         ),
         ChoiceFilter(
@@ -157,8 +158,8 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
 def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
     state = desk.file.state
 
-    def build_objection_state_cell(row: Objection) -> Cell:
-        upheld = state.objections[row.order - 1].upheld
+    def build_objection_state_cell(objection: Objection) -> Cell:
+        upheld = state.objections[objection.order - 1].upheld
         if upheld is None:
             return Cell(_("待处理"), style="state state--waiting")
         return Cell(_("成立，更正名单") if upheld else _("不成立"), style="state state--done")
@@ -190,21 +191,30 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     desk = ElectionDesk(request, file)
     state = file.state
     actions = _build_voter_register_actions(desk)
+    listed_count, _present_count = file.headcount
+    obstacles = [] if state.over else list(ballots.list_voter_list_obstacles(state, listed_count))
+
     links: list[Link] = []
-    obstacles = [] if state.over else list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
     primary: str | Link = next((name for name in ("ruling", "voter") if actions[name].offered), "")
     if file.row.meeting:
         roll_link = Link(
             _("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round"
         )
-        links, primary = ([roll_link], primary or "notice") if file.headcount[0] else ([], roll_link)
+        if listed_count:
+            links = [roll_link]
+            primary = primary or "notice"
+        else:
+            primary = roll_link
     elif _is_voter_register_open(file):
         links = [Link(_("按楼栋批量登记"), desk.build_page_url("many"), "building-2")]
 
     papers = [desk.build_printout_link(_("选民名单"), "list")]
-    papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
-    papers += [desk.build_printout_link(_("申诉处理结果"), "rulings")] if state.list_objections else []
-    views = [ListTab(_("全部"), count=file.headcount[0])]
+    if state.proxies:
+        papers.append(desk.build_printout_link(_("委托投票名单"), "proxies"))
+    if state.list_objections:
+        papers.append(desk.build_printout_link(_("申诉处理结果"), "rulings"))
+
+    views = [ListTab(_("全部"), count=listed_count)]
     if not state.rules.by_meeting:
         views += [ListTab(VOTING_METHODS[name][0], f"?way={name}") for name in ("proxy", "mobile")]
 
@@ -212,20 +222,24 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     listing = build_listing(
         desk,
         title=gettext_lazy("选民名单"),
-        subtitle=_("共登记 %(n)s 人") % {"n": file.headcount[0]},
+        subtitle=_("共登记 %(n)s 人") % {"n": listed_count},
         parent=desk.parent,
         views=[*views, ListTab(_("申诉"), "?view=objections", len(state.list_objections))],
         actions=actions,
         primary=primary,
         links=links,
     )
+
+    departed_count = 0
+    if _is_voter_register_open(file):
+        departed_count = file.row.voters.filter(person__left_on__isnull=False).count()
+    pending_objections = file.row.objections.filter(ruling=None, order__in=list(state.list_objections))
+
     context = desk.build_context("register") | {
         "against": obstacles,
         "papers": papers,
-        "left": file.row.voters.filter(person__left_on__isnull=False).count() if _is_voter_register_open(file) else 0,
-        "waiting": file.row.objections.filter(ruling=None, order__in=list(state.list_objections)).select_related(
-            "text", "person"
-        ),
+        "left": departed_count,
+        "waiting": pending_objections.select_related("text", "person"),
     }
     return serve_list(request, listing, "election/section_list.html", context)
 
@@ -245,7 +259,9 @@ def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     file = get_election_file_or_404(number, request.viewer, "run")
     desk = ElectionDesk(request, file)
     titled_places = [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)]
-    place, title = next((pair for pair in titled_places if pair[0].path == request.GET.get("place")), (None, ""))
+    requested_path = request.GET.get("place")
+    matches = ((subplace, name) for subplace, name in titled_places if subplace.path == requested_path)
+    place, title = next(matches, (None, ""))
     parent = Link(_("选民名单"), desk.build_page_url("register"))
 
     if place or request.method == "POST":
@@ -335,21 +351,22 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             icon="trash-2",
         ),
     }
+
+    def build_context() -> dict[str, Any]:
+        return desk.build_context("register") | {
+            "voter": voter,
+            "way": _describe_how_voter_votes(voter),
+            "station": voter_register.StationAssigner(file).find_voter_box(voter.holder or voter),
+            "held": voter.held.all(),
+        }
+
     record = Record(
         title=voter.name,
         url=request.path,
         parent=Link(_("选民名单"), desk.build_page_url("register")),
         template="election/voter.html",
         facts="election/voter_facts.html",
-        context=lambda: (
-            desk.build_context("register")
-            | {
-                "voter": voter,
-                "way": _describe_how_voter_votes(voter),
-                "station": voter_register.StationAssigner(file).find_voter_box(voter.holder or voter),
-                "held": voter.held.all(),
-            }
-        ),
+        context=build_context,
     )
     has_left = voter.person is not None and voter.person.left_on is not None
     return serve_record(request, record, actions, next_step="strike" if has_left else "proxy")

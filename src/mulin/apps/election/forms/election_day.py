@@ -54,7 +54,8 @@ class BoxForm(StepForm):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the chosen paths replaced by `Place` rows."""
-        return {**self.cleaned_data, "places": [self.parts[path][0] for path in self.cleaned_data.get("places", [])]}
+        places = [self.parts[path][0] for path in self.cleaned_data.get("places", [])]
+        return {**self.cleaned_data, "places": places}
 
 
 class BoxChoiceForm(StepForm):
@@ -74,8 +75,9 @@ class PrintBallotsForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Suggest one ballot per voter plus a few spares."""
-        listed = self.file.headcount[0]
-        self.initial["printed"] = listed + listed // VOTERS_PER_SPARE_BALLOT + 2
+        listed_count, _present_count = self.file.headcount
+        self.initial["printed"] = listed_count + listed_count // VOTERS_PER_SPARE_BALLOT + 2
+
         if self.file.state.recommending and self.file.state.rules.party:
             self.fields["printed"].help_text = _("到会居民也领取推荐票，请一并计入")
         if not self.file.state.rules.in_hall and timezone.localdate() >= self.file.state.day:
@@ -153,12 +155,12 @@ class ReplaceTableMemberForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Offer the counting tables' current members as the ones to replace."""
-        said = gettext("第 %(table)s 桌 %(role)s %(name)s")
-        seats = [
-            (str(one.uuid), said % {"table": one.table.order, "role": one.get_role_display(), "name": one.name})
-            for one in self.about
+        label = gettext("第 %(table)s 桌 %(role)s %(name)s")
+        choices = [
+            (str(seat.uuid), label % {"table": seat.table.order, "role": seat.get_role_display(), "name": seat.name})
+            for seat in self.about
         ]
-        self.set_choices("seat", [("", _("请选择")), *seats])
+        self.set_choices("seat", [("", _("请选择")), *choices])
 
 
 class SeatCodeForm(forms.Form):
@@ -198,9 +200,8 @@ class BallotEntryForm(BallotNumberForm):
             )
 
         for post in vote.posts:
-            label = gettext("另选他人（%(post)s）") % {
-                "post": rules_text.get_elected_office_title(file.state.rules, post.key)
-            }
+            office_title = rules_text.get_elected_office_title(file.state.rules, post.key)
+            label = gettext("另选他人（%(post)s）") % {"post": office_title}
             self.fields[post.key] = forms.CharField(label=label, max_length=60, required=False)
 
     def posts(self) -> Iterator[tuple[str, int, list[tuple[int, forms.BoundField, bool]]]]:

@@ -33,7 +33,11 @@ class WriteInsField(forms.CharField):
     def clean(self, value: Any) -> dict[str, int]:
         """Parse the typed text into votes by name."""
         votes_by_name: dict[str, int] = {}
-        for part in filter(None, (normalize_input(one).strip() for one in _BETWEEN.split(super().clean(value)))):
+        for typed_part in _BETWEEN.split(super().clean(value)):
+            part = normalize_input(typed_part).strip()
+            if not part:
+                continue
+
             match = _NAME_AND_VOTES.fullmatch(part)
             name = clean_typed_name(match[1]) if match else ""
             if not (match and build_name_key(name) and int(match[2])):

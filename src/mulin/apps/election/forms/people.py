@@ -104,9 +104,11 @@ class ProxyForm(VoterStepForm):
         data = super().build_action_arguments()
         holder = data["holder"]
         voters = self.file.row.voters
-        voter = (
-            voters.filter(person=holder) if isinstance(holder, Person) else voters.filter(name=holder, person=None)
-        ).first()
+        if isinstance(holder, Person):
+            voter = voters.filter(person=holder).first()
+        else:
+            voter = voters.filter(name=holder, person=None).first()
+
         if voter is None:
             raise Refusal(gettext("%(name)s 不在选民名单中，不能接受委托。") % {"name": holder})
         return {**data, "holder": voter.uuid}
@@ -284,18 +286,21 @@ class ConfirmCandidatesForm(StepForm):
     def adapt_fields(self) -> None:
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
-        rows = [one for one in schedule.list_candidate_rows(self.file) if not (one.checked or one.withdrawn)]
-        votes = {
-            one.row.order: preparation.count_best_recommendation_votes(state, str(one.row.order))[0] for one in rows
-        }
-        said = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
-        self.set_choices(
-            "orders",
-            [
-                (one.row.order, said % {"name": one.row, "posts": one.posts, "n": votes[one.row.order]})
-                for one in sorted(rows, key=lambda one: -votes[one.row.order])
-            ],
-        )
+        candidates = [row for row in schedule.list_candidate_rows(self.file) if not (row.checked or row.withdrawn)]
+        votes_by_order = {}
+        for candidate in candidates:
+            votes, _post = preparation.count_best_recommendation_votes(state, str(candidate.row.order))
+            votes_by_order[candidate.row.order] = votes
+
+        label = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
+        choices = []
+        for candidate in sorted(candidates, key=lambda row: -votes_by_order[row.row.order]):
+            order = candidate.row.order
+            choices.append(
+                (order, label % {"name": candidate.row, "posts": candidate.posts, "n": votes_by_order[order]})
+            )
+        self.set_choices("orders", choices)
+
         if state.rules.party:
             self.fields["checker"].label = _("批准单位和文号（公开）")
             self.fields["checker"].help_text = _("例如：街道党工委〔2027〕3 号")

@@ -71,15 +71,23 @@ class NoticeForm(StepForm):
     def adapt_fields(self) -> None:
         """Offer this election's notices, and prefill the place where the last one was posted."""
         state = self.file.state
-        kinds = [
-            one for one in schedule.list_election_dates(state) if one.notice and (one.notice != "result" or state.votes)
+        notice_dates = [
+            planned
+            for planned in schedule.list_election_dates(state)
+            if planned.notice and (planned.notice != "result" or state.votes)
         ]
-        said = _("%(title)s（最迟 %(day)s）")
-        self.set_choices(
-            "kind", [(one.notice, said % {"title": one.title, "day": format_short_date(one.day)}) for one in kinds]
-        )
-        waiting = [one for one in kinds if (one.stale or not one.hung) and one.notice != self.about]
-        self.set_choices("also", [(one.notice, one.title) for one in waiting])
+
+        label = _("%(title)s（最迟 %(day)s）")
+        kind_choices = [
+            (planned.notice, label % {"title": planned.title, "day": format_short_date(planned.day)})
+            for planned in notice_dates
+        ]
+        self.set_choices("kind", kind_choices)
+
+        still_to_post = [
+            planned for planned in notice_dates if (planned.stale or not planned.hung) and planned.notice != self.about
+        ]
+        self.set_choices("also", [(planned.notice, planned.title) for planned in still_to_post])
         self.initial.update(kind=self.about, where=state.notices[-1].where if state.notices else "")
 
 
@@ -104,30 +112,25 @@ class AnnounceResultForm(StepForm):
         joins = []
         if vote:
             sums = count.compute_vote_totals(self.file, vote)
-            often = (
-                one.name for one in sums.lines if one.name.startswith(WRITE_IN_PREFIX) and one.yes * 10 >= sums.papers
-            )
+            frequent_write_ins = [
+                line.name
+                for line in sums.lines
+                if line.name.startswith(WRITE_IN_PREFIX) and line.yes * 10 >= sums.papers
+            ]
             joins = suggest_write_in_spelling_merges(self.file, sums)
-            names = set(
-                map(
-                    self.file.get_candidate_name,
-                    [*often, *(one.target for one in joins if one.target.startswith(WRITE_IN_PREFIX))],
-                )
-            )
+            merge_targets = [join.target for join in joins if join.target.startswith(WRITE_IN_PREFIX)]
+            names = {self.file.get_candidate_name(key) for key in [*frequent_write_ins, *merge_targets]}
+
             for table in sorted(vote.on_paper):
                 self.fields[f"sheet{table}"] = forms.FileField(label=_("第 %(n)s 桌已签字的计票单照片") % {"n": table})
 
-        said = _("“%(written)s”的 %(votes)s 票计给%(name)s")
-        self.set_choices(
-            "joins",
-            [
-                (
-                    f"{one.name} {one.target}",
-                    said % {"written": one.name, "votes": one.votes, "name": self.file.get_candidate_name(one.target)},
-                )
-                for one in joins
-            ],
-        )
+        label = _("“%(written)s”的 %(votes)s 票计给%(name)s")
+        join_choices = []
+        for join in joins:
+            values = {"written": join.name, "votes": join.votes, "name": self.file.get_candidate_name(join.target)}
+            join_choices.append((f"{join.name} {join.target}", label % values))
+        self.set_choices("joins", join_choices)
+
         for field in ("women", "barred"):
             self.set_choices(field, [(name, name) for name in sorted(names)])
 
@@ -136,7 +139,8 @@ class AnnounceResultForm(StepForm):
         data = dict(self.cleaned_data)
         sheet_fields = [name for name in data if name.startswith("sheet")]
         photos = {int(name.removeprefix("sheet")): data.pop(name).read() for name in sheet_fields}
-        return {**data, "photos": photos, "joins": [tuple(one.split(" ", 1)) for one in data.get("joins", [])]}
+        joins = [tuple(choice.split(" ", 1)) for choice in data.get("joins", [])]
+        return {**data, "photos": photos, "joins": joins}
 
 
 class InstallOfficersForm(StepForm):

@@ -49,21 +49,24 @@ class StepForm(TokenForm):
         if isinstance(field, forms.ChoiceField):
             field.choices = choices
         if len(choices) == 1 and field.required:
-            self.initial[name] = [choices[0][0]] if isinstance(field, forms.MultipleChoiceField) else choices[0][0]
+            only_value, _label = choices[0]
+            self.initial[name] = [only_value] if isinstance(field, forms.MultipleChoiceField) else only_value
         elif not choices and not field.required:
             del self.fields[name]
 
     def resolve_person(self, name: str) -> PersonOrName:
         """Return the person or unregistered name in a field; if the match is uncertain, the form asks."""
-        typed: str = self.cleaned_data[name]
-        if (stranger := parse_unregistered_name(typed)) is not None:
-            return stranger
+        unregistered_name = parse_unregistered_name(self.cleaned_data[name])
+        if unregistered_name is not None:
+            return unregistered_name
         return person_lookup.resolve_person_field(self, name, self.viewer)
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""
         data = self.cleaned_data | {name: self.resolve_person(name) for name in self.people}
-        return data | {"photo": data["photo"].read()} if data.get("photo") else data
+        if data.get("photo"):
+            data["photo"] = data["photo"].read()
+        return data
 
 
 class ReasonForm(StepForm):

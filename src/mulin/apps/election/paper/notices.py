@@ -154,18 +154,17 @@ def _build_votes_table(report: count.VoteReport) -> Table:
         *([Column(_("各桌赞成"), 6, "center")] if has_several_piles else []),
         Column(_("结果"), result_width),
     ]
-    written = _("%(name)s（%(note)s）")
-    rows = [
-        [
-            post.title,
-            written % {"name": row.name, "note": _("另选人")} if row.line.written else row.name,
-            *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void)),
-            *([" + ".join(str(one.yes) for one in row.piles)] if has_several_piles else []),
-            row.said,
-        ]
-        for post in report.posts
-        for row in post.rows
-    ]
+
+    name_with_note = _("%(name)s（%(note)s）")
+    rows = []
+    for post in report.posts:
+        for row in post.rows:
+            name = name_with_note % {"name": row.name, "note": _("另选人")} if row.line.written else row.name
+            cells = [post.title, name, *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void))]
+            if has_several_piles:
+                cells.append(" + ".join(str(pile.yes) for pile in row.piles))
+            rows.append([*cells, row.said])
+
     return Table(columns, rows)
 
 
@@ -223,22 +222,23 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
         Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {schedule.describe_election_seats(state)}")
     )
     reports = count.list_vote_reports_valid_first(file)
-    blocks += (
-        [block for one in reports for block in _build_vote_report_blocks(one, state.rules)]
-        if reports
-        else [Paragraph(_("暂无选举结果。"))]
-    )
-    gone = [f"{one.row} {one.withdrawn}" for one in schedule.list_candidate_rows(file) if one.withdrawn]
-    blocks += [Paragraph(_("退出人员：%(who)s") % {"who": _("；").join(gone)})] if gone else []
-    closing = [_("批准单位：%(body)s。") % {"body": state.approved_by}] if state.approved_by else []
-    blocks += [
-        Paragraph(one)
-        for one in (
-            *closing,
-            *count.describe_result_objection_rulings(file),
-            rules_text.describe_how_to_object(state.rules),
-        )
+    for report in reports:
+        blocks += _build_vote_report_blocks(report, state.rules)
+    if not reports:
+        blocks.append(Paragraph(_("暂无选举结果。")))
+
+    withdrawals = [
+        f"{candidate.row} {candidate.withdrawn}"
+        for candidate in schedule.list_candidate_rows(file)
+        if candidate.withdrawn
     ]
+    if withdrawals:
+        blocks.append(Paragraph(_("退出人员：%(who)s") % {"who": _("；").join(withdrawals)}))
+
+    if state.approved_by:
+        blocks.append(Paragraph(_("批准单位：%(body)s。") % {"body": state.approved_by}))
+    blocks += [Paragraph(ruling) for ruling in count.describe_result_objection_rulings(file)]
+    blocks.append(Paragraph(rules_text.describe_how_to_object(state.rules)))
     blocks.append(Signing([_("监票人"), _("主持人")]))
 
     dated_frame = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day of posting
@@ -253,7 +253,9 @@ def _list_voters_with_buildings(file: ElectionFile) -> list[tuple[str, str]]:
         place = voter.person.place if voter.person else None
         if place and place.kind == Kind.DOOR:
             place = place.parent
-        buildings_and_names.append((titles.get(place.pk, place.title) if place else "", voter.name))
+        building = titles.get(place.pk, place.title) if place else ""
+        buildings_and_names.append((building, voter.name))
+
     return buildings_and_names
 
 
@@ -274,10 +276,10 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     rows = []
     for home, pairs in groupby(homes_and_names, key=lambda pair: pair[0]):
         names = [name for _home, name in pairs]
-        rows += [
-            [home, *(names[at : at + NAMES_PER_LINE] + [""] * NAMES_PER_LINE)[:NAMES_PER_LINE]]
-            for at in range(0, len(names), NAMES_PER_LINE)
-        ]
+        for start in range(0, len(names), NAMES_PER_LINE):
+            line_names = names[start : start + NAMES_PER_LINE]
+            padding = [""] * (NAMES_PER_LINE - len(line_names))
+            rows.append([home, *line_names, *padding])
 
     columns = [Column(_("住址"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
     if file.row.meeting:

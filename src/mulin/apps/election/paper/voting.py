@@ -56,14 +56,15 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
         "本票仅用于推荐，不是正式选举。请为您推荐的人选画 ○；推荐他人的，"
         "请在空格内写上姓名并画 ○。每个职务的推荐人数不得多于名额。"
     )
+    marking_rule = recommendation_rule if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking()
+
     return [
         ElectionBallot(
             election=str(file.row),
             title=title,
             vote=result_text.format_vote_title(file.state, vote),
             contests=contests,
-            rule=(recommendation_rule if vote.recommending else _("候选人按姓氏笔画排列。") + describe_ballot_marking())
-            + _("请勿签名。"),
+            rule=marking_rule + _("请勿签名。"),
             write_in=_("推荐他人") if vote.recommending else _("另选他人"),
             seal=_("盖章处"),
             stub=_("存根 第 %(n)s 号") % {"n": f"{stub_number:04}"},
@@ -84,11 +85,10 @@ def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
 
     rows_by_box: dict[Box | None, list[list[str]]] = defaultdict(list)
     for voter in voters_by_holder[None]:
-        for line in (voter, *voters_by_holder.get(voter.pk, ())):
-            proxy = _("由%(name)s代投") % {"name": voter.name} if line != voter else ""
-            rows_by_box[stations.find_voter_box(voter)].append(
-                [line.name, line.person.place.title if line.person else "", proxy, ""]
-            )
+        for signed_for in (voter, *voters_by_holder.get(voter.pk, ())):
+            proxy_note = _("由%(name)s代投") % {"name": voter.name} if signed_for != voter else ""
+            door = signed_for.person.place.title if signed_for.person else ""
+            rows_by_box[stations.find_voter_box(voter)].append([signed_for.name, door, proxy_note, ""])
 
     require(rows_by_box, _("名单中暂无人员。"))
     columns = [Column(_("姓名"), 3), Column(_("门牌"), 4), Column(_("委托情况"), 3), Column(_("领票签名"), 4)]

@@ -69,12 +69,17 @@ def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
 
 
 def _describe_write_in_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
-    said = _("另选的“%(written)s”计给%(name)s。")
-    return [
-        said % {"written": name, "name": file.get_candidate_name(vote.joined[compute_write_in_spelling_digest(name)])}
-        for name in (sorted(list_write_in_spellings(file, vote).values()) if vote.joined else ())
-        if compute_write_in_spelling_digest(name) in vote.joined
-    ]
+    template = _("另选的“%(written)s”计给%(name)s。")
+    if not vote.joined:
+        return []
+
+    sentences = []
+    for name in sorted(list_write_in_spellings(file, vote).values()):
+        digest = compute_write_in_spelling_digest(name)
+        if digest in vote.joined:
+            sentences.append(template % {"written": name, "name": file.get_candidate_name(vote.joined[digest])})
+
+    return sentences
 
 
 def list_disputed_ballots(**where: object) -> QuerySet[Sheet]:
@@ -108,8 +113,16 @@ def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | No
         settled=Count("sheets", filter=Q(sheets__agreed__gt="")),
         disputed=Count("sheets", filter=first_typed & second_typed & Q(sheets__agreed="")),
     ).values_list("order", "one", "other", "settled", "disputed")
-    found = [TableProgress(*row, closed=vote.tables.get(row[0]) is not None) for row in figures.order_by("order")]
-    return [_adjust_progress_for_paper_tally(vote, one) if one.order in vote.on_paper else one for one in found]
+
+    progress_rows = []
+    for table_order, last_of_first, last_of_second, settled, disputed in figures.order_by("order"):
+        is_closed = vote.tables.get(table_order) is not None
+        progress = TableProgress(table_order, last_of_first, last_of_second, settled, disputed, closed=is_closed)
+        if table_order in vote.on_paper:
+            progress = _adjust_progress_for_paper_tally(vote, progress)
+        progress_rows.append(progress)
+
+    return progress_rows
 
 
 def _adjust_progress_for_paper_tally(vote: Vote, progress: TableProgress) -> TableProgress:
@@ -136,11 +149,11 @@ def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: She
             mark_labels = (str(ballot_marks.MARKS[difference.first]), str(ballot_marks.MARKS[difference.second]))
             rows.append((f"{rules_text.get_elected_office_title(rules, difference.post)} {name}", *mark_labels))
         else:
-            said = [
+            first_label, second_label = (
                 str(ballot_marks.WHOLE[ballot_marks.VOID if mark == tally.FOR else ""])
                 for mark in (difference.first, difference.second)
-            ]
-            rows.append((str(ballot_marks.PAPER), said[0], said[1]))
+            )
+            rows.append((str(ballot_marks.PAPER), first_label, second_label))
 
     return rows
 
@@ -273,36 +286,35 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
     state = file.state
     photos = list_tally_sheet_photos(file)
     for vote in state.votes:
-        boxes = (
-            [(file.boxes[order].name, one) for order, one in sorted(vote.boxes.items())] if len(vote.boxes) > 1 else []
-        )
+        boxes: list[tuple[str, BallotFigures]] = []
+        if len(vote.boxes) > 1:
+            boxes = [(file.boxes[order].name, figures) for order, figures in sorted(vote.boxes.items())]
+
         if vote.phase == "void":
             reports.append(
                 VoteReport(
-                    vote,
-                    result_text.format_vote_title(state, vote),
-                    None,
-                    [result_text.describe_void_vote(state, vote)],
-                    [],
-                    boxes,
+                    vote=vote,
+                    title=result_text.format_vote_title(state, vote),
+                    sums=None,
+                    notes=[result_text.describe_void_vote(state, vote)],
+                    posts=[],
+                    boxes=boxes,
                 )
             )
         elif vote.ended_at:
-            notes = [
-                *(() if vote.set_aside else result_text.describe_valid_vote(state, vote)),
-                *_describe_write_in_spelling_merges(file, vote),
-            ]
-            aside = result_text.describe_result_invalidation(state, vote.set_aside) if vote.set_aside else ""
+            validity_notes = [] if vote.set_aside else result_text.describe_valid_vote(state, vote)
+            notes = [*validity_notes, *_describe_write_in_spelling_merges(file, vote)]
+            invalidation = result_text.describe_result_invalidation(state, vote.set_aside) if vote.set_aside else ""
             reports.append(
                 VoteReport(
-                    vote,
-                    result_text.format_vote_title(state, vote),
-                    vote.sums,
-                    notes,
-                    build_vote_results_per_office(file, vote, vote.sums),
-                    boxes,
-                    aside,
-                    photos.get(vote.number, ()),
+                    vote=vote,
+                    title=result_text.format_vote_title(state, vote),
+                    sums=vote.sums,
+                    notes=notes,
+                    posts=build_vote_results_per_office(file, vote, vote.sums),
+                    boxes=boxes,
+                    set_aside=invalidation,
+                    photos=photos.get(vote.number, ()),
                 )
             )
 

@@ -61,20 +61,28 @@ class ElectionFile:
         A nomination that never reached a ballot gives way to one of the same name that did, because a wrong
         post or note is corrected by withdrawing and nominating again.
         """
-        printed = {key for one in self.state.votes[: vote.number] for _post, key in one.ballot.lines}
-        taken = {build_name_key(self.candidates[key].name) for key in printed}
-        rows = [
-            (key, one)
-            for key, one in [*self.candidates.items()][: vote.known or None]
-            if key in printed or one.proposer == Candidate.Proposer.BALLOT or build_name_key(one.name) not in taken
-        ]
-        bearers = Counter(build_name_key(one.name) for _key, one in rows)
-        keys_by_name = {build_name_key(one.name + one.note): key for key, one in rows if one.note}
-        keys_by_name |= {
-            build_name_key(one.name): key
-            for key, one in rows
-            if bearers[build_name_key(one.name)] == 1 or one.proposer == Candidate.Proposer.BALLOT
+        printed_keys = {key for earlier in self.state.votes[: vote.number] for _post, key in earlier.ballot.lines}
+        printed_names = {build_name_key(self.candidates[key].name) for key in printed_keys}
+
+        known_candidates = list(self.candidates.items())[: vote.known or None]
+        candidates = {
+            key: candidate
+            for key, candidate in known_candidates
+            if key in printed_keys
+            or candidate.proposer == Candidate.Proposer.BALLOT
+            or build_name_key(candidate.name) not in printed_names
         }
+
+        name_counts = Counter(build_name_key(candidate.name) for candidate in candidates.values())
+        keys_by_name = {
+            build_name_key(candidate.name + candidate.note): key
+            for key, candidate in candidates.items()
+            if candidate.note
+        }
+        for key, candidate in candidates.items():
+            name_key = build_name_key(candidate.name)
+            if name_counts[name_key] == 1 or candidate.proposer == Candidate.Proposer.BALLOT:
+                keys_by_name[name_key] = key
 
         def find_candidate_key_for_write_in(name: str) -> str:
             merge_target = vote.joined.get(compute_write_in_spelling_digest(name)) if vote.joined else None
@@ -103,30 +111,29 @@ class ElectionFile:
         """
         if self.row.meeting is None:
             return self.row.voters.count(), None
+
         meeting = meetings.load_meeting_state(self.row.meeting)
-        listed = {name for name, line in meeting.roll.items() if line.capacity == Capacity.REPRESENTATIVE}
-        return len(listed), len(listed & {seat.listed for seat in meeting.sitting_seats.values() if not seat.proxy})
+        representatives = {uuid for uuid, member in meeting.roll.items() if member.capacity == Capacity.REPRESENTATIVE}
+        present_in_person = {seat.listed for seat in meeting.sitting_seats.values() if not seat.proxy}
+        return len(representatives), len(representatives & present_in_person)
 
 
 def list_visible_elections(viewer: Viewer, purpose: str = "list") -> QuerySet[Election]:
     """Return the elections that the viewer may see or, with the purpose `run`, may run; latest first."""
-    return gate.filter_visible(Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose).order_by(
-        "-starts_at", "-pk"
-    )
+    elections = Election.objects.select_related(*ELECTION_RELATIONS)
+    return gate.filter_visible(elections, viewer, purpose).order_by("-starts_at", "-pk")
 
 
-def load_election_with_state(row: Election) -> ElectionFile:
+def load_election_with_state(election: Election) -> ElectionFile:
     """Return an election's row together with the state computed from its entries."""
-    return ElectionFile(row, compute_election_state(load_thread_entries(row.thread)))
+    return ElectionFile(election, compute_election_state(load_thread_entries(election.thread)))
 
 
 def get_election_file_or_404(number: str, viewer: Viewer, purpose: str = "read") -> ElectionFile:
     """Load the election with this number and its state, or raise 404 if the viewer has no access."""
-    return load_election_with_state(
-        gate.get_visible_or_404(
-            Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose, thread__number=number
-        )
-    )
+    elections = Election.objects.select_related(*ELECTION_RELATIONS)
+    election = gate.get_visible_or_404(elections, viewer, purpose, thread__number=number)
+    return load_election_with_state(election)
 
 
 def _hash_canonical_json(*parts: Any) -> str:
@@ -138,16 +145,20 @@ def compute_write_in_spelling_digest(name: str) -> str:
     return _hash_canonical_json(build_name_key(name))
 
 
-def compute_candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:
+def compute_candidate_digest(candidate: Candidate, pledges: Iterable[Pledge]) -> str:
     """Return the digest that an entry stores instead of a candidate's name, statement and pledges."""
     return _hash_canonical_json(
-        str(one.uuid), one.name, one.note, one.speech, [(pledge.text, str(pledge.due_on)) for pledge in pledges]
+        str(candidate.uuid),
+        candidate.name,
+        candidate.note,
+        candidate.speech,
+        [(pledge.text, str(pledge.due_on)) for pledge in pledges],
     )
 
 
-def compute_ballot_box_custody_digest(one: Custody) -> str:
+def compute_ballot_box_custody_digest(custody: Custody) -> str:
     """Return the digest of a ballot box handover, leaving out the custodians' names so they can be erased."""
-    return _hash_canonical_json(one.box.order, one.seal, int(one.at.timestamp()))
+    return _hash_canonical_json(custody.box.order, custody.seal, int(custody.at.timestamp()))
 
 
 def compute_counting_table_digest(table: Table) -> str:

@@ -14,10 +14,13 @@ from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.core.groups.eligibility import are_living_together, describe_ineligibility_for_office
 
 
-def is_party_branch_member(file: ElectionFile, row: Candidate) -> bool:
+def is_party_branch_member(file: ElectionFile, candidate: Candidate) -> bool:
     """Return whether a candidate is on a party election's register, which lists the members with a vote."""
-    hers = Q(person=None, name=row.name) | Q(person=row.person) if row.person else Q(name=row.name)
-    return file.row.voters.filter(hers).exists()
+    if candidate.person:
+        is_candidate = Q(person=None, name=candidate.name) | Q(person=candidate.person)
+    else:
+        is_candidate = Q(name=candidate.name)
+    return file.row.voters.filter(is_candidate).exists()
 
 
 def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator[str]:

@@ -23,19 +23,27 @@ class ElectedOfficer:
 
 def list_elected_officers(path: str, today: date) -> list[ElectedOfficer]:
     """Return a community's elected office holders with their pledges, in order of office, in one query."""
-    rows = Candidate.objects.filter(
+    candidates = Candidate.objects.filter(
         election__place__path=path, office__starts_on__lte=today, office__ends_on__gte=today
     )
-    holder = ("office", "office__holder_name", "office__title", "office__ends_on", "election__thread__number")
-    found: dict[int, ElectedOfficer] = {}
-    for row in rows.order_by("office", "pledges").values_list(
-        *holder, "pledges__text", "pledges__due_on", "pledges__number"
-    ):
-        one = found.setdefault(row[0], ElectedOfficer(*row[1:5]))
-        if row[5]:
-            one.pledges.append(Pledge(text=row[5], due_on=row[6], number=row[7]))
+    rows = candidates.order_by("office", "pledges").values_list(
+        "office",
+        "office__holder_name",
+        "office__title",
+        "office__ends_on",
+        "election__thread__number",
+        "pledges__text",
+        "pledges__due_on",
+        "pledges__number",
+    )
 
-    return list(found.values())
+    officers: dict[int, ElectedOfficer] = {}
+    for office_id, name, title, ends_on, election_number, pledge_text, due_on, matter_number in rows:
+        officer = officers.setdefault(office_id, ElectedOfficer(name, title, ends_on, election_number))
+        if pledge_text:
+            officer.pledges.append(Pledge(text=pledge_text, due_on=due_on, number=matter_number))
+
+    return list(officers.values())
 
 
 def list_elections_between(first: datetime, last: datetime, within: str) -> QuerySet[Election]:

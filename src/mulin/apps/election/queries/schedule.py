@@ -12,7 +12,7 @@ from mulin.apps.election.models import Candidate, Pledge
 from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.apps.election.rules import ballots, result_text, rules_text, voting
 from mulin.apps.election.rules.preparation import NOTICES, WRITTEN_ELSEWHERE
-from mulin.apps.election.rules.state import ElectionState
+from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.places.normalization import build_name_key
 
 STEPS = {
@@ -42,14 +42,18 @@ class ElectionPlan:
 
 def describe_ambiguous_names(file: ElectionFile) -> list[str]:
     """Return a warning for each name that two candidates on the next ballot share without distinguishing notes."""
-    rows = [file.candidates[key] for key in {key for _post, key in ballots.build_next_ballot(file.state).lines}]
+    ballot_keys = {key for _post, key in ballots.build_next_ballot(file.state).lines}
+    candidates = [file.candidates[key] for key in ballot_keys]
+    ambiguous_names = {
+        candidate.name
+        for candidate in candidates
+        for other in candidates
+        if candidate != other
+        and build_name_key(candidate.name) == build_name_key(other.name)
+        and candidate.note in {"", other.note}
+    }
     return sorted(
-        {
-            _("有两名候选人同名（%(name)s），请分别填写不同的“同名区分”。") % {"name": one.name}
-            for one in rows
-            for other in rows
-            if one != other and build_name_key(one.name) == build_name_key(other.name) and one.note in {"", other.note}
-        }
+        {_("有两名候选人同名（%(name)s），请分别填写不同的“同名区分”。") % {"name": name} for name in ambiguous_names}
     )
 
 
@@ -67,28 +71,46 @@ def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     ]
 
 
+def _compute_next_running_vote_step(file: ElectionFile, vote: Vote) -> tuple[str, list[str]]:
+    if vote.phase == "voting":
+        listed_count, _present_count = file.headcount
+        return "boxes", list(ballots.list_voter_list_obstacles(file.state, listed_count))
+
+    obstacle = voting.describe_obstacle_to_announcing_result(vote)
+    if not obstacle:
+        return "result", []
+    return "count", [obstacle] if vote.tables else []
+
+
 def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
     state = file.state
-    if vote := state.running:
-        if vote.phase == "voting":
-            return "boxes", list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
-        wrong = voting.describe_obstacle_to_announcing_result(vote)
-        return ("count", [wrong] if vote.tables else []) if wrong else ("result", [])
+    if state.running:
+        return _compute_next_running_vote_step(file, state.running)
+    if state.over:
+        return "", []
+    if not state.open_seats:
+        return "offices", []
 
-    if state.over or not state.open_seats:
-        return "" if state.over else "offices", []
-    if against := list(ballots.list_voter_list_obstacles(state, file.headcount[0])):
-        return "list", against
+    listed_count, _present_count = file.headcount
+    obstacles = list(ballots.list_voter_list_obstacles(state, listed_count))
+    if obstacles:
+        return "list", obstacles
 
-    against = [*ballots.list_candidate_problems_blocking_vote(state), *list_ballot_candidate_name_problems(file)]
-    return "candidates" if against else "ballots", against
+    obstacles = [*ballots.list_candidate_problems_blocking_vote(state), *list_ballot_candidate_name_problems(file)]
+    return "candidates" if obstacles else "ballots", obstacles
 
 
 def build_election_plan(file: ElectionFile) -> ElectionPlan:
     """Return an election's next step with its obstacles and the progress bar."""
     step, obstacles = _compute_next_election_step(file)
-    at = [*STEPS, ""].index(step)
-    marks = ["done" if place < at else "now" if place == at else "todo" for place in range(len(STEPS))]
+    current_index = [*STEPS, ""].index(step)
+    marks = []
+    for index in range(len(STEPS)):
+        if index < current_index:
+            marks.append("done")
+        else:
+            marks.append("now" if index == current_index else "todo")
+
     titles: dict[str, object] = dict(STEPS)
     if file.state.recommending:
         titles |= {
@@ -125,6 +147,8 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     day = state.day
     list_day = day - timedelta(days=rules.list_days or VOTING_DAYS)
     objection_deadline = state.objections_until or list_day + timedelta(days=rules.objection_days)
+    has_proxy_notice = state.proxies or state.find_first_posting_date("proxies")
+
     notice_days = {
         "committee": None if rules.party else list_day - timedelta(days=COMMITTEE_DAYS),
         "day": list_day - timedelta(days=EARLIER),
@@ -133,9 +157,7 @@ def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
         "audit": day - timedelta(days=CANDIDATES_DAYS),
         "candidates": day - timedelta(days=CANDIDATES_DAYS),
         "meeting": day - timedelta(days=CANDIDATES_DAYS),
-        "proxies": day - timedelta(days=min(1, rules.proxy_days))
-        if state.proxies or state.find_first_posting_date("proxies")
-        else None,
+        "proxies": day - timedelta(days=min(1, rules.proxy_days)) if has_proxy_notice else None,
         "voting": day - timedelta(days=VOTING_DAYS),
     }
 
@@ -200,28 +222,36 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     A write-in is included only if elected or standing again, or if the election has a recommendation round.
     """
     state = file.state
-    found = []
-    won = {
+    offices_won = {
         key: rules_text.get_elected_office_title(state.rules, post)
         for post, keys in state.seated.items()
         for key in keys
     }
     ballot_lines = [line for vote in state.votes for line in vote.ballot.lines]
-    later = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
-    for key in sorted(
-        file.sort_by_stroke_order(state.runners),
-        key=lambda key: min(map(rules_text.POSTS.index, state.runners[key].posts)),
-    ):
-        one = state.runners[key]
-        row = file.candidates[key]
-        if not one.written or key in won or key in later or state.rules.recommends:
-            posts = _("、").join(rules_text.get_elected_office_title(state.rules, post) for post in one.posts)
-            pledges = file.pledges.get(row.pk, [])
-            found.append(
-                CandidateRow(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
+    keys_on_ballots = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
+
+    def get_highest_post_rank(key: str) -> int:
+        return min(map(rules_text.POSTS.index, state.runners[key].posts))
+
+    rows = []
+    for key in sorted(file.sort_by_stroke_order(state.runners), key=get_highest_post_rank):
+        runner = state.runners[key]
+        candidate = file.candidates[key]
+        if not runner.written or key in offices_won or key in keys_on_ballots or state.rules.recommends:
+            rows.append(
+                CandidateRow(
+                    row=candidate,
+                    posts=_("、").join(rules_text.get_elected_office_title(state.rules, post) for post in runner.posts),
+                    woman=runner.woman,
+                    checked=runner.checked,
+                    withdrawn=runner.withdrawn,
+                    won=offices_won.get(key, ""),
+                    pledges=file.pledges.get(candidate.pk, []),
+                    lapsed=runner.lapsed,
+                )
             )
 
-    return found
+    return rows
 
 
 def list_winners_by_office(file: ElectionFile) -> list[tuple[str, str]]:

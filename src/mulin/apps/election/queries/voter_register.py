@@ -22,30 +22,31 @@ MOST_AT_ONCE = 500
 
 def list_community_subplaces(file: ElectionFile) -> list[tuple[Place, str]]:
     """Return the community's compounds, hamlets and buildings, each with an unambiguous name."""
-    home = file.row.place
-    rows = Place.objects.filter(path__startswith=home.path).exclude(kind=Kind.DOOR).exclude(pk=home.pk)
-    return [
-        (one, f"{one.parent.title} {one.title}" if one.parent and one.parent_id != home.pk else one.title)
-        for one in sorted(rows.select_related("parent"), key=lambda one: build_natural_sort_key(one.path))
-    ]
+    community = file.row.place
+    places = Place.objects.filter(path__startswith=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
+
+    titled_places = []
+    for place in sorted(places.select_related("parent"), key=lambda place: build_natural_sort_key(place.path)):
+        if place.parent and place.parent_id != community.pk:
+            titled_places.append((place, f"{place.parent.title} {place.title}"))
+        else:
+            titled_places.append((place, place.title))
+
+    return titled_places
 
 
 def _filter_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> QuerySet[Person]:
     day = file.state.day
     residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=place.path)
-    residents = residents.exclude(build_under_age_filter(ADULT, day)).exclude(
-        pk__in=file.row.voters.exclude(person=None).values("person")
-    )
+    registered_ids = file.row.voters.exclude(person=None).values("person")
+    residents = residents.exclude(build_under_age_filter(ADULT, day)).exclude(pk__in=registered_ids)
     return gate.filter_visible(residents, viewer, "list")
 
 
 def list_unregistered_residents(file: ElectionFile, place: Place, viewer: Viewer) -> list[Person]:
     """Return a place's residents who may be adults on election day and are not on the voter register."""
-    return list(
-        _filter_unregistered_residents(file, place, viewer)
-        .select_related("place")
-        .order_by("place_path", "pk")[:MOST_AT_ONCE]
-    )
+    residents = _filter_unregistered_residents(file, place, viewer)
+    return list(residents.select_related("place").order_by("place_path", "pk")[:MOST_AT_ONCE])
 
 
 def count_unregistered_residents(file: ElectionFile, viewer: Viewer) -> Counter[str]:

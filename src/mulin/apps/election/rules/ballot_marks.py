@@ -30,8 +30,15 @@ def split_typed_names(typed: str) -> list[str]:
     >>> split_typed_names("王 五、李四 张小三，Li Ming")
     ['王五', '李四', '张小三', 'Li Ming']
     """
-    parts = [clean_typed_name(part) for part in _BETWEEN.split(typed)]
-    return [name for part in parts if part for name in (part.split() if _SHORT_NAMES.fullmatch(part) else [part])]
+    names = []
+    for typed_part in _BETWEEN.split(typed):
+        part = clean_typed_name(typed_part)
+        if _SHORT_NAMES.fullmatch(part):
+            names += part.split()  # several Chinese names, separated by spaces
+        elif part:
+            names.append(part)
+
+    return names
 
 
 def serialize_ballot_reading(reading: tally.Reading) -> str:
@@ -53,5 +60,11 @@ def parse_ballot_reading(text: str, key_of: Callable[[str], str] = str) -> tally
         return tally.Reading(void=True)
     if text == EMPTY:
         return tally.Reading()
-    marks, *written = text.split("\n")
-    return tally.Reading(marks, tuple((line.partition(" ")[0], key_of(line.partition(" ")[2])) for line in written))
+
+    marks, *write_in_lines = text.split("\n")
+    write_ins = []
+    for line in write_in_lines:
+        post, _space, name = line.partition(" ")
+        write_ins.append((post, key_of(name)))
+
+    return tally.Reading(marks, tuple(write_ins))

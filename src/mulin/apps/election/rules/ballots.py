@@ -38,26 +38,30 @@ def _select_runoff_candidates(state: ElectionState, last_vote: Vote, post: str, 
         else ()
     )
     names = [key for key in chosen_keys if not state.runners[key].withdrawn]
-    held = {key for keys in state.seated.values() for key in keys}
-    barred = held | {
-        one for pair in state.relatives if held & set(pair) for one in pair if state.rules.relatives == "post"
-    }
-    rest = [
-        key for key, one in state.runners.items() if one.checked and not one.withdrawn and key not in {*barred, *names}
+
+    seated_keys = {key for keys in state.seated.values() for key in keys}
+    barred_keys = set(seated_keys)
+    if state.rules.relatives == "post":
+        barred_keys |= {key for pair in state.relatives if seated_keys & set(pair) for key in pair}
+
+    reserves = [
+        key
+        for key, runner in state.runners.items()
+        if runner.checked and not runner.withdrawn and key not in {*barred_keys, *names}
     ]
     if last_vote.result.kept_for_women >= seats and post == last_vote.posts[-1].key:
-        rest = [key for key in rest if key in state.women]
+        reserves = [key for key in reserves if key in state.women]
 
-    votes = {one.name: one.votes for one in sorted(last_vote.result.outcomes, key=lambda one: one.post == post)}
-    ranks = {key: (post in state.runners[key].posts, votes.get(key, 0)) for key in rest}
+    # The outcomes for this post come last, so they override a candidate's votes for another post.
+    outcomes = sorted(last_vote.result.outcomes, key=lambda outcome: outcome.post == post)
+    votes = {outcome.name: outcome.votes for outcome in outcomes}
+    ranks = {key: (post in state.runners[key].posts, votes.get(key, 0)) for key in reserves}
     for rank in sorted(set(ranks.values()), reverse=True):
         if len(names) <= seats:
-            names += [key for key in rest if ranks[key] == rank]
+            names += [key for key in reserves if ranks[key] == rank]
 
-    return [
-        *names,
-        *(key for key in _list_active_candidates_for_post(state, post, len(state.decided)) if key not in names),
-    ]
+    later_nominees = _list_active_candidates_for_post(state, post, len(state.decided))
+    return [*names, *(key for key in later_nominees if key not in names)]
 
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
@@ -66,13 +70,12 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
     posts = []
     for post, seated_keys in state.seated.items():
         seats = state.seats[post] - len(seated_keys)
-        names = (
-            _list_active_candidates_for_post(state, post)
-            if not decided_votes
-            else _select_runoff_candidates(state, decided_votes[-1], post, seats)
-            if seats
-            else []
-        )
+        if not decided_votes:
+            names = _list_active_candidates_for_post(state, post)
+        elif seats:
+            names = _select_runoff_candidates(state, decided_votes[-1], post, seats)
+        else:
+            names = []
         posts.append(tally.Post(post, seats, tuple(names), seated_keys))
 
     return tally.Ballot(tuple(posts), vote=len(decided_votes) + 1)

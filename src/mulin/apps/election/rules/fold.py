@@ -60,6 +60,6 @@ def apply_election_entry(state: ElectionState, line: EntryData) -> ElectionState
     return STEPS[line.verb](state, line.payload, line.at)
 
 
-def compute_election_state(lines: Sequence[EntryData]) -> ElectionState:
+def compute_election_state(entries: Sequence[EntryData]) -> ElectionState:
     """Compute an election's state from all its entries."""
-    return reduce(apply_election_entry, lines[1:], preparation.build_initial_election_state(lines[0].payload))
+    return reduce(apply_election_entry, entries[1:], preparation.build_initial_election_state(entries[0].payload))

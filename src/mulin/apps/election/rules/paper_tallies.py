@@ -63,7 +63,8 @@ def convert_tally_sheet_to_sums(
     ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str], name_of: Callable[[str], str]
 ) -> tally.Sums:
     """Convert paper totals to `tally.Sums`, refusing figures that no set of ballots could produce."""
-    yes, no = (Counter(dict(zip(ballot.lines, marks, strict=True))) for marks in (sums.yes, sums.no))
+    yes = Counter(dict(zip(ballot.lines, sums.yes, strict=True)))
+    no = Counter(dict(zip(ballot.lines, sums.no, strict=True)))
     for post, names in sums.written.items():
         for name, votes in names.items():
             yes[post, key_of(name)] += votes

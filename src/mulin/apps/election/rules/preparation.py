@@ -30,9 +30,8 @@ NOTICES = {
     "result": gettext_lazy("选举结果公告"),
 }
 WRITTEN_ELSEWHERE = frozenset({"committee", "audit", "meeting"})  # Mulin records them, and does not print them
-NOTICES_NAMING_VOTERS = frozenset(
-    {"list", "rulings", "proxies"}
-)  # they name voters, so neither they nor their photos are on the web
+# These name voters, so neither they nor their photos are on the web.
+NOTICES_NAMING_VOTERS = frozenset({"list", "rulings", "proxies"})
 BALLOTS_PRINTED_MESSAGE = gettext_lazy("选票已印制，不能修改。如需修改，请先宣布本次投票作废。")
 REGISTER_CLOSED_MESSAGE = gettext_lazy("投票已开始，不能再修改名单和委托。")
 
@@ -111,9 +110,10 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
         raise Refusal(_("已超过委托办理期限。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
 
     proxies = state.proxies + fact["by"]
-    stale = (
-        state.stale | {"proxies"} if proxies or state.find_first_posting_date("proxies") else state.stale - {"proxies"}
-    )
+    if proxies or state.find_first_posting_date("proxies"):
+        stale = state.stale | {"proxies"}
+    else:
+        stale = state.stale - {"proxies"}
     return replace(state, proxies=proxies, stale=stale)
 
 
@@ -142,11 +142,9 @@ def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> 
 
 
 def _replace_candidate(state: ElectionState, key: str, runner: CandidateState) -> ElectionState:
-    stale = (
-        state.stale | {"candidates"}
-        if state.find_first_posting_date("candidates") and not state.decided
-        else state.stale
-    )
+    stale = state.stale
+    if state.find_first_posting_date("candidates") and not state.decided:
+        stale = stale | {"candidates"}
     return replace(state, runners={**state.runners, key: runner}, stale=stale)
 
 

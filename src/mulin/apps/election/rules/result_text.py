@@ -29,34 +29,34 @@ def format_vote_title(state: ElectionState, vote: Vote) -> str:
     return _("第 %(n)s 次投票") % {"n": ordinal}
 
 
-def describe_result_invalidation(state: ElectionState, why: SetAside) -> str:
+def describe_result_invalidation(state: ElectionState, set_aside: SetAside) -> str:
     """Describe who set a result aside, when and why."""
     template = {
         "recount": _("%(day)s，%(body)s决定重新计票，以下票数作废。原因：%(reason)s"),
         "follows": _("%(day)s，%(body)s决定对此前的投票重新计票，本次结果一并撤销。原因：%(reason)s"),
         "annulled": _("%(day)s，%(body)s认定选举无效，以下票数作废。原因：%(reason)s"),
-    }[why.kind]
+    }[set_aside.kind]
     return template % {
-        "day": format_short_date(why.on),
-        "body": rules_text.get_deciding_body_name(state.rules, why.body),
-        "reason": why.reason,
+        "day": format_short_date(set_aside.on),
+        "body": rules_text.get_deciding_body_name(state.rules, set_aside.body),
+        "reason": set_aside.reason,
     }
 
 
-def describe_objection_ruling(state: ElectionState, one: Objection) -> str:
+def describe_objection_ruling(state: ElectionState, objection: Objection) -> str:
     """Describe the outcome of an objection to a result, without the objector's name or text."""
-    if one.upheld is None:
-        return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(one.on)}
+    if objection.upheld is None:
+        return _("%(day)s收到一件异议，正在处理。") % {"day": format_short_date(objection.on)}
 
     template = (
         _("%(day)s收到的异议，经%(body)s认定成立：%(reason)s")
-        if one.upheld
+        if objection.upheld
         else _("%(day)s收到的异议，经%(body)s认定不成立：%(reason)s")
     )
     return template % {
-        "day": format_short_date(one.on),
-        "body": rules_text.get_deciding_body_name(state.rules, one.body),
-        "reason": one.reason,
+        "day": format_short_date(objection.on),
+        "body": rules_text.get_deciding_body_name(state.rules, objection.body),
+        "reason": objection.reason,
     }
 
 
@@ -97,10 +97,8 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
         return [_("推荐结果仅供上级党委确定候选人时参考，不产生当选人。")]
 
     counts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
-    turnout_rule, majority_rule = (
-        rules_text.get_election_rule_description(rules, one)
-        for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
-    )
+    turnout_rule = rules_text.get_election_rule_description(rules, "turnout")
+    majority_rule = rules_text.get_election_rule_description(rules, "second" if vote.ballot.vote > 1 else "majority")
     return [
         _("本次投票有效：%(due)s 人中至少需 %(least)s 人参加，即%(words)s（%(ground)s）。")
         % {**counts, "words": turnout_rule.words, "ground": turnout_rule.ground},
@@ -109,30 +107,30 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
     ]
 
 
-def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Callable[[str], str]) -> str:
+def describe_candidate_outcome(state: ElectionState, outcome: Outcome, name_of: Callable[[str], str]) -> str:
     """Describe whether and why a candidate was elected or not."""
-    if one.reason == Reason.RELATIVE:
-        description = _("未当选：近亲属%(name)s排序在前") % {"name": name_of(one.because)}
-    elif one.reason == Reason.HOLDS_POST:
-        description = _("已当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, one.because)}
+    if outcome.reason == Reason.RELATIVE:
+        description = _("未当选：近亲属%(name)s排序在前") % {"name": name_of(outcome.because)}
+    elif outcome.reason == Reason.HOLDS_POST:
+        description = _("已当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, outcome.because)}
     else:
         description = {
             Reason.ELECTED: _("当选"),
             Reason.WOMANS_SEAT: _("当选：妇女专设名额"),
             Reason.TIED: _("票数相同，须再次投票"),
             Reason.TIED_RELATIVES: _("与近亲属票数相同，须再次投票"),
-            Reason.TOO_FEW_VOTES: _("未当选：还差 %(n)s 票") % {"n": one.missing},
+            Reason.TOO_FEW_VOTES: _("未当选：还差 %(n)s 票") % {"n": outcome.missing},
             Reason.OUTVOTED: _("未当选：达到当选票数，名次靠后"),
             Reason.SEAT_KEPT: _("未当选：该名额为妇女专设"),
             Reason.WITHDRAWN: _("已退出"),
             Reason.NOT_ELIGIBLE: _("不能当选"),
             Reason.VOTE_VOID: _("投票无效"),
-        }[one.reason]
+        }[outcome.reason]
 
-    if one.carried:
+    if outcome.carried:
         description += _("（计入较高职务的 %(carried)s 票，共 %(votes)s 票）") % {
-            "carried": one.carried,
-            "votes": one.votes,
+            "carried": outcome.carried,
+            "votes": outcome.votes,
         }
 
     return description

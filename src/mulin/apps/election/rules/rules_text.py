@@ -112,10 +112,10 @@ def describe_how_to_object(rules: ElectionRules) -> str:
     return text
 
 
-def format_required_vote_share(one: Share) -> str:
+def format_required_vote_share(share: Share) -> str:
     """Format a required share in words, such as "more than half"."""
-    fraction = f"{one.of}/{one.out_of}"
-    if one.strictly:
+    fraction = f"{share.of}/{share.out_of}"
+    if share.strictly:
         return _("过半数") if fraction == "1/2" else _("超过 %(part)s") % {"part": fraction}
     return _("至少 %(part)s") % {"part": fraction}
 
@@ -129,32 +129,46 @@ def _describe_proposers(rules: ElectionRules) -> str:
 
 
 def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
-    base = _("应到人员%(share)s赞成") if rules.base == "entitled" else _("参加投票人员%(share)s赞成")
-    second = _("得票较多者再次投票，得票多的当选，且得票占已投选票%(share)s")
-    days = ("list_days", "objection_days", "ruling_days", "handover_days", *(["proxy_days"] if rules.proxies else []))
+    majority = _("应到人员%(share)s赞成") if rules.base == "entitled" else _("参加投票人员%(share)s赞成")
     keepers = rules.mobile_keepers
-    return {
+    descriptions = {
         "code": str(_WHO[rules.code]),
         "seats": _("%(least)s 至 %(most)s 人") % {"least": rules.least_seats, "most": rules.most_seats},
         "term_years": ngettext("%(n)s 年", "%(n)s 年", rules.term_years) % {"n": rules.term_years},
-        **{name: ngettext("%(n)s 天", "%(n)s 天", n) % {"n": n} for name in days if (n := getattr(rules, name))},
         "proposers": _describe_proposers(rules),
-        "surplus": _("比应选名额多%(share)s") % {"share": format_required_vote_share(rules.surplus)}
-        if rules.surplus
-        else _("多于名额"),
+        "surplus": _("多于名额"),
         "turnout": _("有选举权的人员%(share)s") % {"share": format_required_vote_share(rules.turnout)},
-        "majority": base % {"share": format_required_vote_share(rules.majority)},
-        "second": second % {"share": format_required_vote_share(rules.second)}
-        if rules.second
-        else _("得票较多者再次投票，当选票数要求不变"),
-        "proxies": _("%(n)s 人，须书面委托；候选人不得接受委托") % {"n": rules.proxies}
-        if rules.proxies
-        else _("不能委托"),
+        "majority": majority % {"share": format_required_vote_share(rules.majority)},
+        "second": _("得票较多者再次投票，当选票数要求不变"),
+        "proxies": _("不能委托"),
         "mobile_keepers": ngettext("%(n)s 人", "%(n)s 人", keepers) % {"n": keepers} if keepers else "",
-        **{name: str(choices[getattr(rules, name)]) for name, choices in CHOICES.items()},
-        **({"nomination": ""} if rules.nomination == "named" else {}),
-        **({"surplus": "", "margin": ""} if rules.nomination == "self" else {}),
     }
+
+    if rules.surplus:
+        descriptions["surplus"] = _("比应选名额多%(share)s") % {"share": format_required_vote_share(rules.surplus)}
+    if rules.second:
+        second_vote = _("得票较多者再次投票，得票多的当选，且得票占已投选票%(share)s")
+        descriptions["second"] = second_vote % {"share": format_required_vote_share(rules.second)}
+
+    period_names = ["list_days", "objection_days", "ruling_days", "handover_days"]
+    if rules.proxies:
+        descriptions["proxies"] = _("%(n)s 人，须书面委托；候选人不得接受委托") % {"n": rules.proxies}
+        period_names.append("proxy_days")
+
+    for name in period_names:
+        days = getattr(rules, name)
+        if days:
+            descriptions[name] = ngettext("%(n)s 天", "%(n)s 天", days) % {"n": days}
+
+    descriptions |= {name: str(choices[getattr(rules, name)]) for name, choices in CHOICES.items()}
+
+    # A rule with an empty description is not shown.
+    if rules.nomination == "named":
+        descriptions["nomination"] = ""
+    if rules.nomination == "self":
+        descriptions |= {"surplus": "", "margin": ""}
+
+    return descriptions
 
 
 def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureFigure]:
@@ -165,7 +179,9 @@ def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureF
             source = rules.sources.get(name, "")
             citation = parse_citation(source)
             is_verified = source != UNVERIFIED
-            source_text = str(citation) if citation else source if is_verified else ""
+            verified_source = source if is_verified else ""
+            source_text = str(citation) if citation else verified_source
+
             default_citation = parse_citation(SHIPPED[rules.code].get_legal_source(name))
             if default_citation and not citation:  # a stricter local figure
                 source_text = f"{source_text} · {default_citation}"

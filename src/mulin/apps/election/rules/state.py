@@ -282,7 +282,9 @@ class ElectionState:
             return "cancelled" if self.cancelled else "done"
         if self.running:
             return self.running.phase
-        return "preparing" if not self.decided else "open" if self.open_seats else "elected"
+        if not self.decided:
+            return "preparing"
+        return "open" if self.open_seats else "elected"
 
     @property
     def due_on(self) -> date | None:
@@ -292,9 +294,11 @@ class ElectionState:
         deadlines = [
             objection.on + timedelta(days=rules.ruling_days) for objection in objections if objection.upheld is None
         ]
-        if self.over:
-            handover = [self.day + timedelta(days=rules.handover_days)] if self.awaits_handover else []
-            return min([*deadlines, *handover], default=None)
-        return min(
-            [*deadlines, self.day - timedelta(days=0 if self.find_first_posting_date("list") else rules.list_days)]
-        )
+
+        if not self.over:
+            lead_days = 0 if self.find_first_posting_date("list") else rules.list_days
+            deadlines.append(self.day - timedelta(days=lead_days))
+        elif self.awaits_handover:
+            deadlines.append(self.day + timedelta(days=rules.handover_days))
+
+        return min(deadlines, default=None)

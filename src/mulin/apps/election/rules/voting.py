@@ -95,7 +95,8 @@ def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: date
 
 def _require_ballots_accounted_for(vote: Vote) -> None:
     papers = vote.papers
-    if (total := papers.issued + papers.spoiled + papers.left) != vote.printed:
+    total = papers.issued + papers.spoiled + papers.left
+    if total != vote.printed:
         message = _(
             "发出 %(issued)s + 写错换回 %(spoiled)s + 剩余 %(left)s = %(total)s 张，"
             "与印制的 %(printed)s 张不符，请重新清点。"
@@ -117,12 +118,11 @@ def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> E
     if len(state.boxes) == 1:
         _require_ballots_accounted_for(vote)
 
-    # Figures corrected during the count are judged again, and may void the vote.
-    return (
-        apply_ballot_count_begun(_replace_last_vote(state, vote), fact, at)
-        if vote.phase == "counting"
-        else _replace_last_vote(state, vote)
-    )
+    new_state = _replace_last_vote(state, vote)
+    if vote.phase == "counting":
+        # Figures corrected during the count are judged again, and may void the vote.
+        return apply_ballot_count_begun(new_state, fact, at)
+    return new_state
 
 
 def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, present: int | None) -> Vote:
@@ -150,9 +150,10 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
         require(not obstacles, "".join(obstacles))
         vote = compute_turnout_and_faults(state, vote, fact["due"], fact["present"])
 
-    if vote.papers.issued > (most := min(vote.due, vote.present)):
+    eligible_count = min(vote.due, vote.present)
+    if vote.papers.issued > eligible_count:
         message = _("发出 %(issued)s 张，但可领票的只有 %(most)s 人。请核对签到和名单。")
-        raise Refusal(message % {"issued": vote.papers.issued, "most": most})
+        raise Refusal(message % {"issued": vote.papers.issued, "most": eligible_count})
     if vote.faults:
         return _replace_last_vote(replace(state, stale=state.stale | {"result"}), vote, phase="void", ended_at=at)
 
@@ -161,9 +162,8 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
 
 def apply_vote_voided(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Mark the running vote as void, with the election committee's reason."""
-    return _replace_last_vote(
-        state, get_running_vote(state, "voting", "counting"), phase="void", reason=fact["reason"], ended_at=at
-    )
+    vote = get_running_vote(state, "voting", "counting")
+    return _replace_last_vote(state, vote, phase="void", reason=fact["reason"], ended_at=at)
 
 
 def apply_counting_table_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
@@ -191,8 +191,9 @@ def apply_counting_table_member_replaced(state: ElectionState, _fact: Fact, _at:
 def apply_scrutineer_ballot_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record that the scrutineer ruled on a ballot or deleted a surplus last one; the entry holds no marks."""
     vote = require_open_counting_table(state, fact["table"])
-    one = {(fact["table"], fact["number"])}
-    return _replace_last_vote(state, vote, decided=vote.decided - one if fact["struck"] else vote.decided | one)
+    ruled_ballot = {(fact["table"], fact["number"])}
+    decided = vote.decided - ruled_ballot if fact["struck"] else vote.decided | ruled_ballot
+    return _replace_last_vote(state, vote, decided=decided)
 
 
 def apply_counting_table_closed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
@@ -249,7 +250,8 @@ def serialize_table_group_totals(pile: TableGroupTotals) -> dict[str, Any]:
 
 def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
     try:
-        sums = tally.Sums(fact["papers"], fact["void"], fact["posts"], tuple(tally.Line(*one) for one in fact["lines"]))
+        lines = tuple(tally.Line(*values) for values in fact["lines"])
+        sums = tally.Sums(fact["papers"], fact["void"], fact["posts"], lines)
     except ValueError as error:
         raise Refusal(_("票数合计不符。")) from error
     return TableGroupTotals(tuple(fact["tables"]), sums)
@@ -258,7 +260,9 @@ def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
 def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = get_running_vote(state, "counting")
-    require(not describe_obstacle_to_announcing_result(vote), describe_obstacle_to_announcing_result(vote))
+    obstacle = describe_obstacle_to_announcing_result(vote)
+    require(not obstacle, obstacle)
+
     vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))
     require(vote.sums.papers == vote.papers.returned, _("票数合计不符。"))
 

@@ -81,9 +81,8 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
         _("尝试次数过多，请 10 分钟后再试。"),
     )
 
-    seats = Seat.objects.filter(
-        code_mac__in=tokens.compute_macs_for_all_keys("seat-code", canon.normalize_typed_code(code)), relieved=False
-    )
+    code_macs = tokens.compute_macs_for_all_keys("seat-code", canon.normalize_typed_code(code))
+    seats = Seat.objects.filter(code_mac__in=code_macs, relieved=False)
     seat = seats.exclude(role=Seat.Role.CALLER).first()
     if seat is None:
         raise Refusal(_("口令有误或已更换，请对照口令单重新输入。"))
@@ -98,9 +97,8 @@ def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
         is_same_typist = roles_by_table.get(str(seat.table_id), seat.role) == seat.role
         require(is_same_typist, _("本桌另一名计票人已在此设备上登录。两人须使用各自的设备。"))
 
-    counting.bind_counting_seat_to_device(
-        seat=seat, device=request.session.setdefault(DEVICE_KEY, secrets.token_hex(16))
-    )
+    device = request.session.setdefault(DEVICE_KEY, secrets.token_hex(16))
+    counting.bind_counting_seat_to_device(seat=seat, device=device)
     if seat.role in counting.TYPISTS:
         request.session[TYPED] = {**roles_by_table, str(seat.table_id): seat.role}
 
@@ -115,7 +113,8 @@ def enter_counting_access_code(request: Request) -> HttpResponse:
     form = SeatCodeForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form, "code"):
-            return redirect("election:seat", _claim_counting_seat_with_code(request, form.cleaned_data["code"]).uuid)
+            seat = _claim_counting_seat_with_code(request, form.cleaned_data["code"])
+            return redirect("election:seat", seat.uuid)
     return render(request, "election/door.html", {"form": form}, status=get_form_status_code(request))
 
 
@@ -170,9 +169,8 @@ def _handle_scrutineer_button(request: Request, seat: Seat, action: str) -> None
         if action in counting.TYPISTS and (
             sheet := count.list_disputed_ballots(table=seat.table, number=number).first()
         ):
-            counting.rule_on_ballot(
-                seat=seat, number=number, reading=ballot_marks.parse_ballot_reading(getattr(sheet, action)), now=now
-            )
+            reading = ballot_marks.parse_ballot_reading(getattr(sheet, action))
+            counting.rule_on_ballot(seat=seat, number=number, reading=reading, now=now)
         elif action == "strike":
             counting.delete_last_typed_ballot(seat=seat, number=number, now=now)
         elif action == "close":
@@ -230,9 +228,8 @@ def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # 
     if "live" in request.GET:
         return render(request, "election/seat_live.html", _build_counting_page_refresh_context(seat, file, vote))
 
-    return (serve_tally_sheet_totals_form if seat.table.order in vote.on_paper else _serve_ballot_form)(
-        request, seat, file, vote
-    )
+    serve_form = serve_tally_sheet_totals_form if seat.table.order in vote.on_paper else _serve_ballot_form
+    return serve_form(request, seat, file, vote)
 
 
 def _render_ballot_entry_form(form: BallotEntryForm) -> SafeString:
@@ -258,7 +255,8 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
 
     context = _build_counting_page_refresh_context(row, file, vote)
     requested_number = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
-    number = requested_number or (0 if context["judges"] else context["last"] + 1)
+    next_number = 0 if context["judges"] else context["last"] + 1
+    number = requested_number or next_number
     context |= {
         "form": form,
         "ballot": ballot_html,
@@ -274,13 +272,13 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
 @declare_page_access(everybody=True)
 def show_counting_seat_status(request: Request, uuid: UUID) -> HttpResponse:
     """Return whether a device is still signed in at a counting table; asked before sending queued ballots."""
-    answer = JsonResponse(
-        {"owner": str(uuid), "token": get_token(request)}
-        if _find_counting_seat_on_device(request, uuid)
-        else {"owner": ""}
-    )
-    add_never_cache_headers(answer)
-    return answer
+    if _find_counting_seat_on_device(request, uuid):
+        response = JsonResponse({"owner": str(uuid), "token": get_token(request)})
+    else:
+        response = JsonResponse({"owner": ""})
+
+    add_never_cache_headers(response)
+    return response
 
 
 @declare_page_access(everybody=True)

@@ -30,12 +30,11 @@ PUBLIC_PRINTOUTS: PrintoutBuilders = {
 
 
 def build_letterhead(request: Request, file: ElectionFile) -> ElectionLetterhead:
-    day = find_latest_day_with_checksum()
-    link, door = (
-        request.build_absolute_uri(one)
-        for one in (reverse("election:election", args=[file.number]), reverse("election:door"))
-    )
-    return ElectionLetterhead(file, link, door, timezone.localdate(), day.code if day else "")
+    checksum_day = find_latest_day_with_checksum()
+    public_url = request.build_absolute_uri(reverse("election:election", args=[file.number]))
+    counting_url = request.build_absolute_uri(reverse("election:door"))
+    day_code = checksum_day.code if checksum_day else ""
+    return ElectionLetterhead(file, public_url, counting_url, timezone.localdate(), day_code)
 
 
 def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:

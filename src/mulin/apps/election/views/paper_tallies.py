@@ -26,7 +26,8 @@ def _format_tally_sheet_figure_label(file: ElectionFile, kind: str, post: str, n
         return _("仅%(post)s一栏无效的张数") % {"post": office}
 
     label = _("%(name)s 反对") if kind == "no" else _("%(name)s 赞成")
-    return f"{office} " + label % {"name": name if kind == "written" else file.get_candidate_name(name)}
+    candidate_name = name if kind == "written" else file.get_candidate_name(name)
+    return f"{office} " + label % {"name": candidate_name}
 
 
 def _list_typist_tally_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, int, int]]:
@@ -50,21 +51,21 @@ def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFi
     is_typist = seat.role in counting.TYPISTS
     own_text = getattr(sheet, seat.role) if is_typist else ""
     form_data = request.POST if request.method == "POST" and is_typist else None
-    form = PaperTotalsForm(
-        form_data, file=file, vote=vote, entered=paper_tallies.parse_tally_sheet_totals(own_text) if own_text else None
-    )
+    entered_sums = paper_tallies.parse_tally_sheet_totals(own_text) if own_text else None
+    form = PaperTotalsForm(form_data, file=file, vote=vote, entered=entered_sums)
     if form.is_valid():
         with refusal_as_form_error(form):
             counting.enter_tally_sheet_totals(seat=seat, sums=form.build_paper_sums(), now=timezone.now())
             return redirect("election:seat", seat.uuid)
 
     closed_table = vote.tables[seat.table.order]
+    shows_form = is_typist and (form.is_bound or (vote.phase == "counting" and not closed_table))
     context = {
         "seat": seat,
         "file": file,
         "vote": vote,
         "title": result_text.format_vote_title(file.state, vote),
-        "form": form if is_typist and (form.is_bound or (vote.phase == "counting" and not closed_table)) else None,
+        "form": form if shows_form else None,
         "judges": not is_typist,
         "closed": closed_table,
         "entered": bool(own_text),

@@ -94,30 +94,31 @@ def _build_optional_vote_fields(vote: Vote) -> dict[str, object]:
     return {name: value for name, value in optional_fields.items() if value}
 
 
+def _serialize_vote(vote: Vote) -> dict[str, object]:
+    election_round = "first" if vote.ballot.vote == 1 else "further"
+    return {
+        "number": vote.number,
+        "kind": "recommendation" if vote.recommending else election_round,
+        "state": vote.phase,
+        "printed": vote.printed,
+        "entitled": vote.due,
+        "present": vote.present,
+        **asdict(vote.papers),
+        "posts": [asdict(post) for post in vote.ballot.posts],
+        "struck": sorted(vote.ballot.struck),
+        "piles": [{"tables": pile.tables, **asdict(pile.sums)} for pile in vote.piles],
+        "needed": vote.result.needed if vote.result else None,
+        "outcomes": [asdict(outcome) for outcome in vote.result.outcomes] if vote.result else [],
+        **_build_optional_vote_fields(vote),
+    }
+
+
 @declare_page_access(everybody=True)
 def download_election_totals(request: Request, number: str) -> HttpResponse:
     """Return an election's published figures as JSON, for recounting with another program."""
     file = get_election_file_or_404(number, request.viewer)
     state = file.state
-    votes = [
-        {
-            "number": vote.number,
-            "kind": "recommendation" if vote.recommending else "first" if vote.ballot.vote == 1 else "further",
-            "state": vote.phase,
-            "printed": vote.printed,
-            "entitled": vote.due,
-            "present": vote.present,
-            **asdict(vote.papers),
-            "posts": [asdict(post) for post in vote.ballot.posts],
-            "struck": sorted(vote.ballot.struck),
-            "piles": [{"tables": pile.tables, **asdict(pile.sums)} for pile in vote.piles],
-            "needed": vote.result.needed if vote.result else None,
-            "outcomes": [asdict(one) for one in vote.result.outcomes] if vote.result else [],
-            **_build_optional_vote_fields(vote),
-        }
-        for vote in state.votes
-        if vote.ended_at
-    ]
+    votes = [_serialize_vote(vote) for vote in state.votes if vote.ended_at]
     candidates = {
         key: {"name": file.get_candidate_name(key), "woman": runner.woman, "withdrawn": bool(runner.withdrawn)}
         for key, runner in state.runners.items()
@@ -138,11 +139,11 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
     if vote is None:
         context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_winners_by_office(file)}
     else:
-        is_in_hall = (
-            by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
-        ) or has_counting_seat(request, file)
+        may_run = by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
+        is_in_hall = may_run or has_counting_seat(request, file)
         tables = count.list_counting_table_progress(file, vote)
         sums = count.compute_vote_totals(file, vote, None if is_in_hall else [])
+        disputed_sheets = count.list_disputed_ballots(table__election=file.row, table__vote=vote.number)
         context |= {
             "title": result_text.format_vote_title(state, vote),
             "inside": is_in_hall,
@@ -150,9 +151,7 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
             "counted": sum(table.settled for table in tables),
             "void": sums.void,
             "posts": count.build_vote_results_per_office(file, vote, sums),
-            "disputed": count.list_disputed_ballots(table__election=file.row, table__vote=vote.number).values_list(
-                "table__order", "number"
-            )[:5],
+            "disputed": disputed_sheets.values_list("table__order", "number")[:5],
         }
 
     return render(request, "election/wall_live.html" if "live" in request.GET else "election/wall.html", context)
@@ -171,17 +170,13 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
         raise Http404
 
     is_result_objection = request.POST.get("do") == "contest"
-    list_form = OwnObjectionForm(
-        request.POST if request.method == "POST" and not is_result_objection else None, file=file, viewer=by
-    )
-    result_form = OwnResultObjectionForm(
-        request.POST if is_result_objection else None, file=file, viewer=by, auto_id="contest-%s"
-    )
-    submitted_form, submit_objection = (
-        (result_form, result_objections.object_to_result)
-        if is_result_objection
-        else (list_form, voters.object_to_voter_list)
-    )
+    list_form_data = request.POST if request.method == "POST" and not is_result_objection else None
+    list_form = OwnObjectionForm(list_form_data, file=file, viewer=by)
+    result_form_data = request.POST if is_result_objection else None
+    result_form = OwnResultObjectionForm(result_form_data, file=file, viewer=by, auto_id="contest-%s")
+
+    submitted_form = result_form if is_result_objection else list_form
+    submit_objection = result_objections.object_to_result if is_result_objection else voters.object_to_voter_list
     if submitted_form.is_valid():
         with refusal_as_form_error(submitted_form):
             submit_objection(number=number, person=person, by=by, now=timezone.now(), **submitted_form.cleaned_data)
@@ -189,15 +184,21 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
             return redirect(request.get_full_path())
 
     voter = file.row.voters.select_related("person", "holder").filter(person=person).first() if person else None
-    names = (
-        Paginator(voter_register.list_visible_voters(file, by, query), NAMES_PER_PAGE)
-        if voter and file.row.listed_on
-        else None
-    )
+    paginator = None
+    if voter and file.row.listed_on:
+        paginator = Paginator(voter_register.list_visible_voters(file, by, query), NAMES_PER_PAGE)
+
     objection_deadline = state.objections_until
     may_object = person and objection_deadline and timezone.localdate() <= objection_deadline and not state.over
     may_contest = (
         person and state.counted and not state.cancelled and result_objections.may_object_to_result(file.row, person)
+    )
+
+    box = voter_register.StationAssigner(file).find_voter_box(voter) if voter and not voter.holder else None
+    own_objections = (
+        file.row.objections.filter(person=person).select_related("text", "ruling")
+        if person and state.objections
+        else []
     )
     context = {
         "file": file,
@@ -205,12 +206,10 @@ def show_my_voter_status(request: Request, number: str) -> HttpResponse:
         "form": list_form if may_object or list_form.is_bound else None,
         "person": person,
         "line": voter,
-        "box": voter_register.StationAssigner(file).find_voter_box(voter) if voter and not voter.holder else None,
-        "page": names.get_page(request.GET.get("page")) if names else None,
+        "box": box,
+        "page": paginator.get_page(request.GET.get("page")) if paginator else None,
         "words": query,
-        "objections": file.row.objections.filter(person=person).select_related("text", "ruling")
-        if person and state.objections
-        else [],
+        "objections": own_objections,
     }
     return render(request, "election/mine.html", context, status=get_form_status_code(request))
 

@@ -41,8 +41,13 @@ def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) 
     number = parse_register_number(number_match[0])
     thread = Thread.objects.filter(number=number, kind="resolution").exclude(state="revoked").first()
     assemblies = Meeting.objects.filter(place=place, kind=Meeting.Kind.ASSEMBLY, starts_at__date__lte=starts_on)
+    is_assembly_resolution = False
+    if thread:
+        meeting_number = load_thread_entries(thread)[0].payload["meeting"]
+        is_assembly_resolution = assemblies.filter(thread__number=meeting_number).exists()
+
     require(
-        thread and assemblies.filter(thread__number=load_thread_entries(thread)[0].payload["meeting"]).exists(),
+        is_assembly_resolution,
         _("%(number)s 不是本地居民（村民）会议在授权日期前已通过的有效决议。") % {"number": number},
     )
     return number

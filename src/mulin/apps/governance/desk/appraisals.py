@@ -39,9 +39,11 @@ def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, i
     votes = {}
     for roll_entry in members:
         member = ServingMember(roll_entry.person, roll_entry.name)
-        if hers := next((one for one in ratings if member.is_same_person(one.person_id, one.name)), None):
-            ratings.remove(hers)
-            votes.update({f"{roll_entry.uuid}-{grade}": getattr(hers, grade) for grade in rules.GRADES})
+        own_rating = next((rating for rating in ratings if member.is_same_person(rating.person_id, rating.name)), None)
+        if own_rating:
+            ratings.remove(own_rating)
+            votes.update({f"{roll_entry.uuid}-{grade}": getattr(own_rating, grade) for grade in rules.GRADES})
+
     return votes
 
 
@@ -86,17 +88,18 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
     )
 
     context = {"provisions": rules.APPRAISALS.get(meeting.place.kind)}
-    return serve_action(
-        request, build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action
-    )
+    subject = build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html")
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb="meeting.call")
 def download_appraisal_ballot(request: Request, number: str) -> HttpResponse:
     """Return the committee appraisal ballot as PDF, to be printed once per voter."""
     meeting = get_managed_meeting_or_404(request, number)
-    if not (names := [line.name for line in _list_committee_members(request, meeting)]):
+    names = [member.name for member in _list_committee_members(request, meeting)]
+    if not names:
         raise Http404
+
     ballot = paper.build_appraisal_ballot(meeting, names, to_local_date(timezone.now()))
     return render_pdf_response(
         "record", ballot, file=f"{number}-ballot", place_path=meeting.place_path, discloses=NOBODY

@@ -104,9 +104,9 @@ def build_governance_record_page(
     )
 
 
-def build_demand_status_cell(row: Demand) -> Cell:
+def build_demand_status_cell(demand: Demand) -> Cell:
     """Build the table cell that shows a demand's state."""
-    text, style = DEMAND_STATUS[row.state]
+    text, style = DEMAND_STATUS[demand.state]
     return Cell(text, style=style)
 
 
@@ -168,15 +168,15 @@ def serve_governance_staff_overview(request: Request) -> HttpResponse:
     """List the regular meetings of the viewer's communities, or with `?list=demands` their demands."""
     viewer = request.viewer
     paths = {grant.path for grant in viewer.grants if grant.verb in STAFF_PERMISSIONS}
-    places = gate.filter_visible(list_communities(), viewer, "list").filter(
-        reduce(or_, (Q(path__startswith=path) for path in paths))
-    )
+    in_own_scope = reduce(or_, (Q(path__startswith=path) for path in paths))
+    places = gate.filter_visible(list_communities(), viewer, "list").filter(in_own_scope)
     demands = gate.filter_visible(Demand.objects.filter(place__in=places).exclude(topic="", reason=""), viewer, "list")
-    listing_options = (
-        _build_demands_listing(demands)
-        if request.GET.get("list") == "demands"
-        else _build_regular_meetings_listing(places, timezone.localdate())
-    )
+
+    if request.GET.get("list") == "demands":
+        listing_options = _build_demands_listing(demands)
+    else:
+        listing_options = _build_regular_meetings_listing(places, timezone.localdate())
+
     only_place = places[0] if len(places) == 1 else None
     if only_place is None:
         choices = [(place.path, place.title) for place in places]
@@ -208,9 +208,8 @@ def serve_community_staff_page(request: Request, place: Place, context: Mapping[
         links.append(Link(_("登记授权"), reverse("governance:grant", args=[place.code]), "scale"))
         for kind, label in (("delegates", _("登记代表")), ("supervisors", _("登记监督委员会"))):
             group = context["bodies"].get(kind)
-            links.append(
-                Link(label, reverse("group", args=[group.uuid]) if group else reverse("group-new"), "users-round")
-            )
+            url = reverse("group", args=[group.uuid]) if group else reverse("group-new")
+            links.append(Link(label, url, "users-round"))
 
     def list_regular_meeting_rows() -> list[tuple[queries.RegularMeeting, Cell, str]]:
         numbers_under_way = queries.find_meetings_under_way(place) if may_call else {}

@@ -57,29 +57,28 @@ def _parse_signature_sheet(text: str, viewer: Viewer) -> list[Person]:
     """Return the people on a typed signature sheet, or refuse the whole sheet, naming every unclear line."""
     people = []
     problems = []
-    for line in filter(
-        None,
-        (
-            one if person_lookup.find_scanned_or_typed_card(one) else extract_name_and_door(one)
-            for one in text.splitlines()
-        ),
-    ):
+    for typed_line in text.splitlines():
+        is_card = person_lookup.find_scanned_or_typed_card(typed_line)
+        line = typed_line if is_card else extract_name_and_door(typed_line)
+        if not line:
+            continue
+
         try:
             people.append(person_lookup.get_person_by_typed_text(line, viewer))
-        except Refusal as doubt:
-            problems.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
+        except Refusal as refusal:
+            problems.append(_("%(line)s：%(why)s") % {"line": line, "why": refusal})
 
     require(not problems, " ".join(problems))
     return people
 
 
-def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dict[str, Action]:
+def build_own_signature_actions(demand: Demand, by: Viewer, *, signed: bool) -> dict[str, Action]:
     """Return the actions to sign a demand and to withdraw, for a viewer who is a resident."""
     if not by.person:
         return {}
 
-    action_arguments: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
-    is_open = row.state == Demand.State.OPEN
+    action_arguments: dict[str, Any] = {"number": demand.thread.number, "by": by, "now": timezone.now()}
+    is_open = demand.state == Demand.State.OPEN
     note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
     def add_own_signature(form: SignForm) -> None:
@@ -157,24 +156,26 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
 
 
 def serve_demand_staff_page(
-    request: Request, row: Demand, own: Mapping[str, Action], context: Mapping[str, Any]
+    request: Request, demand: Demand, own_actions: Mapping[str, Action], context: Mapping[str, Any]
 ) -> HttpResponse:
     """Show a demand to staff, or serve the requested action; `context` is that of the public page."""
-    actions = {**_build_meeting_demand_staff_actions(request, row), **own}
+    actions = {**_build_meeting_demand_staff_actions(request, demand), **own_actions}
     links = [build_public_page_link(request)]
     meeting = context["meeting"]
 
-    awaits_meeting = row.state == Demand.State.REACHED and (meeting is None or meeting.state in {"wanted", "inquorate"})
+    awaits_meeting = demand.state == Demand.State.REACHED and (
+        meeting is None or meeting.state in {"wanted", "inquorate"}
+    )
     next_step: str | Link = "convene" if awaits_meeting else "sheet"
-    if row.state == Demand.State.OPEN:
-        links.append(Link(_("打印联名表"), reverse("governance:demand_pdf", args=[row.thread.number]), "printer"))
+    if demand.state == Demand.State.OPEN:
+        links.append(Link(_("打印联名表"), reverse("governance:demand_pdf", args=[demand.thread.number]), "printer"))
     elif meeting and not awaits_meeting and "convene" in actions:
         next_step = Link(_("会议详情"), reverse("meetings:keep", args=[meeting.thread.number]), "calendar-days")
 
-    status = build_demand_status_cell(row)
-    due = build_due_cell(row.due_on if awaits_meeting else None, timezone.localdate())
+    status = build_demand_status_cell(demand)
+    due = build_due_cell(demand.due_on if awaits_meeting else None, timezone.localdate())
     staff_context = {"status": status, "due": due, "waits": awaits_meeting, "may_call": "convene" in actions}
     record = build_governance_record_page(
-        request, row, row.topic or str(status.text), "demand", {**context, **staff_context}
+        request, demand, demand.topic or str(status.text), "demand", {**context, **staff_context}
     )
     return serve_record(request, record, actions, next_step=next_step, links=links)

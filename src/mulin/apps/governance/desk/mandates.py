@@ -33,9 +33,8 @@ def submit_new_mandate(request: Request, code: str) -> HttpResponse:
         partial(MandateForm, place=place),
         note=_("授权的范围、期限和依据会公开。"),
     )
-    return serve_action(
-        request, communities.build_community_action_page_header(place, rules.MANDATES[place.kind]), action
-    )
+    subject = communities.build_community_action_page_header(place, rules.MANDATES[place.kind])
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -66,6 +65,5 @@ def edit_agenda_item_topic_category(request: Request, number: str, order: int) -
     )
 
     context = {"item": agenda_item, "provisions": rules.MANDATES.get(meeting.place.kind)}
-    return serve_action(
-        request, build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html"), action
-    )
+    subject = build_meeting_subject(meeting, lambda: context, facts="governance/meeting_facts.html")
+    return serve_action(request, subject, action)

@@ -32,7 +32,8 @@ def show_governance_overview(request: Request) -> HttpResponse:
         return serve_governance_staff_overview(request)
 
     today = to_local_date(timezone.now())
-    rows = list(queries.list_regular_meetings(gate.filter_visible(list_communities(), request.viewer, "list"), today))
+    communities = gate.filter_visible(list_communities(), request.viewer, "list")
+    rows = list(queries.list_regular_meetings(communities, today))
     return render(request, "governance/overview.html", {"rows": rows, "today": today})
 
 
@@ -47,11 +48,14 @@ def show_community_governance(request: Request, code: str) -> HttpResponse:
         for model in (Demand, Mandate, Review)
     )
     groups = Group.objects.filter(place=place, kind__in=[GroupKind.SUPERVISORS, GroupKind.DELEGATES], ended_on=None)
+    meetings_by_place = dict(queries.list_regular_meetings(list_communities().filter(pk=place.pk), today))
+    shown_demands = demands.filter(~Q(topic="") | ~Q(reason=""))
+
     context = {
         "place": place,
         "today": today,
-        "regular": dict(queries.list_regular_meetings(list_communities().filter(pk=place.pk), today))[place],
-        "page": Paginator(demands.filter(~Q(topic="") | ~Q(reason="")), 10).get_page(request.GET.get("page")),
+        "regular": meetings_by_place[place],
+        "page": Paginator(shown_demands, 10).get_page(request.GET.get("page")),
         "mandates": mandates,
         "reviews": reviews,
         "bodies": {group.kind: group for group in gate.filter_visible(groups, viewer, "list")},

@@ -142,8 +142,10 @@ def _resolve_typed_mediation_party(form: Form, name: str, by: Viewer) -> actions
     """Resolve a typed party to a resident, to a guest if an outsider's telephone is given, or else to a name."""
     typed_text = form.cleaned_data[name]
     typed_name, phone = split_name_and_phone(typed_text)
-    if (stranger := parse_unregistered_name(typed_name)) is not None:
-        return GuestDetails(stranger, phone) if phone else stranger
+    unregistered_name = parse_unregistered_name(typed_name)
+    if unregistered_name is not None:
+        return GuestDetails(unregistered_name, phone) if phone else unregistered_name
+
     if typed_name and phone and not person_lookup.find_people_by_typed_text(typed_text, by)[0]:
         return GuestDetails(typed_name, phone)
     return person_lookup.resolve_person_field(form, name, by)
@@ -221,12 +223,20 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
 
 
 def _list_mediation_progress_stages(state: rules.MediationState) -> list[tuple[Text, str, str]]:
-    at = list(NEXT_STEP_BY_PHASE).index(state.phase) if state.phase in NEXT_STEP_BY_PHASE else len(STAGES)
+    current_index = list(NEXT_STEP_BY_PHASE).index(state.phase) if state.phase in NEXT_STEP_BY_PHASE else len(STAGES)
     days = (None, state.session_on, state.signed_on, None, state.perform_by)
-    return [
-        (name, format_short_date(day) if day else "", "done" if n < at else "now" if n == at else "todo")
-        for n, (name, day) in enumerate(zip(STAGES, days, strict=True))
-    ]
+
+    stages: list[tuple[Text, str, str]] = []
+    for index, (name, day) in enumerate(zip(STAGES, days, strict=True)):
+        if index < current_index:
+            mark = "done"
+        elif index == current_index:
+            mark = "now"
+        else:
+            mark = "todo"
+        stages.append((name, format_short_date(day) if day else "", mark))
+
+    return stages
 
 
 def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
@@ -237,7 +247,8 @@ def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
     for entry, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
         step = STEPS.get(entry.verb)
         payload = entry.payload
-        title = _("登记纠纷") if entry.verb == "mediation_opened" else step.label if step else sentence
+        step_title = step.label if step else sentence
+        title = _("登记纠纷") if entry.verb == "mediation_opened" else step_title
         detail = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in payload else parties
 
         at: date = entry.at if day == to_local_date(entry.at) else day
@@ -254,11 +265,12 @@ def serve_staff_case_page(request: Request, file: CaseFile) -> HttpResponse:
     case = file.case
     state = file.state
     number = file.case.thread.number
-    next_step, instruction = (
-        FIRST_SESSION
-        if state.phase == "talking" and not state.session_on
-        else NEXT_STEP_BY_PHASE.get(state.phase, ("", ""))
-    )
+
+    if state.phase == "talking" and not state.session_on:
+        next_step, instruction = FIRST_SESSION
+    else:
+        next_step, instruction = NEXT_STEP_BY_PHASE.get(state.phase, ("", ""))
+
     record = Record(
         title=" · ".join(party.name for party in file.parties),
         url=request.path,

@@ -58,7 +58,8 @@ def remove_facility_errand(*, errand: Errand, by: Viewer, now: datetime) -> None
     facility = errand.facility
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)
     with map_transaction(facility.place_path, by=by, now=now, moves=False) as entry_writer:
-        if Errand.objects.filter(pk=errand.pk).delete()[0]:
+        deleted_count, _counts_by_model = Errand.objects.filter(pk=errand.pk).delete()
+        if deleted_count:
             entry_writer.add_entry("errand_dropped", place=str(facility.uuid), name=facility.name, errand=errand.name)
 
 

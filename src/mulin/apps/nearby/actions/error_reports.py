@@ -46,6 +46,9 @@ def record_facility_error_check(*, facility: Facility, right: bool, by: Viewer, 
     """Record whether the open reports on a facility proved right on site, and erase their text."""
     require_permission_at(by, "map.edit", facility.place_path)
     with map_transaction(facility.place_path, by=by, now=now) as entry_writer:
-        if Report.objects.filter(facility=facility, looked_at=None).update(looked_at=now, right=right, words=""):
+        open_reports = Report.objects.filter(facility=facility, looked_at=None)
+        checked_count = open_reports.update(looked_at=now, right=right, words="")
+        if checked_count:
             entry_writer.add_entry("report_looked_at", place=str(facility.uuid), name=facility.name, right=right)
+
         Facility.objects.filter(pk=facility.pk).update(checked_on=to_local_date(now))

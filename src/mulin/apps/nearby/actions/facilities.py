@@ -94,7 +94,8 @@ def update_facility(
         if based_on and old_version != based_on:
             raise Changed(_("该地点已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
-        if compute_facility_version(_apply_facility_details(said, locked_facility)) != old_version:
+        _apply_facility_details(said, locked_facility)
+        if compute_facility_version(locked_facility) != old_version:
             locked_facility.save()
             if locked_facility.hours != old_hours:
                 FormerHours.objects.create(facility=locked_facility, hours=old_hours, replaced_at=now)

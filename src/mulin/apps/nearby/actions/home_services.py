@@ -76,5 +76,6 @@ def end_home_service(*, row: HomeService, by: Viewer, now: datetime) -> None:
     with map_transaction(row.place_path, by=by, now=now, moves=False) as entry_writer:
         running_service = HomeService.objects.filter(pk=row.pk, ends_on=None)
         # `ends_on` is the last valid day: yesterday, but never before the first day.
-        if running_service.update(ends_on=max(to_local_date(now) - timedelta(days=1), row.starts_on)):
+        last_day = max(to_local_date(now) - timedelta(days=1), row.starts_on)
+        if running_service.update(ends_on=last_day):
             entry_writer.add_entry("coming_ended", service=str(row.uuid), does=row.does)

@@ -24,8 +24,10 @@ Point = tuple[int, int]  # lon_e7, lat_e7
 
 def require_enough_map_correction_points(kind: str, points: Sequence[Point]) -> None:
     """Refuse a map correction without a point, and a path with fewer than two."""
-    if len(points) < (2 if kind == EditKind.PATH else 1):
-        raise Refusal(_("标注小路至少需要两个点。") if kind == EditKind.PATH else _("请在地图上点选位置。"))
+    if kind == EditKind.PATH and len(points) < 2:
+        raise Refusal(_("标注小路至少需要两个点。"))
+    if not points:
+        raise Refusal(_("请在地图上点选位置。"))
 
 
 def add_map_correction(

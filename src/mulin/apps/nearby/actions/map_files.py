@@ -57,9 +57,9 @@ FILE_ERROR_MESSAGES: dict[str, Text] = {
 }
 
 
-def build_map_job_key(row: MapFile) -> str:
+def build_map_job_key(map_file: MapFile) -> str:
     """Return the key of the background job for the latest request to parse a map file."""
-    return f"{JOB}:{row.uuid}:{row.readings}"
+    return f"{JOB}:{map_file.uuid}:{map_file.readings}"
 
 
 def _enqueue_map_file_parsing(map_file: MapFile, by: Viewer, now: datetime) -> None:
@@ -84,8 +84,9 @@ def upload_map(
     require_permission_at(by, SET_RULES_PERMISSION, place.path)
     if file.size > MEGABYTES * 2**20:
         raise BadFile(str(TOO_LARGE))
-    if (kind := detect_map_file_format(cast("IO[bytes]", file))) not in READABLE_FORMATS:
-        raise BadFile(str(FILE_ERROR_MESSAGES[kind]))
+    file_format = detect_map_file_format(cast("IO[bytes]", file))
+    if file_format not in READABLE_FORMATS:
+        raise BadFile(str(FILE_ERROR_MESSAGES[file_format]))
 
     name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
     map_file = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
@@ -216,11 +217,12 @@ def _run_map_parsing_job(work: JobRun) -> None:
     pending_files = MapFile.objects.filter(
         uuid=work.facts["file"], readings=work.facts["reading"], state=MapFile.READING
     )
-    if (row := pending_files.first()) is None:
+    map_file = pending_files.first()
+    if map_file is None:
         return
 
     with TemporaryDirectory(prefix="mulin-map-") as folder:
-        field_values = _read_map_file(work, row, Path(folder))
+        field_values = _read_map_file(work, map_file, Path(folder))
 
     with work.step(done=STEPS if field_values["state"] == MapFile.READY else 0, size=STEPS):
         pending_files.update(**field_values)

@@ -110,9 +110,8 @@ def compute_siting_study(*, number: str, now: datetime) -> Study:
     if walking_map is None:
         raise Refusal(_("尚未导入路网，无法计算步行时间。"))
 
-    answer, proof, payload = _solve_siting_study(
-        study, walking_map, population.count_residents_by_building(walking_map, now)
-    )
+    residents_by_building = population.count_residents_by_building(walking_map, now)
+    answer, proof, payload = _solve_siting_study(study, walking_map, residents_by_building)
     code = siting_proof.compute_proof_check_code(proof)
 
     with write_to_register(by=SYSTEM, now=now) as writer:

@@ -37,39 +37,45 @@ def show_coverage_report(request: Request) -> HttpResponse:
     residents_by_age = population.count_residents_by_building(walking_map, now)
     age = request.GET.get("age", "")
     age_index = int(age) if age.isdecimal() and int(age) < len(AGE_GROUPS) else None
-    some = residents_by_age.sum(axis=1) if age_index is None else residents_by_age[:, age_index]
-    answers = [walking_times.compute_walking_times(walking_map, pace) for pace in COMPARED_PACES]
-    served = [count_reachable_service_types(one) for one in answers]
-    found = [compute_community_coverage(one, counts, some, paths) for one, counts in zip(answers, served, strict=True)]
-    past = compute_quarterly_coverage(answers[0], some, paths, now)
+    residents = residents_by_age.sum(axis=1) if age_index is None else residents_by_age[:, age_index]
+
+    # These three lists follow COMPARED_PACES.
+    times_by_pace = [walking_times.compute_walking_times(walking_map, pace) for pace in COMPARED_PACES]
+    service_counts_by_pace = [count_reachable_service_types(times) for times in times_by_pace]
+    coverage_by_pace = [
+        compute_community_coverage(times, service_counts, residents, paths)
+        for times, service_counts in zip(times_by_pace, service_counts_by_pace, strict=True)
+    ]
+
+    # The change over the year is shown for the first pace only.
+    quarters = compute_quarterly_coverage(times_by_pace[0], residents, paths, now)
+    first_quarter = quarters[0]
+    community_rows = []
+    for place in places:
+        coverages = [coverage[place.path] for coverage in coverage_by_pace]
+        earlier_coverage = first_quarter.communities[place.path]
+        change = coverages[0].tenths - earlier_coverage.tenths
+        community_rows.append((place, coverages, earlier_coverage, change))
+
+    age_rows = []
+    for index, (_youngest, name) in enumerate(AGE_GROUPS):
+        age_group = residents_by_age[:, index]
+        age_coverages = [
+            compute_walking_coverage(service_counts, age_group) for service_counts in service_counts_by_pace
+        ]
+        age_rows.append((name, age_coverages, int(age_group.sum())))
+
+    changes = list_facility_changes(first_quarter.day, walking_map.day)[:MAX_CHANGES]
     context = {
         "paces": [PACES[pace] for pace in COMPARED_PACES],
         "counted": sum(need.counts for need in walking_map.needs),
         "ages": [(str(number), name) for number, (_youngest, name) in enumerate(AGE_GROUPS)],
         "age": age if age_index is not None else "",
-        "rows": [
-            (
-                place,
-                [column[place.path] for column in found],
-                past[0].communities[place.path],
-                found[0][place.path].tenths - past[0].communities[place.path].tenths,
-            )
-            for place in places
-        ],
-        "whole": [compute_walking_coverage(counts, some) for counts in served],
-        "by_age": [
-            (
-                name,
-                [compute_walking_coverage(counts, residents_by_age[:, number]) for counts in served],
-                int(residents_by_age[:, number].sum()),
-            )
-            for number, (_youngest, name) in enumerate(AGE_GROUPS)
-        ],
-        "past": past,
-        "changes": [
-            (row, get_community_title(row.place_path))
-            for row in list_facility_changes(past[0].day, walking_map.day)[:MAX_CHANGES]
-        ],
+        "rows": community_rows,
+        "whole": [compute_walking_coverage(service_counts, residents) for service_counts in service_counts_by_pace],
+        "by_age": age_rows,
+        "past": quarters,
+        "changes": [(facility, get_community_title(facility.place_path)) for facility in changes],
         "today": walking_map.day,
         "left_out": len(walking_map.unplaced),
     }

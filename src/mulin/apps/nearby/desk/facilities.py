@@ -38,10 +38,9 @@ from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listi
 
 def list_facility_category_choices() -> list[tuple[str, str]]:
     """Return today's categories of facility as form choices."""
-    return [
-        (need.code, need.title)
-        for need in Need.objects.filter(build_in_force_filter(to_local_date(timezone.now()))).order_by("order")
-    ]
+    today = to_local_date(timezone.now())
+    needs = Need.objects.filter(build_in_force_filter(today)).order_by("order")
+    return [(need.code, need.title) for need in needs]
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
@@ -78,16 +77,25 @@ def list_staff_facilities(request: Request) -> HttpResponse:
         reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None))
     )
     reported_facilities = own_facilities.filter(reported=True)
-    rows = {"reported": reported_facilities, "closed": own_facilities.filter(ends_on__lt=today)}.get(
-        view or "", own_facilities.filter(build_in_force_filter(today))
-    )
+
+    if view == "reported":
+        rows = reported_facilities
+    elif view == "closed":
+        rows = own_facilities.filter(ends_on__lt=today)
+    else:
+        rows = own_facilities.filter(build_in_force_filter(today))
 
     has_map = has_walking_network()
 
-    def build_name_cell(row: Any) -> Cell:
-        tags: tuple[tuple[str, str], ...] = ((_("待核实"), "gold"),) if row.reported else ()
-        tags += ((_("未定位"), ""),) if has_map and not row.point else ()
-        return Cell(row.title, reverse("nearby:keep", args=[row.uuid]), get_community_title(row.place_path), tags=tags)
+    def build_name_cell(facility: Any) -> Cell:
+        tags: tuple[tuple[str, str], ...] = ((_("待核实"), "gold"),) if facility.reported else ()
+        tags += ((_("未定位"), ""),) if has_map and not facility.point else ()
+        return Cell(
+            facility.title,
+            reverse("nearby:keep", args=[facility.uuid]),
+            get_community_title(facility.place_path),
+            tags=tags,
+        )
 
     listing = Listing(
         title=gettext_lazy("设施"),
@@ -102,7 +110,7 @@ def list_staff_facilities(request: Request) -> HttpResponse:
             SearchFilter(_("名称"), ["name", "name_en"], storable=True),
             ChoiceFilter("need", _("类别"), category_titles.items()),
             build_community_filter(viewer, MAP_EDIT_PERMISSION),
-            ChoiceFilter("step_free", _("无障碍"), [one for one in StepFree.choices if one[0]]),
+            ChoiceFilter("step_free", _("无障碍"), [(value, label) for value, label in StepFree.choices if value]),
         ],
         columns=[
             Column(_("名称"), build_name_cell, sort="name"),
@@ -122,14 +130,17 @@ def list_staff_facilities(request: Request) -> HttpResponse:
 
 
 def build_facility_map_picker(
-    request: Request, known: WalkingMap | None, near: Place | None, row: Facility | None
+    request: Request, walking_map: WalkingMap | None, community: Place | None, facility: Facility | None
 ) -> MapPicker | None:
     """Build the map picker around a facility, or its community if it has no position; None without a map."""
-    if known is None:
+    if walking_map is None:
         return None
-    points = [row.point] if row and row.point else []
+    points = [facility.point] if facility and facility.point else []
     return build_map_picker(
-        known, request.POST, start=points[0] if points else compute_map_centre(known, near), points=points
+        walking_map,
+        request.POST,
+        start=points[0] if points else compute_map_centre(walking_map, community),
+        points=points,
     )
 
 
@@ -166,14 +177,14 @@ def _resolve_typed_addresses(form: Any, picker: MapPicker) -> str:
     return ""
 
 
-def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bool:
+def handle_map_click(request: Request, form: Any, picker: MapPicker | None) -> bool:
     """Return whether a POST was only a click on the map; if so, update the points and clear form errors."""
-    if request.method != "POST" or shown is None:
+    if request.method != "POST" or picker is None:
         return False
 
     form.data = form.data.copy()
-    error = _resolve_typed_addresses(form, shown) if form.is_bound else ""
-    if not shown.apply_map_input(request.POST):
+    error = _resolve_typed_addresses(form, picker) if form.is_bound else ""
+    if not picker.apply_map_input(request.POST):
         if error:
             form.errors.pop("points", None)
             form.add_error("points", error)
@@ -181,10 +192,10 @@ def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bo
 
     form.errors.clear()  # the form has not been submitted yet, so it shows no errors
     form.cleaned_data = {}
-    if error and not shown.points:  # a door that was not found stays as it was typed
+    if error and not picker.points:  # a door that was not found stays as it was typed
         form.add_error("points", error)
     else:
-        form.data["points"] = shown.text
+        form.data["points"] = picker.text
 
     return True
 

@@ -30,7 +30,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
 MAP_PERMISSION = "map.edit"
-MAX_CHOICES = 300  # ticks on one page; the others follow when these are taken
+MAX_CHOICES = 300  # checkboxes on one page; the rest appear once these are imported
 
 
 class MapSelectionForm(TokenForm):
@@ -42,22 +42,21 @@ class MapSelectionForm(TokenForm):
         super().__init__(*args, **kwargs)
         if homes:
             choices = [(home.code, home.title) for home in homes]
-            unchosen = [("", _("请选择"))] if homes[1:] else []
-            self.fields["community"] = forms.ChoiceField(label=_("社区或村"), choices=[*unchosen, *choices])
-        more = (
-            _("共 %(all)s 处，当前显示前 %(n)s 处。") % {"all": len(rows), "n": MAX_CHOICES}
-            if rows[MAX_CHOICES:]
-            else ""
-        )
-        self.fields["ticked"] = TickedKeysField(label=label, choices=rows[:MAX_CHOICES], help_text=more)
+            placeholder = [("", _("请选择"))] if homes[1:] else []
+            self.fields["community"] = forms.ChoiceField(label=_("社区或村"), choices=[*placeholder, *choices])
+
+        help_text = ""
+        if len(rows) > MAX_CHOICES:
+            help_text = _("共 %(all)s 处，当前显示前 %(n)s 处。") % {"all": len(rows), "n": MAX_CHOICES}
+        self.fields["ticked"] = TickedKeysField(label=label, choices=rows[:MAX_CHOICES], help_text=help_text)
 
 
 def _build_facility_overview_page_link() -> ActionSubject:
     return ActionSubject(title=_("十分钟生活圈"), url=reverse("nearby:overview"))
 
 
-def _redirect_with_message(request: Request, why: str) -> HttpResponse:
-    messages.info(request, why)
+def _redirect_with_message(request: Request, message: str) -> HttpResponse:
+    messages.info(request, message)
     return redirect("nearby:overview")
 
 
@@ -65,40 +64,50 @@ def _redirect_with_message(request: Request, why: str) -> HttpResponse:
 def import_map_facilities(request: Request) -> HttpResponse:
     """Register the ticked map facilities for one community, as an import that can be undone."""
     by = request.viewer
-    found = load_current_map_features()
-    offered = map_matching.list_unregistered_facilities(found.facilities) if found else []
-    homes = {home.code: home for home in list_permitted_communities(by, MAP_PERMISSION)}
-    if not (offered and homes):
+    features = load_current_map_features()
+    unregistered = map_matching.list_unregistered_facilities(features.facilities) if features else []
+    communities = {community.code: community for community in list_permitted_communities(by, MAP_PERMISSION)}
+    if not (unregistered and communities):
         return _redirect_with_message(
             request, _("当前地图中没有可导入的设施。地图上没有的设施，请通过“新增设施”登记。")
         )
 
     def import_ticked_facilities(form: MapSelectionForm) -> str:
-        chosen = [one for one in offered if one.facility.key in form.cleaned_data["ticked"]]
-        require(chosen, _("所选设施均已登记。"))
-        sheet = map_matching.build_facilities_sheet(chosen, homes[form.cleaned_data["community"]])
+        ticked_facilities = [
+            map_facility for map_facility in unregistered if map_facility.facility.key in form.cleaned_data["ticked"]
+        ]
+        require(ticked_facilities, _("所选设施均已登记。"))
+        sheet = map_matching.build_facilities_sheet(ticked_facilities, communities[form.cleaned_data["community"]])
         now = timezone.now()
-        mapped = {code: n for n, code in enumerate(sheet.head)}
+        column_indexes = {code: index for index, code in enumerate(sheet.head)}
         with transaction.atomic():
             if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
                 return reverse("nearby:facilities")
+
             data = repr(sheet.lines).encode()
             source = history.create_import_record(kind="facilities", name=_("地图中的设施"), data=data, by=by, now=now)
-            plan = import_list(IMPORT_TYPES["facilities"], sheet, mapped, by=by, now=now, source=source)
+            plan = import_list(IMPORT_TYPES["facilities"], sheet, column_indexes, by=by, now=now, source=source)
             if plan.problems:
-                first = plan.problems[0]
-                raise Refusal(f"{map_matching.describe_map_facility(chosen[first.line - 1])} · {first.what}")
+                first_problem = plan.problems[0]
+                description = map_matching.describe_map_facility(ticked_facilities[first_problem.line - 1])
+                raise Refusal(f"{description} · {first_problem.what}")
+
             history.mark_import_done(source)
             idempotency.store_form_token_result(form.cleaned_data["key"], str(source.uuid))
+
         counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
         messages.success(request, _("已导入：新增 %(new)s，更新 %(changed)s，无变化 %(same)s。") % counts)
         return reverse("nearby:facilities")
 
-    rows = [(one.facility.key, map_matching.describe_map_facility(one)) for one in offered]
+    choices = [
+        (map_facility.facility.key, map_matching.describe_map_facility(map_facility)) for map_facility in unregistered
+    ]
     action = Action(
         _("从地图导入设施"),
         import_ticked_facilities,
-        partial(MapSelectionForm, label=_("请勾选本社区内仍在开放的设施"), rows=rows, homes=list(homes.values())),
+        partial(
+            MapSelectionForm, label=_("请勾选本社区内仍在开放的设施"), rows=choices, homes=list(communities.values())
+        ),
         note=_(
             "设施信息全部公开，来源记为 OpenStreetMap。已登记的同名设施仅补充位置。如有误选，可在“导入记录”中撤销。"
         ),
@@ -112,30 +121,38 @@ def import_map_facilities(request: Request) -> HttpResponse:
 def import_building_positions(request: Request) -> HttpResponse:
     """Set the positions of registered buildings that match a named building on the map."""
     by = request.viewer
-    found = load_current_map_features()
-    pairs = map_matching.match_map_buildings(found.buildings) if found else []
-    own = {str(row.uuid): (row, drawn) for row, drawn in pairs if by.can(MAP_PERMISSION, row.path)}
-    if not own:
+    features = load_current_map_features()
+    matches = map_matching.match_map_buildings(features.buildings) if features else []
+    own_matches = {
+        str(building.uuid): (building, map_building)
+        for building, map_building in matches
+        if by.can(MAP_PERMISSION, building.path)
+    }
+    if not own_matches:
         return _redirect_with_message(
             request, _("未定位的楼栋均无法与地图中的小区名、楼号匹配，请使用“在地图上定位”。")
         )
 
     def place_ticked_buildings(form: MapSelectionForm) -> None:
-        chosen = [pair for key, pair in own.items() if key in form.cleaned_data["ticked"]]
-        require(chosen, _("所选设施均已登记。"))
+        ticked_matches = [pair for key, pair in own_matches.items() if key in form.cleaned_data["ticked"]]
+        require(ticked_matches, _("所选设施均已登记。"))
         with transaction.atomic():
-            for row, drawn in chosen:
-                set_building_position(building=row, point=(drawn.lon7, drawn.lat7), by=by, now=timezone.now())
+            for building, map_building in ticked_matches:
+                set_building_position(
+                    building=building, point=(map_building.lon7, map_building.lat7), by=by, now=timezone.now()
+                )
 
-    said = _("%(house)s · 地图标注为 %(drawn)s")
-    rows = [
-        (key, said % {"house": map_matching.format_building_name(row), "drawn": f"{drawn.estate} {drawn.name}".strip()})
-        for key, (row, drawn) in own.items()
-    ]
+    label = _("%(house)s · 地图标注为 %(drawn)s")
+    choices = []
+    for key, (building, map_building) in own_matches.items():
+        building_name = map_matching.format_building_name(building)
+        map_name = f"{map_building.estate} {map_building.name}".strip()
+        choices.append((key, label % {"house": building_name, "drawn": map_name}))
+
     action = Action(
         _("从地图导入楼栋位置"),
         place_ticked_buildings,
-        partial(MapSelectionForm, label=_("匹配的楼栋"), rows=rows, initial={"ticked": list(own)}),
+        partial(MapSelectionForm, label=_("匹配的楼栋"), rows=choices, initial={"ticked": list(own_matches)}),
         note=_("仅为未定位的楼栋补充位置。如有偏差，可通过“在地图上定位”调整或取消。"),
         button=_("保存"),
     )

@@ -81,36 +81,39 @@ def show_coverage_overview(request: Request) -> HttpResponse:
     today = to_local_date(now)
     open_reports = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
     walk_options = parse_walk_options(request)
-    found = (
-        count_unserved_people_per_service(
-            times, population.count_residents_by_building(times.ground, now), list_editable_place_paths(viewer)
+
+    shortfalls = []
+    if times:
+        residents = population.count_residents_by_building(times.ground, now)
+        shortfalls = count_unserved_people_per_service(times, residents, list_editable_place_paths(viewer))
+
+    bars = (
+        (
+            shortfall.need.title,
+            shortfall.people,
+            reverse("nearby:gaps", args=[shortfall.need.code]) + walk_options.query,
         )
-        if times
-        else []
+        for shortfall in sorted(shortfalls, key=lambda shortfall: -shortfall.people)
     )
+
+    unplaced_count = 0
+    if times and times.ground.unplaced:
+        unplaced_count = map_quality.list_facilities_without_coordinates(viewer, today).count()
+
+    own_facilities = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
     context = {
         "uncounted": NO_POSITIONS_MESSAGE,
         "may_upload": viewer.can_somewhere("rules.set"),
         "mapped": times is not None,
-        "left_out": map_quality.list_facilities_without_coordinates(viewer, today).count()
-        if times and times.ground.unplaced
-        else 0,
+        "left_out": unplaced_count,
         "want": walk_options,
         "paces": PACES.items(),
-        "bars": render_bar_list(
-            (
-                (lack.need.title, lack.people, reverse("nearby:gaps", args=[lack.need.code]) + walk_options.query)
-                for lack in sorted(found, key=lambda lack: -lack.people)
-            ),
-            lambda n: npgettext("数字后面", "人", "人", n),
-        ),
+        "bars": render_bar_list(bars, lambda count: npgettext("数字后面", "人", "人", count)),
         "office": viewer.can_somewhere("office.see"),
-        "total": found[0].total if found else 0,
+        "total": shortfalls[0].total if shortfalls else 0,
         "reports": open_reports.order_by("at")[:8],
         "reported": open_reports.values("facility").distinct().count(),
-        "facilities": Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
-        .filter(build_in_force_filter(today))
-        .count(),
+        "facilities": own_facilities.filter(build_in_force_filter(today)).count(),
         "unconnected": len(_list_map_data_problems(times.ground, viewer)) if times else 0,
         "nowhere": map_quality.list_buildings_without_coordinates(viewer).count(),
         "to_ask": map_quality.list_facilities_to_check(viewer, today).count(),
@@ -135,8 +138,10 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     query = parse_walk_options(request).query
-    if (times := _find_walking_times(request, now)) is None:
+    times = _find_walking_times(request, now)
+    if times is None:
         return render(request, "nearby/no_ways.html")
+
     category = _get_facility_category_or_404(times, need)
     residents = population.count_residents_by_building(times.ground, now)
     gaps = find_service_gaps(times, residents, list_editable_place_paths(viewer), need)
@@ -155,25 +160,23 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
 
     community_titles = {get_community_path(gap.part): get_community_title(gap.part) for gap in gaps}
     unserved_count = sum(gap.people for gap in gaps)
+    subtitle = ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count) % {
+        "n": unserved_count
+    }
+    community_filter = ChoiceFilter(
+        "community",
+        _("社区"),
+        sorted(community_titles.items()),
+        apply=lambda rows, ticked: [gap for gap in rows if get_community_path(gap.part) in ticked],
+    )
+
     listing = Listing(
         title=_("服务盲区：%(need)s") % {"need": category.title},
-        subtitle=ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count)
-        % {"n": unserved_count}
-        if has_placed_residents
-        else "",
+        subtitle=subtitle if has_placed_residents else "",
         parent=build_coverage_overview_link(),
         rows=gaps,
         views=_build_walking_pace_tabs(),
-        filters=[
-            ChoiceFilter(
-                "community",
-                _("社区"),
-                sorted(community_titles.items()),
-                apply=lambda rows, ticked: [gap for gap in rows if get_community_path(gap.part) in ticked],
-            )
-        ]
-        if len(community_titles) > 1
-        else [],
+        filters=[community_filter] if len(community_titles) > 1 else [],
         columns=[
             Column(_("小区和自然村"), build_compound_cell),
             Column(_("楼栋数"), lambda gap: len(gap.buildings), numeric=True),
@@ -198,7 +201,8 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     """Show one underserved compound: its buildings, the nearest facility, and the effect of a new gate."""
     viewer = request.viewer
     now = timezone.now()
-    if (times := _find_walking_times(request, now)) is None:
+    times = _find_walking_times(request, now)
+    if times is None:
         return render(request, "nearby/no_ways.html")
 
     category = _get_facility_category_or_404(times, need)
@@ -206,28 +210,33 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         Place.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path")), viewer, "read", uuid=uuid
     )
     residents = population.count_residents_by_building(times.ground, now)
-    found = next(
-        (one for one in find_service_gaps(times, residents, [compound.path], need) if one.part == compound.path), None
-    )
-    through = wall_gates.simulate_new_wall_gate(times, residents, found, need) if found else None
-    names = Place.objects.filter(path__in=[times.ground.buildings[at] for at in found.buildings] if found else [])
+    gaps = find_service_gaps(times, residents, [compound.path], need)
+    gap = next((other for other in gaps if other.part == compound.path), None)
+    new_gate = wall_gates.simulate_new_wall_gate(times, residents, gap, need) if gap else None
+
+    building_paths = [times.ground.buildings[index] for index in gap.buildings] if gap else []
+    buildings = Place.objects.filter(path__in=building_paths)
+    has_placed_residents = residents[select_buildings_within(times, [compound.path])].any()
+
+    svg = ""
+    if gap:
+        label = _("未覆盖的楼栋和最近的设施")
+        svg = map_svg.draw_service_gap(times.ground, gap.buildings, times.numbers[need], new_gate, label=label)
+
     context = {
         "want": parse_walk_options(request),
         "need": category,
         "part": compound,
-        "gap": found,
-        "uncounted": "" if residents[select_buildings_within(times, [compound.path])].any() else NO_POSITIONS_MESSAGE,
-        "buildings": names.order_by("pk"),
-        "gate": through,
-        "from": names.filter(path=times.ground.buildings[through.building]).first() if through else None,
-        "to": times.ground.facilities[through.facility] if through else None,
-        "map": map_svg.draw_service_gap(
-            times.ground, found.buildings, times.numbers[need], through, label=_("未覆盖的楼栋和最近的设施")
-        )
-        if found
-        else "",
+        "gap": gap,
+        "uncounted": "" if has_placed_residents else NO_POSITIONS_MESSAGE,
+        "buildings": buildings.order_by("pk"),
+        "gate": new_gate,
+        "from": buildings.filter(path=times.ground.buildings[new_gate.building]).first() if new_gate else None,
+        "to": times.ground.facilities[new_gate.facility] if new_gate else None,
+        "map": svg,
         "credit": times.ground.credit,
     }
+
     query = parse_walk_options(request).query
     parent = Link(_("服务盲区：%(need)s") % {"need": category.title}, reverse("nearby:gaps", args=[need]) + query)
     record = Record(
@@ -242,7 +251,7 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         Link(_("新增设施"), f"{reverse('nearby:new')}?need={need}", "plus"),
         Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "route"),
     ]
-    return serve_record(request, record, next_step=study_link if found else "", links=links)
+    return serve_record(request, record, next_step=study_link if gap else "", links=links)
 
 
 def _build_facility_link_cell(facility: Facility) -> Cell:
@@ -262,8 +271,11 @@ def show_map_quality(request: Request) -> HttpResponse:
     viewer = request.viewer
     walking_map = load_walking_map(timezone.now())
     today = to_local_date(timezone.now())
-    if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
-        return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
+    # An earlier version of this page took the page number in a parameter named after the tab.
+    legacy_tab = next((name for name in ("ask", "nowhere") if name in request.GET), "")
+    if legacy_tab:
+        return redirect(f"{request.path}?{urlencode({'view': legacy_tab, 'page': request.GET[legacy_tab]})}")
+
     faults = _list_map_data_problems(walking_map, viewer) if walking_map else []
     unplaced_facilities = map_quality.list_facilities_without_coordinates(viewer, today)
     unplaced_buildings = map_quality.list_buildings_without_coordinates(viewer)

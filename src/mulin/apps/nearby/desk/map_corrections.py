@@ -137,9 +137,8 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
             with refusal_as_form_error(form):
                 kind_values = {name: data[name] for name in ("hours", "steps") if name in data}
                 map_corrections.require_enough_map_correction_points(kind, data["points"])
-                effect = preview_map_correction(
-                    walking_map, WayEdit(kind=kind, points=json.dumps(data["points"]), **kind_values), now=now
-                )
+                correction = WayEdit(kind=kind, points=json.dumps(data["points"]), **kind_values)
+                effect = preview_map_correction(walking_map, correction, now=now)
                 if request.POST.get("seen", previewed_values) == previewed_values:
                     map_corrections.add_map_correction(kind=kind, place_path=community.path, by=viewer, now=now, **data)
                     messages.success(request, _("已保存标注，步行时间已重新计算。"))
@@ -166,8 +165,5 @@ def confirm_map_correction_end(request: Request, uuid: UUID) -> HttpResponse:
         note=_("“%(name)s”自今天起失效，步行时间将重新计算。") % {"name": _format_map_correction_name(correction)},
         success=_("已删除。"),
     )
-    return serve_action(
-        request,
-        ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=build_coverage_overview_link()),
-        action,
-    )
+    subject = ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=build_coverage_overview_link())
+    return serve_action(request, subject, action)

@@ -81,9 +81,8 @@ class MapPicker:
     def apply_map_input(self, data: Mapping[str, str]) -> bool:
         """Apply a click, zoom or undo on the map; return whether the form was sent by one of these."""
         if data.get("zoom") in {"in", "out"}:
-            self.half = max(
-                MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, self.half // 2 if data["zoom"] == "in" else self.half * 2)
-            )
+            half_width = self.half // 2 if data["zoom"] == "in" else self.half * 2
+            self.half = max(MIN_HALF_WIDTH, min(MAX_HALF_WIDTH, half_width))
             return True
 
         if data.get("zoom") == "same":

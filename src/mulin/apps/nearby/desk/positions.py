@@ -65,7 +65,8 @@ def _build_position_editor_url(row: Row, **view: object) -> str:
 def _move_pin(picker: MapPicker, direction: str) -> None:
     """Move the pin one step, starting from the centre if there is none yet; the map follows it."""
     east, north = (axis * picker.half / STEPS_TO_EDGE for axis in DIRECTIONS[direction])
-    x, y = map_svg.project_to_metres(picker.ground, *(picker.points or [picker.middle])[0])
+    (start, *_others) = picker.points or [picker.middle]
+    x, y = map_svg.project_to_metres(picker.ground, *start)
     picker.middle = map_svg.unproject_from_metres(picker.ground, (x + east, y + north))
     picker.points = [picker.middle]
 
@@ -83,17 +84,15 @@ def edit_map_position(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     posted = request.POST
-    if (walking_map := load_walking_map(now)) is None:
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         return render(request, "nearby/no_ways.html")
 
     rows = _list_buildings_and_facilities(viewer, to_local_date(now))
     requested_uuid = request.GET.get("row", "")
     unplaced_rows = [other for other in rows if not _get_coordinates(other)]
-    row = (
-        next((other for other in rows if str(other.uuid) == requested_uuid), None)
-        if requested_uuid
-        else next(iter(unplaced_rows or rows), None)
-    )
+    requested_row = next((other for other in rows if str(other.uuid) == requested_uuid), None)
+    row = requested_row if requested_uuid else next(iter(unplaced_rows or rows), None)
     if row is None and requested_uuid:
         raise Http404
     if row is None:

@@ -86,6 +86,16 @@ def list_siting_studies(request: Request) -> HttpResponse:
     studies = gate.filter_visible(Study.objects.order_by("-pk"), request.viewer, "desk").select_related(
         "thread", "place"
     )
+
+    def build_title_cell(titled_study: tuple[Study, str]) -> Cell:
+        study, title = titled_study
+        return Cell(title, reverse("nearby:study", args=[study.thread.number]))
+
+    def build_state_cell(titled_study: tuple[Study, str]) -> Cell:
+        study, _title = titled_study
+        return Cell(rules.STATES[study.thread.state], style=STYLES[study.thread.state])
+
+    # `prepare` turns each row into a pair of the study and its title.
     listing = Listing(
         title=gettext_lazy("选址测算"),
         subtitle=_("测算新设施的选址和服务中心的功能配置"),
@@ -106,15 +116,10 @@ def list_siting_studies(request: Request) -> HttpResponse:
             DateFilter(_("发起日期"), "asked_at__date"),
         ],
         columns=[
-            Column(
-                gettext_lazy("名称"), lambda row: Cell(row[1], reverse("nearby:study", args=[row[0].thread.number]))
-            ),
+            Column(gettext_lazy("名称"), build_title_cell),
             Column(gettext_lazy("编号"), lambda row: row[0].thread.number, sort="thread__number"),
             Column(gettext_lazy("服务范围"), lambda row: row[0].place.title, sort="place_path"),
-            Column(
-                gettext_lazy("状态"),
-                lambda row: Cell(rules.STATES[row[0].thread.state], style=STYLES[row[0].thread.state]),
-            ),
+            Column(gettext_lazy("状态"), build_state_cell),
             Column(gettext_lazy("发起日期"), lambda row: to_local_date(row[0].asked_at), sort="asked_at"),
         ],
         export=Export(NOBODY),
@@ -136,11 +141,15 @@ def redirect_to_siting_study_progress(request: Request, study: Study) -> HttpRes
     return redirect("nearby:study", study.thread.number)
 
 
-def build_wide_map_picker(request: Request, known: WalkingMap, first: Place | None, *, many: bool) -> MapPicker:
+def build_wide_map_picker(request: Request, walking_map: WalkingMap, place: Place | None, *, many: bool) -> MapPicker:
     """Build a map picker that starts zoomed out to 3 km across."""
     data = request.POST.dict()
     return build_map_picker(
-        known, {"half": str(OVERVIEW_HALF_WIDTH), **data}, start=compute_map_centre(known, first), points=[], many=many
+        walking_map,
+        {"half": str(OVERVIEW_HALF_WIDTH), **data},
+        start=compute_map_centre(walking_map, place),
+        points=[],
+        many=many,
     )
 
 
@@ -196,8 +205,9 @@ def _build_siting_study_staff_page(study: Study) -> Record:
             "history": partial(build_register_timeline, study.thread, STEPS),
         }
 
+    [(_study, title)] = attach_siting_study_titles([study])
     return Record(
-        title=attach_siting_study_titles([study])[0][1],
+        title=title,
         number=number,
         url=reverse("nearby:study", args=[number]),
         parent=build_siting_study_list_link(),
