@@ -35,25 +35,27 @@ class MapPreview(NamedTuple):
 
 def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
     """Draw the place names that do not overlap an earlier one."""
-    kept: list[tuple[str, int, int]] = []
+    drawn_labels: list[tuple[str, int, int]] = []
     for text, (x, y) in labels:
-        free = all(
-            abs(y - b) > 2 * LABEL_FONT_SIZE or abs(x - a) > LABEL_FONT_SIZE * (len(text) + len(t)) / 2
-            for t, a, b in kept
+        has_room = all(
+            abs(y - other_y) > 2 * LABEL_FONT_SIZE
+            or abs(x - other_x) > LABEL_FONT_SIZE * (len(text) + len(other_text)) / 2
+            for other_text, other_x, other_y in drawn_labels
         )
-        if free and len(kept) < MAX_LABELS:
-            kept.append((text, x, y))
-    texts = format_html_join("", '<text x="{1}" y="{2}">{0}</text>', kept)
-    group = (
+        if has_room and len(drawn_labels) < MAX_LABELS:
+            drawn_labels.append((text, x, y))
+
+    texts = format_html_join("", '<text x="{1}" y="{2}">{0}</text>', drawn_labels)
+    template = (
         '<g font-size="{}" text-anchor="middle" fill="{}" stroke="#fff" stroke-width="6" paint-order="stroke">{}</g>'
     )
-    return format_html(group, LABEL_FONT_SIZE, map_svg.GREEN, texts)
+    return format_html(template, LABEL_FONT_SIZE, map_svg.GREEN, texts)
 
 
 def build_map_preview(row: MapFile) -> MapPreview:
     """Draw a map file's paths, waters and names, with a dot for everything already positioned."""
-    raw = walking_network.deserialize_walking_network(bytes(row.data))
-    west, south, east, north = measure_map_extent(raw)
+    network = walking_network.deserialize_walking_network(bytes(row.data))
+    west, south, east, north = measure_map_extent(network)
     middle = (west + east) // 2, (south + north) // 2
     scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7
 
@@ -61,21 +63,25 @@ def build_map_preview(row: MapFile) -> MapPreview:
         return [(x, y) for x, y in ((np.array(points).reshape(-1, 2) - middle) * scale).tolist()]
 
     frame = Frame(0, 0, max(*project_to_drawing([(east, north)])[0], 100) * 1.05)
-    metres = project_to_drawing(np.stack([raw.lon7, raw.lat7], axis=1))
+    node_metres = project_to_drawing(np.stack([network.lon7, network.lat7], axis=1))
+
     lines: dict[bool, list[str]] = {True: [], False: []}
     streets = []
-    for way, flags in enumerate(raw.flags.tolist()):
-        course = [metres[at] for at in raw.refs[raw.start[way] : raw.start[way + 1]].tolist()]
-        spots = list(dict.fromkeys(map(frame.to_drawing_units, course)))
-        if len(spots) > 1 and not flags & reach.Way.WALL:
-            lines[bool(flags & reach.Way.WATER)].append("M" + "L".join(f"{x} {y}" for x, y in spots))
-        if name := raw.names[int(raw.name[way])]:
+    for way, flags in enumerate(network.flags.tolist()):
+        course = [node_metres[node] for node in network.refs[network.start[way] : network.start[way + 1]].tolist()]
+        drawing_points = list(dict.fromkeys(map(frame.to_drawing_units, course)))
+        if len(drawing_points) > 1 and not flags & reach.Way.WALL:
+            lines[bool(flags & reach.Way.WATER)].append("M" + "L".join(f"{x} {y}" for x, y in drawing_points))
+        if name := network.names[int(network.name[way])]:
             streets.append((name, course))
-    towns = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
-    labels = [(name, frame.to_drawing_units(at)) for name, at in towns if frame.contains_point(at, 0.9)]
-    labels += [(one.text, (one.x, one.y)) for one in place_street_labels(frame, streets)]
-    placed = project_to_drawing(list_place_and_facility_coordinates())
-    dots = sorted({frame.to_drawing_units(at) for at in placed if frame.contains_point(at)})
+
+    settlements = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
+    labels = [(name, frame.to_drawing_units(point)) for name, point in settlements if frame.contains_point(point, 0.9)]
+    labels += [(label.text, (label.x, label.y)) for label in place_street_labels(frame, streets)]
+
+    positioned = project_to_drawing(list_place_and_facility_coordinates())
+    dots = sorted({frame.to_drawing_units(point) for point in positioned if frame.contains_point(point)})
+
     parts = [
         format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(lines[True])),
         format_html(map_svg.STROKE, "#9c8f76", 2, "none", "round", "".join(lines[False])),
@@ -84,9 +90,9 @@ def build_map_preview(row: MapFile) -> MapPreview:
     ]
     return MapPreview(
         picture=map_svg.render_svg(_("地图预览：道路、河流和地名"), parts),
-        ways=len(raw.flags),
+        ways=len(network.flags),
         width_km=f"{frame.half / 500:.1f}",
         middle=format_map_points([middle]),
-        placed=len(placed),
-        outside=sum(not frame.contains_point(at) for at in placed),
+        placed=len(positioned),
+        outside=sum(not frame.contains_point(point) for point in positioned),
     )

@@ -88,55 +88,63 @@ def _choose_line_style(flags: int) -> str:
 
 def list_visible_lines(ground: WalkingMap, shown: Frame) -> list[MapLine]:
     """Return the paths, walls and waters within a map frame."""
-    raw = ground.net.raw
+    network = ground.net.raw
     xy = ground.net.xy
-    near: NDArray[np.bool_] = np.all(np.abs(xy - (shown.x, shown.y)) <= shown.half * 1.05, axis=1)
-    steps = np.flatnonzero(near[raw.refs])
-    found = []
-    for way in np.unique(np.searchsorted(raw.start, steps, side="right") - 1).tolist():
-        points = xy[raw.refs[raw.start[way] : raw.start[way + 1]]].tolist()
-        found.append(MapLine(_choose_line_style(int(raw.flags[way])), raw.names[int(raw.name[way])], points))
-    return found
+    is_node_visible: NDArray[np.bool_] = np.all(np.abs(xy - (shown.x, shown.y)) <= shown.half * 1.05, axis=1)
+    visible_refs = np.flatnonzero(is_node_visible[network.refs])
+
+    lines = []
+    for way in np.unique(np.searchsorted(network.start, visible_refs, side="right") - 1).tolist():
+        points = xy[network.refs[network.start[way] : network.start[way + 1]]].tolist()
+        lines.append(
+            MapLine(_choose_line_style(int(network.flags[way])), network.names[int(network.name[way])], points)
+        )
+
+    return lines
 
 
-def _draw_map_lines(shown: Frame, found: Sequence[MapLine]) -> SafeString:
-    lines: dict[str, list[str]] = {pen: [] for pen in LINE_STYLES}
-    for course in found:
-        closed = course.pen == "water" and course.points[0] == course.points[-1]
-        lines[course.pen].append(_format_svg_path(map(shown.to_drawing_units, course.points)) + "z" * closed)
-    drawn = ((*LINE_STYLES[pen], "".join(those)) for pen, those in lines.items() if those)
-    return format_html_join("", STROKE, drawn)
+def _draw_map_lines(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString:
+    paths_by_pen: dict[str, list[str]] = {pen: [] for pen in LINE_STYLES}
+    for line in map_lines:
+        is_closed = line.pen == "water" and line.points[0] == line.points[-1]
+        paths_by_pen[line.pen].append(_format_svg_path(map(frame.to_drawing_units, line.points)) + "z" * is_closed)
+
+    strokes = ((*LINE_STYLES[pen], "".join(paths)) for pen, paths in paths_by_pen.items() if paths)
+    return format_html_join("", STROKE, strokes)
 
 
-def _draw_houses(ground: WalkingMap, shown: Frame, own: int) -> SafeString:
-    xy = ground.net.project(ground.doors.lon7, ground.doors.lat7)
-    half = max(4, round(HOUSE_M * SIZE / (2 * shown.half)))
-    near = np.flatnonzero((np.abs(xy - (shown.x, shown.y)) <= shown.half).all(axis=1))
-    others = [shown.to_drawing_units(xy[number].tolist()) for number in near.tolist() if number != own]
-    drawn = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in others)
-    return format_html('<path fill="#c9b792" d="{}"/>', drawn)
+def _draw_houses(walking_map: WalkingMap, frame: Frame, own_building: int) -> SafeString:
+    xy = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
+    half = max(4, round(HOUSE_M * SIZE / (2 * frame.half)))
+    visible_houses = np.flatnonzero((np.abs(xy - (frame.x, frame.y)) <= frame.half).all(axis=1))
+    other_houses = [
+        frame.to_drawing_units(xy[number].tolist()) for number in visible_houses.tolist() if number != own_building
+    ]
+    squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in other_houses)
+    return format_html('<path fill="#c9b792" d="{}"/>', squares)
 
 
 def _draw_crosses_on_unserved_houses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
     """Draw crosses on unserved houses, so that they differ by shape even when printed in grey."""
     side = 2 * half
-    drawn = "".join(f"M{x - half} {y - half}l{side} {side}m0 -{side}l-{side} {side}" for x, y in spots)
-    return format_html(STROKE, WARM, max(3, half // 2), "none", "butt", drawn)
+    crosses = "".join(f"M{x - half} {y - half}l{side} {side}m0 -{side}l-{side} {side}" for x, y in spots)
+    return format_html(STROKE, WARM, max(3, half // 2), "none", "butt", crosses)
 
 
-def _draw_walking_area(ground: WalkingMap, shown: Frame, area: reach.Area) -> SafeString:
+def _draw_walking_area(walking_map: WalkingMap, frame: Frame, area: reach.Area) -> SafeString:
     shapes = [area.shape] if area.shape.geom_type == "Polygon" else list(getattr(area.shape, "geoms", []))
-    drawn = []
+    paths = []
     for shape in shapes:
         for ring in (shape.exterior, *shape.interiors):
             degrees: NDArray[np.int64] = np.rint(np.array(ring.coords)[:, :2] * 1e7).astype(np.int64)
-            points = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
-            drawn.append(_format_svg_path(map(shown.to_drawing_units, points)) + "z")
-    return format_html('<path fill="#dcebe4" fill-rule="evenodd" d="{}"/>', "".join(drawn))
+            points = walking_map.net.project(degrees[:, 0], degrees[:, 1]).tolist()
+            paths.append(_format_svg_path(map(frame.to_drawing_units, points)) + "z")
+
+    return format_html('<path fill="#dcebe4" fill-rule="evenodd" d="{}"/>', "".join(paths))
 
 
-def _draw_street_names(shown: Frame, found: Sequence[MapLine]) -> SafeString:
-    told = place_street_labels(shown, ((one.name, one.points) for one in found if one.name))
+def _draw_street_names(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString:
+    labels = place_street_labels(frame, ((line.name, line.points) for line in map_lines if line.name))
     return format_html(
         '<g font-size="{}" text-anchor="middle" fill="{}" stroke="#fff" stroke-width="6" paint-order="stroke">{}</g>',
         LABEL_FONT_SIZE,
@@ -144,22 +152,22 @@ def _draw_street_names(shown: Frame, found: Sequence[MapLine]) -> SafeString:
         format_html_join(
             "",
             '<text x="{}" y="{}" dy="9" transform="rotate({} {} {})">{}</text>',
-            ((one.x, one.y, one.angle, one.x, one.y, one.text) for one in told),
+            ((label.x, label.y, label.angle, label.x, label.y, label.text) for label in labels),
         ),
     )
 
 
 def _draw_numbered_markers(
-    shown: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[tuple[int, int]], strong: int = 99
+    frame: Frame, places: Iterable[tuple[int, Metres]], taken_spots: Sequence[tuple[int, int]], strong: int = 99
 ) -> SafeString:
     """Draw numbered markers, each a group with its number in `data-n`; those above `strong` are hollow."""
-    found = place_map_markers(shown, places, taken)
+    markers = place_map_markers(frame, places, taken_spots)
     return format_html(
         '{}<g font-size="36" font-weight="700" text-anchor="middle">{}</g>',
         format_html_join(
             "",
             f'<path stroke="{WARM}" stroke-width="4" d="M{{}} {{}}L{{}} {{}}"/>',
-            ((one.x, one.y, *one.to) for one in found if (one.x, one.y) != one.to),
+            ((one.x, one.y, *one.to) for one in markers if (one.x, one.y) != one.to),
         ),
         format_html_join(
             "",
@@ -167,7 +175,7 @@ def _draw_numbered_markers(
             '<text x="{1}" y="{2}" dy="13" fill="{5}">{0}</text></g>',
             (
                 (one.number, one.x, one.y, RADIUS, *((WARM, "#fff") if one.number <= strong else ("#fff", INK)))
-                for one in found
+                for one in markers
             ),
         ),
     )
@@ -175,13 +183,13 @@ def _draw_numbered_markers(
 
 def _draw_home_icon(spot: tuple[int, int]) -> SafeString:
     x, y = spot
-    drawn = f'<path fill="{GREEN}" stroke="#fff" stroke-width="4" d="M{{}} {{}}l-30 26h8v24h44v-24h8z"/>'
-    return format_html(drawn, x, y - 28)
+    template = f'<path fill="{GREEN}" stroke="#fff" stroke-width="4" d="M{{}} {{}}l-30 26h8v24h44v-24h8z"/>'
+    return format_html(template, x, y - 28)
 
 
 def _draw_pin(spot: tuple[int, int]) -> SafeString:
-    drawn = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{WARM}" stroke="#fff" stroke-width="5"/>'
-    return format_html(drawn, *spot)
+    template = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{WARM}" stroke="#fff" stroke-width="5"/>'
+    return format_html(template, *spot)
 
 
 def render_svg(label: str, parts: Iterable[SafeString], top: int = 0) -> SafeString:
@@ -201,17 +209,22 @@ def render_svg(label: str, parts: Iterable[SafeString], top: int = 0) -> SafeStr
 
 def draw_map_placeholder(text: str) -> SafeString:
     """Draw an image that shows a sentence in place of a map."""
-    drawn = '<text x="{0}" y="{0}" font-size="56" text-anchor="middle" fill="{1}">{2}</text>'
-    return render_svg(text, [format_html(drawn, SIZE // 2, INK, text)])
+    template = '<text x="{0}" y="{0}" font-size="56" text-anchor="middle" fill="{1}">{2}</text>'
+    return render_svg(text, [format_html(template, SIZE // 2, INK, text)])
 
 
 def draw_base_layers(
     ground: WalkingMap, shown: Frame, *, own: int = -1, area: reach.Area | None = None
 ) -> list[SafeString]:
     """Draw a map's background: walking area, paths, houses and street names."""
-    found = list_visible_lines(ground, shown)
-    reached = [_draw_walking_area(ground, shown, area)] if area else []
-    return [*reached, _draw_map_lines(shown, found), _draw_houses(ground, shown, own), _draw_street_names(shown, found)]
+    map_lines = list_visible_lines(ground, shown)
+    area_layers = [_draw_walking_area(ground, shown, area)] if area else []
+    return [
+        *area_layers,
+        _draw_map_lines(shown, map_lines),
+        _draw_houses(ground, shown, own),
+        _draw_street_names(shown, map_lines),
+    ]
 
 
 def draw_picker_map(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
@@ -226,17 +239,18 @@ def draw_building_surroundings(
 ) -> SafeString:
     """Draw the map around a building, with a numbered marker for each listed facility."""
     home = project_to_metres(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
-    there = ground.places.take(np.array([at for _number, at in places], np.int64))
-    spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()
-    shown = Frame.around_door(home, spots)
-    numbered = zip((number for number, _at in places), spots, strict=True)
-    own = shown.to_drawing_units(home)
+    facilities = ground.places.take(np.array([index for _number, index in places], np.int64))
+    spots: list[Metres] = ground.net.project(facilities.lon7, facilities.lat7).tolist()
+
+    frame = Frame.around_door(home, spots)
+    numbered_spots = zip((number for number, _index in places), spots, strict=True)
+    home_spot = frame.to_drawing_units(home)
     return render_svg(
         label,
         [
-            *draw_base_layers(ground, shown, own=building, area=area),
-            _draw_home_icon(own),
-            _draw_numbered_markers(shown, numbered, [own]),
+            *draw_base_layers(ground, frame, own=building, area=area),
+            _draw_home_icon(home_spot),
+            _draw_numbered_markers(frame, numbered_spots, [home_spot]),
         ],
     )
 
@@ -246,43 +260,49 @@ def draw_service_gap(
 ) -> SafeString:
     """Draw the buildings that lack a service, the nearest facilities, and where a new gate would help."""
     doors = ground.doors.take(np.array(buildings, np.int64))
-    there = ground.places.take(np.array(places, np.int64))
+    facilities = ground.places.take(np.array(places, np.int64))
     homes: list[Metres] = ground.net.project(doors.lon7, doors.lat7).tolist()
-    spots: list[Metres] = ground.net.project(there.lon7, there.lat7).tolist()
-    middle = Frame.around_points(homes)
-    near = sorted(spots, key=lambda at: (at[0] - middle.x) ** 2 + (at[1] - middle.y) ** 2)[:2]
-    shown = Frame.around_points([*homes, *near])
-    half = max(7, round(HOUSE_M * SIZE / shown.half))
+    spots: list[Metres] = ground.net.project(facilities.lon7, facilities.lat7).tolist()
+
+    homes_frame = Frame.around_points(homes)
+    nearest_spots = sorted(spots, key=lambda spot: (spot[0] - homes_frame.x) ** 2 + (spot[1] - homes_frame.y) ** 2)[:2]
+    frame = Frame.around_points([*homes, *nearest_spots])
+
+    half = max(7, round(HOUSE_M * SIZE / frame.half))
     parts = [
-        *draw_base_layers(ground, shown),
-        _draw_crosses_on_unserved_houses(map(shown.to_drawing_units, homes), half),
+        *draw_base_layers(ground, frame),
+        _draw_crosses_on_unserved_houses(map(frame.to_drawing_units, homes), half),
     ]
     if through:
         ends = [
-            shown.to_drawing_units(project_to_metres(ground, int(points.lon7[at]), int(points.lat7[at])))
-            for points, at in ((ground.doors, through.building), (ground.places, through.facility))
+            frame.to_drawing_units(project_to_metres(ground, int(points.lon7[index]), int(points.lat7[index])))
+            for points, index in ((ground.doors, through.building), (ground.places, through.facility))
         ]
         parts.append(format_html(STROKE, GREEN, 10, "14 10", "butt", _format_svg_path(ends)))
-    discs = ((x, y) for x, y in map(shown.to_drawing_units, (at for at in spots if shown.contains_point(at))))
+
+    discs = ((x, y) for x, y in map(frame.to_drawing_units, (at for at in spots if frame.contains_point(at))))
     pin = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{GREEN}" stroke="#fff" stroke-width="5"/>'
     return render_svg(label, [*parts, format_html_join("", pin, discs)])
 
 
 def _compute_siting_map_layout(
-    ground: WalkingMap, answer: Mapping[str, Any]
+    walking_map: WalkingMap, answer: Mapping[str, Any]
 ) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
     """Return a study's sites and alternatives, the affected houses, and the frame that shows them."""
-    homes: list[Metres] = ground.net.project(ground.doors.lon7, ground.doors.lat7).tolist()
-    new = [project_to_metres(ground, *site["at"]) for site in (*answer["sites"], *answer["others"])]
-    known = {name: [homes[ground.number[path]] for path in answer[name] if path in ground.number] for name in HOUSES}
-    return new, known, Frame.around_points([*new, *known["still"], *known["gained"]])
+    homes: list[Metres] = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7).tolist()
+    sites = [project_to_metres(walking_map, *site["at"]) for site in (*answer["sites"], *answer["others"])]
+    houses = {
+        group: [homes[walking_map.number[path]] for path in answer[group] if path in walking_map.number]
+        for group in HOUSES
+    }
+    return sites, houses, Frame.around_points([*sites, *houses["still"], *houses["gained"]])
 
 
 def format_siting_map_corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
-    shown = _compute_siting_map_layout(ground, answer)[2]
+    frame = _compute_siting_map_layout(ground, answer)[2]
     return format_map_points(
-        [unproject_from_metres(ground, shown.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
+        [unproject_from_metres(ground, frame.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
     )
 
 
@@ -290,19 +310,26 @@ def draw_siting_study_map(
     ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str
 ) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
-    new, known, shown = _compute_siting_map_layout(ground, answer)
-    half = max(5, round(HOUSE_M * SIZE / shown.half))
-    gained = map(shown.to_drawing_units, known["gained"])
-    squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained)
-    parts = [*draw_base_layers(ground, shown), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
-    parts.append(_draw_crosses_on_unserved_houses(map(shown.to_drawing_units, known["still"]), half))
-    old: list[Metres] = ground.net.project(ground.places.lon7, ground.places.lat7).tolist()
-    discs = [shown.to_drawing_units(old[at]) for at in there if shown.contains_point(old[at])]
+    sites, houses, frame = _compute_siting_map_layout(ground, answer)
+    half = max(5, round(HOUSE_M * SIZE / frame.half))
+
+    gained_spots = map(frame.to_drawing_units, houses["gained"])
+    squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained_spots)
+    parts = [*draw_base_layers(ground, frame), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
+    parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, houses["still"]), half))
+
+    facility_points: list[Metres] = ground.net.project(ground.places.lon7, ground.places.lat7).tolist()
+    discs = [
+        frame.to_drawing_units(facility_points[number])
+        for number in there
+        if frame.contains_point(facility_points[number])
+    ]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
-    drawn = [*new, *known["still"], *known["gained"]]
-    top = max(0, min(y for _x, y in map(shown.to_drawing_units, drawn)) - 2 * RADIUS)
-    marked = _draw_numbered_markers(shown, enumerate(new, 1), discs, len(answer["sites"]))
-    return render_svg(label, [*parts, format_html_join("", pin, discs), marked], top)
+
+    framed_points = [*sites, *houses["still"], *houses["gained"]]
+    top = max(0, min(y for _x, y in map(frame.to_drawing_units, framed_points)) - 2 * RADIUS)
+    markers = _draw_numbered_markers(frame, enumerate(sites, 1), discs, len(answer["sites"]))
+    return render_svg(label, [*parts, format_html_join("", pin, discs), markers], top)
 
 
 def draw_walking_route(
@@ -311,9 +338,10 @@ def draw_walking_route(
     """Draw the walking route from a building to a facility."""
     degrees = np.array(points, np.int64)
     line: list[Metres] = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
-    shown = Frame.around_points(line)
-    spots = [shown.to_drawing_units(at) for at in line]
-    drawn = format_html(STROKE, GREEN, 12, "none", "round", _format_svg_path(spots))
+    frame = Frame.around_points(line)
+    spots = [frame.to_drawing_units(point) for point in line]
+
+    route = format_html(STROKE, GREEN, 12, "none", "round", _format_svg_path(spots))
     return render_svg(
-        label, [*draw_base_layers(ground, shown, own=building), drawn, _draw_home_icon(spots[0]), _draw_pin(spots[-1])]
+        label, [*draw_base_layers(ground, frame, own=building), route, _draw_home_icon(spots[0]), _draw_pin(spots[-1])]
     )

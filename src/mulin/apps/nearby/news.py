@@ -27,46 +27,65 @@ MAX_LINES = 10
 
 
 def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
-    first = to_local_date(span.since)
-    last = to_local_date(span.until)
-    here = Facility.objects.filter(place_path__below=span.path)
-    entered = here.filter(key="")  # of a row from a list or a map, only the day of the import is known
-    opened = list(entered.filter(starts_on__gt=first, starts_on__lte=last).order_by("starts_on", "pk")[:MAX_LINES])
-    ended = here.filter(ends_on__gt=first, ends_on__lte=last).exclude(LISTED_AS_CLOSED)
-    closed = list(ended.order_by("ends_on", "pk")[:MAX_LINES])
-    lines = [_describe_new_facility(row) for row in opened]
+    first_day = to_local_date(span.since)
+    last_day = to_local_date(span.until)
+
+    facilities = Facility.objects.filter(place_path__below=span.path)
+    entered_by_hand = facilities.filter(key="")  # an imported facility has no known opening day
+    opened_facilities = list(
+        entered_by_hand.filter(starts_on__gt=first_day, starts_on__lte=last_day).order_by("starts_on", "pk")[:MAX_LINES]
+    )
+    ended_in_period = facilities.filter(ends_on__gt=first_day, ends_on__lte=last_day).exclude(LISTED_AS_CLOSED)
+    closed_facilities = list(ended_in_period.order_by("ends_on", "pk")[:MAX_LINES])
+
+    lines = [_describe_new_facility(facility) for facility in opened_facilities]
     lines += [
         choose_wording(
-            str(row.uuid),
-            f"{row.name}开放至{format_chinese_date(row.ends_on)}，请居民留意。",
-            f"{row.name}自{format_chinese_date(row.ends_on)}起不再开放。",
+            str(facility.uuid),
+            f"{facility.name}开放至{format_chinese_date(facility.ends_on)}，请居民留意。",
+            f"{facility.name}自{format_chinese_date(facility.ends_on)}起不再开放。",
         )
-        for row in closed
-        if row.ends_on
+        for facility in closed_facilities
+        if facility.ends_on
     ]
+
     if lines:
-        changes = (("新登记", opened), ("关闭", closed))
-        title = "家门口" + "，".join(f"{word}{format_chinese_count(len(rows))}处" for word, rows in changes if rows)
+        changes = (("新登记", opened_facilities), ("关闭", closed_facilities))
+        title = "家门口" + "，".join(
+            f"{word}{format_chinese_count(len(changed_facilities))}处"
+            for word, changed_facilities in changes
+            if changed_facilities
+        )
         yield Story(
             key="facilities", section=NEARBY, title=title, text=tuple(lines), weight=5, link=reverse("nearby:where")
         )
 
 
-def _describe_new_facility(row: Facility) -> str:
-    open_ = f"开放时间：{opening_hours.describe_opening_hours(parse_opening_hours(row.hours))}。" if row.hours else ""
-    wheels = {StepFree.YES: "轮椅可以进入。", StepFree.NO: "门口有台阶，使用轮椅请提前联系。"}.get(
-        StepFree(row.step_free), ""
+def _describe_new_facility(facility: Facility) -> str:
+    hours = (
+        f"开放时间：{opening_hours.describe_opening_hours(parse_opening_hours(facility.hours))}。"
+        if facility.hours
+        else ""
     )
-    phone = f"电话{row.phone}。" if row.phone else ""
-    return f"{row.name}于{format_chinese_date(row.starts_on)}登记。{open_}{wheels}{phone}"
+    access = {StepFree.YES: "轮椅可以进入。", StepFree.NO: "门口有台阶，使用轮椅请提前联系。"}.get(
+        StepFree(facility.step_free), ""
+    )
+    phone = f"电话{facility.phone}。" if facility.phone else ""
+    return f"{facility.name}于{format_chinese_date(facility.starts_on)}登记。{hours}{access}{phone}"
 
 
 def _build_home_services_news_piece(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper article that lists the current home services, repeated in every issue."""
     today = to_local_date(span.until)
-    rows = HomeService.objects.filter(Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today)
-    rows = rows.filter(Q(ends_on=None) | Q(ends_on__gte=today)).order_by("-starts_on", "pk")
-    lines = [f"{row.does}：{row.name}，{row.fee or '费用请电话咨询'}，电话{row.phone}。" for row in rows[:MAX_LINES]]
+    services = HomeService.objects.filter(
+        Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today
+    )
+    services = services.filter(Q(ends_on=None) | Q(ends_on__gte=today)).order_by("-starts_on", "pk")
+    lines = [
+        f"{service.does}：{service.name}，{service.fee or '费用请电话咨询'}，电话{service.phone}。"
+        for service in services[:MAX_LINES]
+    ]
+
     if lines:
         yield Story(
             key="to-the-house",

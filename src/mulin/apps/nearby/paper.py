@@ -20,12 +20,13 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.engines import typeset
 
 
-def _build_walking_time_poster_row(one: NearestFacility) -> list[str]:
-    if one.unplaced:
-        return [one.need.title, _("暂无数据"), one.unplaced.title]
-    facility = one.facility
-    time = _("%(n)s 分钟") % {"n": one.minutes} if facility else "—"
-    return [one.need.title, time, facility.title if facility else _("附近暂无")]
+def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
+    if nearest.unplaced:
+        return [nearest.need.title, _("暂无数据"), nearest.unplaced.title]
+
+    facility = nearest.facility
+    walking_time = _("%(n)s 分钟") % {"n": nearest.minutes} if facility else "—"
+    return [nearest.need.title, walking_time, facility.title if facility else _("附近暂无")]
 
 
 def render_stairwell_poster(
@@ -37,9 +38,11 @@ def render_stairwell_poster(
         typeset.Column(_("步行时间"), 2),
         typeset.Column(_("地点"), 5),
     ]
-    counted = [one for one in found if one.need.counts]
-    rows = sorted(counted, key=lambda one: one.seconds if one.facility else 10**6)
-    table = typeset.Table(columns, [_build_walking_time_poster_row(one) for one in rows])
+
+    scored_needs = [nearest for nearest in found if nearest.need.counts]
+    # Needs without a facility in reach come last.
+    rows = sorted(scored_needs, key=lambda nearest: nearest.seconds if nearest.facility else 10**6)
+    table = typeset.Table(columns, [_build_walking_time_poster_row(nearest) for nearest in rows])
     return _render_poster_pdf(request, place, table, coming, today=today, measured=True)
 
 
@@ -57,29 +60,32 @@ def _render_poster_pdf(
     request: HttpRequest,
     place: Place,
     table: typeset.Table,
-    coming: Sequence[HomeService],
+    home_services: Sequence[HomeService],
     *,
     today: date,
     measured: bool,
 ) -> HttpResponse:
     parts: list[typeset.Block] = [table]
-    if coming:
+    if home_services:
         parts += [
             typeset.Heading(_("上门服务")),
-            typeset.Facts([(one.work, f"{one.title} {one.phone}") for one in coming[:5]]),
+            typeset.Facts([(service.work, f"{service.title} {service.phone}") for service in home_services[:5]]),
         ]
-    home = find_community_of_path(place.path)
-    whole = find_subdistrict()
-    here = format_full_address(place).removeprefix(home.title if home else "").strip()  # the band says whose it is
-    piece = typeset.Poster(
-        community=home.title if home else "",
+
+    community = find_community_of_path(place.path)
+    subdistrict = find_subdistrict()
+    address = (
+        format_full_address(place).removeprefix(community.title if community else "").strip()
+    )  # the band says whose it is
+    poster = typeset.Poster(
+        community=community.title if community else "",
         kind=_("步行可达") if measured else _("附近有什么"),
-        title=_("从%(place)s步行出发") % {"place": here} if measured else _("社区设施一览"),
+        title=_("从%(place)s步行出发") % {"place": address} if measured else _("社区设施一览"),
         blocks=parts,
         day=today,
-        phone=choose_duty_phone(home, whole),
+        phone=choose_duty_phone(community, subdistrict),
         link=request.build_absolute_uri(reverse("nearby:building", args=[place.uuid])),
         scan=_("扫码查看地图和路线") if measured else _("扫码查看全部设施"),
         english=is_english_active(),
     )
-    return render_pdf_response("poster", piece, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)
+    return render_pdf_response("poster", poster, file=f"walk-{place.code}", place_path=place.path, discloses=NOBODY)

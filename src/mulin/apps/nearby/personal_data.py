@@ -22,8 +22,8 @@ def _list_person_home_services(person: Person) -> QuerySet[HomeService]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for row in _list_person_home_services(person).order_by("pk"):
-        yield PersonalDataRow(row.starts_on, _("上门服务"), f"{row.name}：{row.does}", row.place_path)
+    for service in _list_person_home_services(person).order_by("pk"):
+        yield PersonalDataRow(service.starts_on, _("上门服务"), f"{service.name}：{service.does}", service.place_path)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:

@@ -1,4 +1,4 @@
-"""What take-downs must know of the walking circle's texts."""
+"""Registration of the public texts of `nearby`, for take-downs."""
 
 from __future__ import annotations
 

@@ -21,30 +21,50 @@ STEP_FREE_LABELS = {"yes": "是", "no": "否"}
 def build_facility_export_rows(rows: QuerySet[Facility]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per facility."""
     yield "名称", "哪一样", "社区", *POINT, "开放时间", "电话", "轮椅进得去", "英文名", "怎么知道的"
-    homes = {place.path: place.name for place in list_communities()}
-    needs = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
-    for row in rows.iterator(chunk_size=2000):
-        home = homes.get(get_community_path(row.place_path), "")
-        hours = describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
-        point = format_degrees(row.lat_e7), format_degrees(row.lon_e7)
-        wheels = STEP_FREE_LABELS.get(row.step_free, "")
-        yield row.name, needs.get(row.need, ""), home, *point, hours, row.phone, wheels, row.name_en, row.source
+
+    community_names = {place.path: place.name for place in list_communities()}
+    need_names = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
+    for facility in rows.iterator(chunk_size=2000):
+        community = community_names.get(get_community_path(facility.place_path), "")
+        hours = describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else ""
+        point = format_degrees(facility.lat_e7), format_degrees(facility.lon_e7)
+        step_free = STEP_FREE_LABELS.get(facility.step_free, "")
+        yield (
+            facility.name,
+            need_names.get(facility.need, ""),
+            community,
+            *point,
+            hours,
+            facility.phone,
+            step_free,
+            facility.name_en,
+            facility.source,
+        )
 
 
 def build_home_service_export_rows(rows: QuerySet[HomeService]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per home service."""
     yield "哪一家", "做什么", "去哪里", "电话", "什么时候", "多少钱", "怎么知道的", "从哪天起"
-    for row in rows:
-        where = get_community_title(row.place_path)
-        yield row.name, row.does, where, row.phone, row.when if row.hours else "", row.fee, row.source, row.starts_on
+    for service in rows:
+        community = get_community_title(service.place_path)
+        yield (
+            service.name,
+            service.does,
+            community,
+            service.phone,
+            service.when if service.hours else "",
+            service.fee,
+            service.source,
+            service.starts_on,
+        )
 
 
 def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per underserved compound, with its number of residents."""
     yield "社区", "在哪里", "几幢", "多少人", "60 岁以上", "最近的要走几分钟", "直线几米"
-    names = dict(Place.objects.filter(path__in=[gap.part for gap in rows]).values_list("path", "name"))
+    compound_names = dict(Place.objects.filter(path__in=[gap.part for gap in rows]).values_list("path", "name"))
     for gap in rows:
-        far = "45 以上" if gap.nearest is None else gap.nearest
-        straight = gap.straight_m if gap.straight_m >= 0 else ""
-        where = get_community_title(gap.part), names.get(gap.part, "")
-        yield *where, len(gap.buildings), gap.people, gap.old, far, straight
+        nearest_minutes = "45 以上" if gap.nearest is None else gap.nearest
+        straight_metres = gap.straight_m if gap.straight_m >= 0 else ""
+        location = get_community_title(gap.part), compound_names.get(gap.part, "")
+        yield *location, len(gap.buildings), gap.people, gap.old, nearest_minutes, straight_metres

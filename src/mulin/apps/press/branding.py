@@ -39,8 +39,8 @@ class SignPolicy:
         )
 
 
-def _build_street_sign_text_params(fact: dict[str, Any]) -> dict[str, Any]:
-    return {"name": fact["name"], "what": SignKind(fact["kind"]).label}
+def _build_street_sign_text_params(payload: dict[str, Any]) -> dict[str, Any]:
+    return {"name": payload["name"], "what": SignKind(payload["kind"]).label}
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
@@ -61,20 +61,21 @@ def describe_branding_entry(line: EntryData) -> tuple[str, str]:
 
 def _verify_logos() -> Iterator[int | Finding]:
     """Compare each community's logo with its latest register entry."""
-    told = {}
-    rows = Entry.objects.filter(thread__kind=KIND, verb="face_chosen").order_by("seq")
-    for path, payload in rows.values_list("thread__place_path", "payload"):
-        told[path] = json.loads(payload)
-    for row in Identity.objects.order_by("pk"):
-        if told.get(row.place_path) != build_logo_payload(row):
-            yield Finding(row.name, "社区标识与台账不一致")
+    latest_payloads = {}
+    entries = Entry.objects.filter(thread__kind=KIND, verb="face_chosen").order_by("seq")
+    for path, payload in entries.values_list("thread__place_path", "payload"):
+        latest_payloads[path] = json.loads(payload)
+
+    for logo in Identity.objects.order_by("pk"):
+        if latest_payloads.get(logo.place_path) != build_logo_payload(logo):
+            yield Finding(logo.name, "社区标识与台账不一致")
         yield 1
 
 
 def find_community_pdf_style(path: str) -> typeset.Look | None:
     """Return the logo and colours for a community's PDFs, or None if it has chosen none."""
-    row = Identity.objects.filter(place_path=get_community_path(path)).first()
-    return build_pdf_style(row.face) if row else None
+    logo = Identity.objects.filter(place_path=get_community_path(path)).first()
+    return build_pdf_style(logo.face) if logo else None
 
 
 def register_branding() -> None:

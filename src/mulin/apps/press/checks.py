@@ -18,25 +18,31 @@ CONTENT_HASH_EVENTS = ("article_published", "article_corrected", "article_hung",
 
 def _verify_articles() -> Iterator[int | Finding]:
     """Compare each article's state and text with its register entries."""
-    verbs: dict[int, list[str]] = defaultdict(list)
-    content: dict[int, str] = {}
-    rows = Entry.objects.filter(thread__kind="article").order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
-    for thread, verb, payload in rows.iterator():
-        verbs[thread].append(verb)
+    verbs_by_thread: dict[int, list[str]] = defaultdict(list)
+    digest_by_thread: dict[int, str] = {}
+    entries = (
+        Entry.objects.filter(thread__kind="article").order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
+    )
+    for thread_id, verb, payload in entries.iterator():
+        verbs_by_thread[thread_id].append(verb)
         if verb in CONTENT_HASH_EVENTS:
-            content[thread] = json.loads(payload)["content"]
+            digest_by_thread[thread_id] = json.loads(payload)["content"]
+
     for article in Article.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
         try:
-            state = article_states.replay_article_events(verbs[article.thread_id])
+            state = article_states.replay_article_events(verbs_by_thread[article.thread_id])
         except (Refusal, KeyError):
             state = ""
+
         if state != article.state:
             yield Finding(article.thread.number, "文章当前内容与台账不一致")
-        if article.state == State.PUBLISHED and content.get(article.thread_id) != article.digest:
+        if article.state == State.PUBLISHED and digest_by_thread.get(article.thread_id) != article.digest:
             yield Finding(article.thread.number, "文章发布后有改动，但没有更正说明")
-        hung = {"article_hung", "article_reviewed"}.intersection(verbs[article.thread_id]) == {"article_hung"}
+
+        hung = {"article_hung", "article_reviewed"}.intersection(verbs_by_thread[article.thread_id]) == {"article_hung"}
         if hung and article.unreviewed_at is None:
             yield Finding(article.thread.number, "紧急公告未经审核，也未列入待补审")
+
         yield 1
 
 

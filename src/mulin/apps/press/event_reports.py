@@ -54,13 +54,13 @@ def _list_draft_paragraphs(event: Event) -> list[str]:
 def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
     by = request.viewer
     now = timezone.now()
-    chosen = [photo for photo in event.photos if str(photo.uuid) in form.cleaned_data.get("photos", ())]
+    chosen_photos = [photo for photo in event.photos if str(photo.uuid) in form.cleaned_data.get("photos", ())]
     content = articles.ArticleContent(event.title, tuple(map(Paragraph, _list_draft_paragraphs(event))))
 
     with write_to_register(by=by, now=now):
         article = articles.create_article(said=content, place=event.place, by=by, now=now, key=form.cleaned_data["key"])
         details = photos.PhotoDetails(alt=event.title, credit=event.place.name)
-        for photo in [] if article.photos.exists() else chosen:
+        for photo in [] if article.photos.exists() else chosen_photos:
             data = storage.read_file(photo.path) or b""
             photos.add_article_photo(uuid=article.uuid, data=data, taken=details, by=by, now=now)
 

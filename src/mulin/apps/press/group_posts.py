@@ -18,16 +18,17 @@ STORY_LEAD = 80
 
 def build_article_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield the chat post for a published article: a short notice whole, otherwise the beginning."""
-    row = Article.objects.filter(thread=thread, state=State.PUBLISHED).first()
-    if row is None:
+    article = Article.objects.filter(thread=thread, state=State.PUBLISHED).first()
+    if article is None:
         return
-    text = "\n".join(list_article_text_lines([block for block in row.parts if not isinstance(block, Picture)]))
-    expired = row.expire_at and row.expire_at <= now
+
+    text = "\n".join(list_article_text_lines([block for block in article.parts if not isinstance(block, Picture)]))
+    is_expired = article.expire_at and article.expire_at <= now
     yield GroupPost(
-        kind=str(row.get_kind_display()),
-        title=row.heading,
-        text=shorten_text(text, LONGEST_TEXT if row.kind == Kind.NOTICE else STORY_LEAD),
-        facts=[(_("请注意"), _("已过期"))] if expired else [],
+        kind=str(article.get_kind_display()),
+        title=article.heading,
+        text=shorten_text(text, LONGEST_TEXT if article.kind == Kind.NOTICE else STORY_LEAD),
+        facts=[(_("请注意"), _("已过期"))] if is_expired else [],
         call=_("阅读全文"),
     )
 

@@ -16,23 +16,26 @@ ISSUE_FILE_EVENTS = ("issue_printed", "issue_photo_gone", "issue_recalled", "iss
 
 
 def _verify_printed_issues() -> Iterator[int | Finding]:
-    said: dict[tuple[str, int], dict[str, str]] = defaultdict(dict)
-    rows = Entry.objects.filter(thread__kind=KIND, verb__in=ISSUE_FILE_EVENTS).order_by("seq")
-    for path, verb, payload in rows.values_list("thread__place_path", "verb", "payload"):
-        fact = json.loads(payload)
+    hashes_by_issue: dict[tuple[str, int], dict[str, str]] = defaultdict(dict)
+    entries = Entry.objects.filter(thread__kind=KIND, verb__in=ISSUE_FILE_EVENTS).order_by("seq")
+    for path, verb, payload in entries.values_list("thread__place_path", "verb", "payload"):
+        details = json.loads(payload)
         if verb == "issue_taken_back":
-            said.pop((path, fact["issue"]), None)
+            hashes_by_issue.pop((path, details["issue"]), None)
             continue
         # A recalled issue has no files until it is reprinted.
         if verb == "issue_recalled":
-            said[path, fact["issue"]].clear()
-        said[path, fact["issue"]] |= fact.get("files", {})
+            hashes_by_issue[path, details["issue"]].clear()
+        hashes_by_issue[path, details["issue"]] |= details.get("files", {})
+
     for issue in Issue.objects.exclude(printed_at=None).prefetch_related("outputs__file").defer("content", "sheet"):
         files = {output.kind: output.file.sha256 for output in issue.outputs.all()}
-        if said.pop((issue.place_path, issue.number), None) != files:
+        if hashes_by_issue.pop((issue.place_path, issue.number), None) != files:
             yield Finding(str(issue), "报纸文件与台账不一致")
         yield 1
-    yield from (Finding(f"{path} {number}", "台账中已出版的报纸缺失") for path, number in said)
+
+    # The issues still left are in the register but not in the database.
+    yield from (Finding(f"{path} {number}", "台账中已出版的报纸缺失") for path, number in hashes_by_issue)
 
 
 def register_issue_checks() -> None:

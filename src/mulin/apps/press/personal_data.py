@@ -40,6 +40,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     """Remove a person's photos and name, also from published articles and printed issues."""
     photos = list(_list_person_photos(person))
     remove_person_photos(person, photos, by=by, now=now)
+
     praise = Praise.objects.filter(person=person)
     take_down_praise_articles(praise, now=now)
     remove_person_name_from_articles(person, now=now)

@@ -1,4 +1,4 @@
-"""What take-downs must know of articles and the newspaper."""
+"""Registration of the texts of articles and the newspaper, for take-downs."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from mulin.core.takedowns import registry
 
 
 def _iter_printed_texts(thread: Thread) -> Iterator[str]:
-    """Yield what the printed issues under a place's newspaper thread say, the latest first; editors rewrite pieces."""
+    """Yield the texts of a place's printed issues, latest first; they may differ from their sources."""
     if thread.kind != KIND:
         return
 

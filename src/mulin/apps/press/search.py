@@ -16,11 +16,13 @@ ARTICLE = "article"
 
 
 def _list_article_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    rows = Article.objects.filter(state=State.PUBLISHED).order_by("pk")
-    rows = rows if keys is None else rows.filter(pk__in=keys)
-    for row in rows.iterator(chunk_size=500):
-        said = "\n".join([row.title, row.title_en, row.deck, row.byline, *list_article_text_lines(row.parts)])
-        yield SearchText(row.pk, said, [get_community_path(row.place_path)])
+    articles = Article.objects.filter(state=State.PUBLISHED).order_by("pk")
+    articles = articles if keys is None else articles.filter(pk__in=keys)
+    for article in articles.iterator(chunk_size=500):
+        text = "\n".join(
+            [article.title, article.title_en, article.deck, article.byline, *list_article_text_lines(article.parts)]
+        )
+        yield SearchText(article.pk, text, [get_community_path(article.place_path)])
 
 
 def reindex_article(article: Article) -> None:

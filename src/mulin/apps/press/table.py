@@ -14,17 +14,23 @@ from mulin.core.places.queries import get_community_title
 def build_article_export_rows(rows: QuerySet[Article]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per article, with writer, state and publication time."""
     yield "台账号", "标题", "是什么", "哪里", "谁写的", "到哪一步", "什么时候发布"
-    found = list(rows)
-    who = get_public_actor_names({row.made_by for row in found})
-    for row in found:
-        what = row.thread.number, row.title, row.get_kind_display(), row.place.title, who.get(row.made_by, "")
-        yield *what, row.get_state_display(), row.publish_at
+    articles = list(rows)
+    writer_names = get_public_actor_names({article.made_by for article in articles})
+    for article in articles:
+        cells = (
+            article.thread.number,
+            article.title,
+            article.get_kind_display(),
+            article.place.title,
+            writer_names.get(article.made_by, ""),
+        )
+        yield *cells, article.get_state_display(), article.publish_at
 
 
 def build_sign_export_rows(rows: QuerySet[Sign]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per street sign, with its text for the sign maker."""
     yield "立在哪里", "社区", "是什么", "现在", "从哪天起", "牌子上写什么"
-    for row in rows:
-        said = "\n".join(f"{arrow.name} {arrow.minutes} 分钟" for arrow in row.printed)
-        what = row.name, get_community_title(row.place_path), row.get_kind_display(), row.get_state_display()
-        yield *what, row.installed_on, said
+    for sign in rows:
+        sign_text = "\n".join(f"{arrow.name} {arrow.minutes} 分钟" for arrow in sign.printed)
+        cells = sign.name, get_community_title(sign.place_path), sign.get_kind_display(), sign.get_state_display()
+        yield *cells, sign.installed_on, sign_text

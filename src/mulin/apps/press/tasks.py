@@ -24,16 +24,18 @@ RENEWAL_NOTICE_PERIOD = timedelta(days=30)  # how long before its last day a ren
 
 
 def _list_reviewable_articles(viewer: Viewer, state: str) -> QuerySet[Article]:
-    rows = gate.filter_visible(Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk")
-    return rows.exclude(unreviewed_by__contains=viewer.ref)
+    articles = gate.filter_visible(
+        Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk"
+    )
+    return articles.exclude(unreviewed_by__contains=viewer.ref)
 
 
 def _list_submitted_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
     # Nobody may approve an article they wrote in, added a photo to, or are praised in.
-    rows = _list_reviewable_articles(viewer, State.REVIEW)
+    articles = _list_reviewable_articles(viewer, State.REVIEW)
     if viewer.person:
-        rows = rows.exclude(praise__person__uuid=viewer.person)
-    return rows.exclude(revisions__by=viewer.ref).exclude(photos__by=viewer.ref)
+        articles = articles.exclude(praise__person__uuid=viewer.person)
+    return articles.exclude(revisions__by=viewer.ref).exclude(photos__by=viewer.ref)
 
 
 def _list_published_unreviewed_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
@@ -48,15 +50,17 @@ def _list_returned_drafts(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
 
 
 def _list_praise_awaiting_consent(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
-    rows = Article.objects.filter(state=State.DRAFT, kind=Kind.PRAISE, praise__agreed_at=None)
-    return gate.filter_visible(rows, viewer, "desk")
+    articles = Article.objects.filter(state=State.DRAFT, kind=Kind.PRAISE, praise__agreed_at=None)
+    return gate.filter_visible(articles, viewer, "desk")
 
 
 def _list_proofs_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
-    slots = Slot.objects.filter(issue=OuterRef("pk"), stands__isnull=False).exclude(written_by="")
+    rewritten_slots = Slot.objects.filter(issue=OuterRef("pk"), stands__isnull=False).exclude(written_by="")
     # A rewritten piece needs a second reader, so the task goes to those who rewrote none.
-    rows = Issue.objects.filter(Exists(slots), ~Exists(slots.filter(written_by=viewer.ref)), state=Issue.State.PROOF)
-    return gate.filter_visible(rows, viewer, "desk")
+    issues = Issue.objects.filter(
+        Exists(rewritten_slots), ~Exists(rewritten_slots.filter(written_by=viewer.ref)), state=Issue.State.PROOF
+    )
+    return gate.filter_visible(issues, viewer, "desk")
 
 
 def _list_issues_needing_deposit_copy(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
@@ -65,11 +69,13 @@ def _list_issues_needing_deposit_copy(viewer: Viewer, _now: datetime) -> QuerySe
 
 
 def _list_expiring_permits(viewer: Viewer, now: datetime) -> QuerySet[Permit]:
-    rows = Permit.objects.filter(retired_at=None)
+    permits = Permit.objects.filter(retired_at=None)
     # A permit that already has a successor needs no renewal.
-    later = rows.filter(place=OuterRef("place"), ends_on__gt=OuterRef("ends_on"))
+    successors = permits.filter(place=OuterRef("place"), ends_on__gt=OuterRef("ends_on"))
     return gate.filter_visible(
-        rows.filter(~Exists(later), ends_on__lte=to_local_date(now) + RENEWAL_LEAD_TIME + RENEWAL_NOTICE_PERIOD),
+        permits.filter(
+            ~Exists(successors), ends_on__lte=to_local_date(now) + RENEWAL_LEAD_TIME + RENEWAL_NOTICE_PERIOD
+        ),
         viewer,
         "desk",
     )
@@ -80,17 +86,18 @@ def _make_action_url_builder(name: str) -> Callable[[str], str]:
 
 
 def register_tasks() -> None:
-    article = partial(tasks.TaskType, text="title", key="thread__number")
-    draft = partial(article, day="thread__changed_at", due=lambda day: day + REVIEW_PERIOD)
-    issue = partial(
+    article_task = partial(tasks.TaskType, text="title", key="thread__number")
+    draft_task = partial(article_task, day="thread__changed_at", due=lambda day: day + REVIEW_PERIOD)
+    issue_task = partial(
         tasks.TaskType,
         verb=PUBLISH,
         text="name",
         key="uuid",
         url=lambda key: reverse("press:issue_desk", args=[UUID(key)]),
     )
+
     tasks.register(
-        article(
+        article_task(
             name="press.unreviewed",
             title=_("补审稿件"),
             verb=PUBLISH,
@@ -98,15 +105,15 @@ def register_tasks() -> None:
             url=_make_action_url_builder("confirm"),
             day="unreviewed_at",
         ),
-        draft(
+        draft_task(
             name="press.review",
             title=_("审核稿件"),
             verb=PUBLISH,
             rows=_list_submitted_articles,
-            url=lambda key: reverse("press:write", args=[key]),  # she reads it before she approves or returns it
+            url=lambda key: reverse("press:write", args=[key]),  # the reviewer reads it before deciding
             pile_url=lambda: f"{reverse('press:desk')}?state=review",
         ),
-        draft(
+        draft_task(
             name="press.returned",
             title=_("修改退稿"),
             verb=WRITE,
@@ -114,20 +121,20 @@ def register_tasks() -> None:
             url=_make_action_url_builder("edit"),
             whose="viewer",
         ),
-        draft(
+        draft_task(
             name="press.praise",
             title=_("征求刊登同意"),
             verb=WRITE,
             rows=_list_praise_awaiting_consent,
             url=_make_action_url_builder("agree"),
         ),
-        issue(
+        issue_task(
             name="press.proof",
             title=_("审定版面"),
             rows=_list_proofs_to_approve,
             day="day",
         ),
-        issue(
+        issue_task(
             name="press.sample",
             title=_("送交样报"),
             rows=_list_issues_needing_deposit_copy,

@@ -26,7 +26,7 @@ def render_working_method_pdf(
 ) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
     card = method.card
-    written = format_english_date if is_english_active() else format_chinese_date
+    format_date = format_english_date if is_english_active() else format_chinese_date
     blocks: list[Block] = [
         typeset.Paragraph(card.problem),
         typeset.Heading(_("具体做法")),
@@ -36,14 +36,16 @@ def render_working_method_pdf(
         typeset.Heading(_("取得的成效")),
         typeset.Paragraph(card.result),
     ]
-    counted = [f"{one.title} {one.value}" for one in told if one.value]
-    if counted:
-        until = _("截至%(day)s的一年内") % {"day": written(told[0].until)}
-        blocks.append(typeset.Facts([(until, " · ".join(counted))]))
+
+    figure_texts = [f"{figure.title} {figure.value}" for figure in told if figure.value]
+    if figure_texts:
+        period = _("截至%(day)s的一年内") % {"day": format_date(told[0].until)}
+        blocks.append(typeset.Facts([(period, " · ".join(figure_texts))]))
     if method.came_from:
-        learnt = _("借鉴自%(place)s的“%(title)s”。") % {"place": method.came_from.whose, "title": method.came_from}
-        blocks.append(typeset.Framed(learnt, card.why))
-    piece = typeset.Poster(
+        origin = _("借鉴自%(place)s的“%(title)s”。") % {"place": method.came_from.whose, "title": method.came_from}
+        blocks.append(typeset.Framed(origin, card.why))
+
+    poster = typeset.Poster(
         community=method.whose,
         kind=_("工作法"),
         title=card.title,
@@ -56,5 +58,5 @@ def render_working_method_pdf(
         english=is_english_active(),
     )
     return render_pdf_response(
-        "poster", piece, file=method.thread.number, place_path=method.place_path, discloses=NOBODY
+        "poster", poster, file=method.thread.number, place_path=method.place_path, discloses=NOBODY
     )

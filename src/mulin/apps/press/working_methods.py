@@ -37,9 +37,9 @@ class MethodPolicy:
 
     def visible(self, rows: QuerySet[Method], viewer: Viewer, purpose: str) -> QuerySet[Method]:
         """Return working methods: the viewer's own for staff pages, own and published to read, else published."""
-        writing = viewer.build_scope_filter(WRITE)
-        shown = Q(state=SHOWN)
-        return rows.filter({"desk": writing, "read": writing | shown}.get(purpose, shown))
+        writable = viewer.build_scope_filter(WRITE)
+        published = Q(state=SHOWN)
+        return rows.filter({"desk": writable, "read": writable | published}.get(purpose, published))
 
     def may(self, viewer: Viewer, verb: str, row: Method) -> bool:
         """Allow anybody to read a published working method; anything else needs the permission at its place."""
@@ -55,20 +55,23 @@ def describe_working_method_entry(line: EntryData) -> tuple[str, str]:
 
 def _verify_working_methods() -> Iterator[int | Finding]:
     """Compare each working method's state and content with its register entries."""
-    said: dict[int, list[tuple[str, str]]] = defaultdict(list)
-    rows = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
-    for thread, verb, payload in rows.iterator():
-        said[thread].append((verb, json.loads(payload).get("content", "")))
+    events_by_thread: dict[int, list[tuple[str, str]]] = defaultdict(list)
+    entries = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
+    for thread_id, verb, payload in entries.iterator():
+        events_by_thread[thread_id].append((verb, json.loads(payload).get("content", "")))
+
     for method in Method.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):
         state = content = ""
         try:
-            for verb, digest in said[method.thread_id]:
+            for verb, digest in events_by_thread[method.thread_id]:
                 state = rules.compute_next_working_method_state(state, verb)
                 content = digest or content
         except (Refusal, KeyError):
             state = ""
+
         if state != method.state or (state == SHOWN and content != method.digest):
             yield Finding(method.thread.number, "工作法与台账不一致")
+
         yield 1
 
 

@@ -51,16 +51,20 @@ def create_compliance_sheet(
     """Store a filled-in compliance sheet together with a snapshot of the system's current figures."""
     if not by.can_somewhere(SET_RULES_PERMISSION):
         raise Http404
+
     require(subject.strip() and all(answers.get(name, "").strip() for name in QUESTIONS[kind]), _("请填写所有项目。"))
     require(kind != SheetKind.AUDIT or year <= to_local_date(now).year, _("该年度尚未开始，不能审计。"))
+
     approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
     require(not approvers or approvers - set(staff), _("所有审批人都在名单中。请留出一位审批人，并为其另行填表。"))
+
     facts = canon.to_canonical_json(queries.compute_compliance_sheet_statistics(kind, year, staff))
     with transaction.atomic():
-        if (earlier := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
-            return Sheet.objects.get(uuid=earlier)
-        row = Sheet.objects.create(
+        if (earlier_uuid := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
+            return Sheet.objects.get(uuid=earlier_uuid)
+
+        sheet = Sheet.objects.create(
             kind=kind,
             subject=subject,
             year=year,
@@ -70,30 +74,36 @@ def create_compliance_sheet(
             made_by=by.ref,
             made_at=now,
         )
-        idempotency.store_form_token_result(key and f"sheet:{key}", str(row.uuid))
-    return row
+        idempotency.store_form_token_result(key and f"sheet:{key}", str(sheet.uuid))
+
+    return sheet
 
 
 def approve_or_return_compliance_sheet(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
     """Approve or return a compliance sheet that somebody else filled in."""
     with transaction.atomic():
-        row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
-        require(row.approved is None, _("该表已被处理，请刷新页面。"))
-        require(by.ref not in {row.made_by, *row.staff.split()}, _("填表人和名单中的人员不能审批，请交由他人审批。"))
+        sheet = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
+        require(sheet.approved is None, _("该表已被处理，请刷新页面。"))
+        require(
+            by.ref not in {sheet.made_by, *sheet.staff.split()}, _("填表人和名单中的人员不能审批，请交由他人审批。")
+        )
         require(approved or note.strip(), _("请填写修改意见。"))
-        row.approved = approved
-        row.note = note
-        row.decided_by = by.ref
-        row.decided_at = now
-        row.save()
+
+        sheet.approved = approved
+        sheet.note = note
+        sheet.decided_by = by.ref
+        sheet.decided_at = now
+        sheet.save()
 
 
 def record_audit_filing(*, uuid: UUID, authority: str, on: date, by: Viewer, now: datetime) -> None:
     """Record that an approved audit was submitted to an authority."""
     with transaction.atomic():
-        row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
-        require(row.unfiled, _("该表不是待报送状态。"))
-        require(to_local_date(row.decided_at or now) <= on <= to_local_date(now), _("报送日期须在批准日期至今天之间。"))
-        row.filed_with = authority
-        row.filed_on = on
-        row.save()
+        sheet = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
+        require(sheet.unfiled, _("该表不是待报送状态。"))
+        require(
+            to_local_date(sheet.decided_at or now) <= on <= to_local_date(now), _("报送日期须在批准日期至今天之间。")
+        )
+        sheet.filed_with = authority
+        sheet.filed_on = on
+        sheet.save()

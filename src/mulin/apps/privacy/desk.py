@@ -62,8 +62,8 @@ def _build_status_cell(row: Sheet) -> Cell:
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
 def list_compliance_sheets(request: Request) -> HttpResponse:
     """List the compliance sheets, with the form for the data controller named in the privacy notice."""
-    rows = gate.filter_visible(Sheet.objects.order_by("-pk"), request.viewer, "list")
-    controller = Action(
+    sheets = gate.filter_visible(Sheet.objects.order_by("-pk"), request.viewer, "list")
+    controller_action = Action(
         _("设置负责单位"),
         lambda form: actions.set_data_controller(by=request.viewer, now=timezone.now(), **form.cleaned_data),
         partial(ControllerForm, instance=queries.get_data_controller()),
@@ -74,7 +74,7 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=TITLE,
-        rows=rows,
+        rows=sheets,
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={state}") for state, (label, _rule) in STATES.items())],
         filters=[
             SearchFilter(_("涉及的工作"), ["subject"], storable=True),
@@ -89,15 +89,15 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("涉及的工作"),
-                lambda row: Cell(row.subject, href=reverse("data_protection:sheet", args=[row.uuid])),
+                lambda sheet: Cell(sheet.subject, href=reverse("data_protection:sheet", args=[sheet.uuid])),
                 sort="subject",
             ),
             Column(gettext_lazy("状态"), _build_status_cell),
-            Column(gettext_lazy("类别"), lambda row: row.get_kind_display(), sort="kind"),
-            Column(gettext_lazy("年份"), lambda row: str(row.year), sort="year"),
-            Column(gettext_lazy("填表日期"), lambda row: to_local_date(row.made_at), sort="made_at"),
+            Column(gettext_lazy("类别"), lambda sheet: sheet.get_kind_display(), sort="kind"),
+            Column(gettext_lazy("年份"), lambda sheet: str(sheet.year), sort="year"),
+            Column(gettext_lazy("填表日期"), lambda sheet: to_local_date(sheet.made_at), sort="made_at"),
         ],
-        actions={"controller": controller},
+        actions={"controller": controller_action},
         default_post="controller",
         primary=Link(_("新增影响评估"), reverse("data_protection:new", args=[SheetKind.IMPACT]), "plus"),
         links=[
@@ -107,7 +107,7 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
         export=Export(NOBODY),
     )
     context = {
-        "assessed": rows.filter(kind=SheetKind.IMPACT, approved=True).exists(),
+        "assessed": sheets.filter(kind=SheetKind.IMPACT, approved=True).exists(),
         "provisions": rules.SHEET_PROVISIONS,
     }
     return serve_list(request, listing, "privacy/desk.html", context)
@@ -115,10 +115,12 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
 
 def _find_compliance_sheet_to_revise(request: Request, kind: str) -> Sheet | None:
     """Return the returned compliance sheet named by `?from=`, or else the viewer's latest unrevised one."""
-    rows = gate.filter_visible(Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read").order_by("pk")
-    if named := request.GET.get("from"):
-        return next((row for row in rows if str(row.uuid) == named), None)
-    return rows.filter(build_returned_compliance_filter(request.viewer)).last()
+    returned_sheets = gate.filter_visible(
+        Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read"
+    ).order_by("pk")
+    if requested_uuid := request.GET.get("from"):
+        return next((sheet for sheet in returned_sheets if str(sheet.uuid) == requested_uuid), None)
+    return returned_sheets.filter(build_returned_compliance_filter(request.viewer)).last()
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
@@ -126,17 +128,24 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
     """Show the form for a new compliance sheet, prefilled from the latest of its kind if that was returned."""
     if kind not in SheetKind.values:
         raise Http404
+
     today = timezone.localdate()
     initial: dict[str, Any] = {"year": get_due_audit_year(today) if kind == SheetKind.AUDIT else today.year}
-    if returned := _find_compliance_sheet_to_revise(request, kind):
-        initial = {"subject": returned.subject, "year": returned.year, "staff": returned.staff.split()}
-        initial |= json.loads(returned.answers)
+    if returned_sheet := _find_compliance_sheet_to_revise(request, kind):
+        initial = {
+            "subject": returned_sheet.subject,
+            "year": returned_sheet.year,
+            "staff": returned_sheet.staff.split(),
+        }
+        initial |= json.loads(returned_sheet.answers)
 
     def save_compliance_sheet(form: ComplianceSheetForm) -> str:
-        data = dict(form.cleaned_data)
-        answers = {name: data.pop(name) for name in rules.QUESTIONS[kind]}
-        row = actions.create_compliance_sheet(kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **data)
-        return reverse("data_protection:sheet", args=[row.uuid])
+        cleaned = dict(form.cleaned_data)
+        answers = {name: cleaned.pop(name) for name in rules.QUESTIONS[kind]}
+        sheet = actions.create_compliance_sheet(
+            kind=kind, answers=answers, by=request.viewer, now=timezone.now(), **cleaned
+        )
+        return reverse("data_protection:sheet", args=[sheet.uuid])
 
     subject = ActionSubject(
         title=TITLE,
@@ -144,7 +153,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
         facts="privacy/new_facts.html",
         context=lambda: {
             "facts": queries.compute_compliance_sheet_statistics(kind, initial["year"]),
-            "returned": returned,
+            "returned": returned_sheet,
             "provisions": rules.SHEET_PROVISIONS,
         },
     )
@@ -159,29 +168,29 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _list_compliance_sheet_history(row: Sheet) -> list[TimelineItem]:
-    who = get_public_actor_names([row.made_by, row.decided_by])
-    items = [TimelineItem(row.made_at, pgettext("history", "提交审核"), who.get(row.made_by, ""), icon="send")]
-    if row.decided_at:
-        title, icon = (_("批准"), "check") if row.approved else (_("退回修改"), "undo-2")
-        items.append(TimelineItem(row.decided_at, title, who.get(row.decided_by, ""), row.note, icon=icon))
-    if row.filed_on:
-        items.append(TimelineItem(row.filed_on, _("已报送"), text=row.filed_with, icon="upload"))
+def _list_compliance_sheet_history(sheet: Sheet) -> list[TimelineItem]:
+    names = get_public_actor_names([sheet.made_by, sheet.decided_by])
+    items = [TimelineItem(sheet.made_at, pgettext("history", "提交审核"), names.get(sheet.made_by, ""), icon="send")]
+    if sheet.decided_at:
+        title, icon = (_("批准"), "check") if sheet.approved else (_("退回修改"), "undo-2")
+        items.append(TimelineItem(sheet.decided_at, title, names.get(sheet.decided_by, ""), sheet.note, icon=icon))
+    if sheet.filed_on:
+        items.append(TimelineItem(sheet.filed_on, _("已报送"), text=sheet.filed_with, icon="upload"))
     return items[::-1]
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
 def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Show one compliance sheet with its next step: approval, filing or resubmission."""
-    row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
-    how: dict[str, Any] = {"uuid": uuid, "by": request.viewer, "now": timezone.now()}
-    decides = row.approved is None and request.viewer.ref not in {row.made_by, *row.staff.split()}
-    found = {
+    sheet = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
+    action_kwargs: dict[str, Any] = {"uuid": uuid, "by": request.viewer, "now": timezone.now()}
+    may_decide = sheet.approved is None and request.viewer.ref not in {sheet.made_by, *sheet.staff.split()}
+    sheet_actions = {
         "decide": Action(
             _("审批"),
-            lambda form: actions.approve_or_return_compliance_sheet(**how, **form.cleaned_data),
+            lambda form: actions.approve_or_return_compliance_sheet(**action_kwargs, **form.cleaned_data),
             SheetDecisionForm,
-            offered=decides,
+            offered=may_decide,
             note=_("审批后不能更改。退回时请注明修改意见。"),
             button=_("提交审批结果"),
             icon="shield-check",
@@ -189,43 +198,45 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "file": Action(
             _("登记报送"),
-            lambda form: actions.record_audit_filing(**how, **form.cleaned_data),
+            lambda form: actions.record_audit_filing(**action_kwargs, **form.cleaned_data),
             AuditFilingForm,
-            offered=row.unfiled,
+            offered=sheet.unfiled,
             note=_("请先打印并报送，再登记。保存后不能修改。"),
             icon="upload",
         ),
     }
+
     record = Record(
-        title=row.subject,
+        title=sheet.subject,
         url=request.path,
         parent=Link(TITLE, reverse("data_protection:desk")),
         template="privacy/sheet.html",
         facts="privacy/sheet_facts.html",
-        dated=row,
+        dated=sheet,
         context=lambda: {
-            "row": row,
-            "status": _build_status_cell(row),
-            "decides": decides,
-            "sections": queries.build_compliance_sheet_sections(row),
-            "history": _list_compliance_sheet_history(row),
+            "row": sheet,
+            "status": _build_status_cell(sheet),
+            "decides": may_decide,
+            "sections": queries.build_compliance_sheet_sections(sheet),
+            "history": _list_compliance_sheet_history(sheet),
         },
-        default_post="file" if row.unfiled and "approved" not in request.POST else "decide",
+        default_post="file" if sheet.unfiled and "approved" not in request.POST else "decide",
     )
-    form_url = reverse("data_protection:new", args=[row.kind])
-    again = Link(_("修改后重新提交"), f"{form_url}?from={row.uuid}", "pencil-line")
-    step = again if row.approved is False else "file" if row.unfiled else "decide"
-    printing = Link(_("打印"), reverse("data_protection:sheet_pdf", args=[uuid]), "printer")
-    return serve_record(request, record, found, next_step=step, links=[printing])
+
+    form_url = reverse("data_protection:new", args=[sheet.kind])
+    again = Link(_("修改后重新提交"), f"{form_url}?from={sheet.uuid}", "pencil-line")
+    step = again if sheet.approved is False else "file" if sheet.unfiled else "decide"
+    print_link = Link(_("打印"), reverse("data_protection:sheet_pdf", args=[uuid]), "printer")
+    return serve_record(request, record, sheet_actions, next_step=step, links=[print_link])
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION)
 def download_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     """Download a compliance sheet as a PDF with lines for signatures."""
-    row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "print", uuid=uuid)
+    sheet = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "print", uuid=uuid)
     return paper.render_sections_pdf(
-        row.get_kind_display(),
-        queries.build_compliance_sheet_sections(row),
+        sheet.get_kind_display(),
+        queries.build_compliance_sheet_sections(sheet),
         today=timezone.localdate(),
         signing=[_("填表人"), _("审批人")],
     )

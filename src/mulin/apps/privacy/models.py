@@ -43,11 +43,11 @@ class Sheet(models.Model):
     staff = models.TextField(blank=True)
     made_by = models.CharField(max_length=60)
     made_at = models.DateTimeField()
-    approved = models.BooleanField(null=True)
-    note = models.CharField(max_length=300, blank=True)
+    approved = models.BooleanField(null=True)  # null until it is decided
+    note = models.CharField(max_length=300, blank=True)  # the approver's comment
     decided_by = models.CharField(max_length=60, blank=True)
     decided_at = models.DateTimeField(null=True)
-    filed_with = models.CharField(max_length=80, blank=True)
+    filed_with = models.CharField(max_length=80, blank=True)  # the authority that received the audit
     filed_on = models.DateField(null=True)
 
     @property

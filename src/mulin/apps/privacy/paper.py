@@ -28,8 +28,10 @@ def render_sections_pdf(
             typeset.Paragraph(_("%(name)s：%(value)s") % {"name": name, "value": value})
             for name, value in section.facts
         ]
+
     if signing:
         parts.append(blocks.Signing(signing))
+
     record = typeset.Record(
         community=get_data_controller().name,
         title=title,

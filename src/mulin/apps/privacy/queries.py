@@ -42,12 +42,15 @@ class DocumentSection(NamedTuple):
 
 def get_data_controller() -> Controller:
     """Return the latest data controller; the unsaved default is the office, or the committee of a community alone."""
-    if entered := Controller.objects.order_by("pk").last():
-        return entered
+    if controller := Controller.objects.order_by("pk").last():
+        return controller
+
     kind = GroupKind.COMMITTEE if is_community_alone() else GroupKind.OFFICE
     office = Group.objects.filter(kind=kind, ended_on=None).order_by("pk").first()
-    whole = find_subdistrict()
-    return Controller(name=office.title if office else _("街道办事处"), contact=whole.phone if whole else "")
+    subdistrict = find_subdistrict()
+    return Controller(
+        name=office.title if office else _("街道办事处"), contact=subdistrict.phone if subdistrict else ""
+    )
 
 
 def _build_sensitive_data_notice_section() -> DocumentSection:
@@ -77,12 +80,12 @@ def _build_sensitive_data_notice_section() -> DocumentSection:
 
 def build_privacy_notice(today: date) -> list[DocumentSection]:
     """Build the privacy notice: controller, readers, rights, children, purposes and retention periods."""
-    holder = get_data_controller()
-    who = [
-        (_("负责单位"), holder.name),
-        (_("地址"), holder.address),
-        (_("联系人及电话"), holder.contact or _("尚未登记")),
-        (_("其他接收单位及用途"), holder.recipients),
+    controller = get_data_controller()
+    controller_facts = [
+        (_("负责单位"), controller.name),
+        (_("地址"), controller.address),
+        (_("联系人及电话"), controller.contact or _("尚未登记")),
+        (_("其他接收单位及用途"), controller.recipients),
     ]
     readers = [
         _("您的原话只有您本人和社区、街道的工作人员可以看到。经您同意后才会公开，且不显示姓名；您可以随时撤回同意。"),
@@ -106,8 +109,9 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
         _("只登记了出生年份的，在儿童满 %(age)s 周岁的当年，全年仍适用本规则。") % {"age": CONSENT_AGE},
         _("儿童受到侵害或面临危险时，我们会依法立即报告，无需监护人同意。"),
     ]
+
     return [
-        DocumentSection("holder", _("谁保管您的信息"), facts=[fact for fact in who if fact[1]]),
+        DocumentSection("holder", _("谁保管您的信息"), facts=[fact for fact in controller_facts if fact[1]]),
         DocumentSection("readers", _("谁可以查看"), readers),
         DocumentSection("rights", _("您的权利"), rights),
         DocumentSection("children", _("未满 %(age)s 周岁的儿童") % {"age": CONSENT_AGE}, children),
@@ -115,8 +119,8 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
             "kinds",
             _("信息种类和用途"),
             facts=[
-                (str(part.title), str(PURPOSES.get(part.name, "")))
-                for part in personal_data.list_personal_data_stores()
+                (str(store.title), str(PURPOSES.get(store.name, "")))
+                for store in personal_data.list_personal_data_stores()
             ],
         ),
         _build_sensitive_data_notice_section(),
@@ -125,8 +129,8 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
             _("保存期限"),
             [_("保存期限自事情结束时起算。档案到期后，经两人鉴定、批准方可销毁；其他信息到期自动删除。")],
             [
-                (str(one.kept.title), one.span)
-                for one in sorted(retention.list_retention_periods(on=today), key=lambda one: -one.days)
+                (str(period.kept.title), period.span)
+                for period in sorted(retention.list_retention_periods(on=today), key=lambda period: -period.days)
             ],
         ),
     ]
@@ -147,8 +151,9 @@ def list_staff_with_permission(verbs: set[str], today: date) -> dict[str, str]:
 
 
 def _compute_privacy_audit_statistics(year: int) -> LabelledValues:
-    young = list_minors(year)
-    looks = Look.objects.filter(subject__in=young.values("uuid"), at__year=year)
+    minors = list_minors(year)
+    accesses = Look.objects.filter(subject__in=minors.values("uuid"), at__year=year)
+
     # An access counts as approved only if a sheet naming the viewer had been approved by then.
     approvals = Sheet.objects.filter(
         kind=SheetKind.ACCESS,
@@ -157,16 +162,20 @@ def _compute_privacy_audit_statistics(year: int) -> LabelledValues:
         decided_at__lte=OuterRef("at"),
         staff__contains=OuterRef("viewer"),
     )
-    unapproved = set(looks.filter(~Exists(approvals)).values_list("viewer", flat=True))
-    who = get_actor_names_for_data_subject(unapproved)
+    unapproved_viewers = set(accesses.filter(~Exists(approvals)).values_list("viewer", flat=True))
+    names = get_actor_names_for_data_subject(unapproved_viewers)
+
     return [
-        (gettext_noop("登记的未成年人"), str(young.count())),
+        (gettext_noop("登记的未成年人"), str(minors.count())),
         (
             gettext_noop("监护人代为同意的项数"),
-            str(Consent.objects.filter(person__in=young, withdrawn_at=None).exclude(given_by=None).count()),
+            str(Consent.objects.filter(person__in=minors, withdrawn_at=None).exclude(given_by=None).count()),
         ),
-        (gettext_noop("记下的查看次数"), str(looks.count())),
-        (gettext_noop("没有审批就查看的人"), "、".join(sorted(who.get(ref, ref) for ref in unapproved)) or "0"),
+        (gettext_noop("记下的查看次数"), str(accesses.count())),
+        (
+            gettext_noop("没有审批就查看的人"),
+            "、".join(sorted(names.get(ref, ref) for ref in unapproved_viewers)) or "0",
+        ),
     ]
 
 
@@ -175,30 +184,35 @@ def compute_compliance_sheet_statistics(kind: str, year: int, staff: Sequence[st
     if kind == SheetKind.AUDIT:
         return _compute_privacy_audit_statistics(year)
     if kind == SheetKind.ACCESS:
-        who = get_public_actor_names(staff)
-        return [(gettext_noop("可以查看的人"), "、".join(who.get(ref, ref) for ref in staff))] if staff else []
-    agreed = Consent.objects.filter(withdrawn_at=None).values("person").distinct()
+        names = get_public_actor_names(staff)
+        return [(gettext_noop("可以查看的人"), "、".join(names.get(ref, ref) for ref in staff))] if staff else []
+
+    consenting_people = Consent.objects.filter(withdrawn_at=None).values("person").distinct()
     return [
         (gettext_noop("登记的居民"), str(Person.objects.count())),
         (gettext_noop("登记的未成年人"), str(list_minors(year).count())),
-        (gettext_noop("同意登记帮扶情况的人"), str(agreed.filter(purpose=Purpose.CARE).count())),
-        (gettext_noop("同意公开照片的人"), str(agreed.filter(purpose=Purpose.PHOTO).count())),
+        (gettext_noop("同意登记帮扶情况的人"), str(consenting_people.filter(purpose=Purpose.CARE).count())),
+        (gettext_noop("同意公开照片的人"), str(consenting_people.filter(purpose=Purpose.PHOTO).count())),
     ]
 
 
 def build_compliance_sheet_sections(row: Sheet) -> list[DocumentSection]:
     """Build the sections of a compliance sheet for display and printing."""
-    who = get_public_actor_names([row.made_by, row.decided_by])
+    names = get_public_actor_names([row.made_by, row.decided_by])
     answers = json.loads(row.answers)
-    about = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]
-    steps = [(_("填表人"), f"{who.get(row.made_by, '')} {to_local_date(row.made_at)}")]
+    summary_facts = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]
+
+    steps = [(_("填表人"), f"{names.get(row.made_by, '')} {to_local_date(row.made_at)}")]
     if row.decided_at:
-        steps.append((_("审批人"), f"{who.get(row.decided_by, '')} {to_local_date(row.decided_at)} {row.note}"))
+        steps.append((_("审批人"), f"{names.get(row.decided_by, '')} {to_local_date(row.decided_at)} {row.note}"))
     if row.filed_on:
         steps.append((_("报送部门"), f"{row.filed_with} {row.filed_on}"))
-    asked = [DocumentSection(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()]
+
+    question_sections = [
+        DocumentSection(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()
+    ]
     return [
-        DocumentSection("about", row.subject, facts=about),
-        *asked,
+        DocumentSection("about", row.subject, facts=summary_facts),
+        *question_sections,
         DocumentSection("steps", row.standing, facts=steps),
     ]

@@ -31,11 +31,11 @@ def get_due_audit_year(today: date) -> int:
 def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Return the sub-district, as the object of a staff task, if its annual privacy audit is missing."""
     year = get_due_audit_year(to_local_date(now))
-    done = Sheet.objects.filter(kind=SheetKind.AUDIT, year=year).exclude(approved=False)
-    rows = Place.objects.filter(
-        Exists(list_minors(year).filter(added_at__year__lte=year)), ~Exists(done), kind=PlaceKind.STREET
+    audits = Sheet.objects.filter(kind=SheetKind.AUDIT, year=year).exclude(approved=False)
+    subdistricts = Place.objects.filter(
+        Exists(list_minors(year).filter(added_at__year__lte=year)), ~Exists(audits), kind=PlaceKind.STREET
     )
-    return rows.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
+    return subdistricts.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
 
 
 def build_returned_compliance_filter(viewer: Viewer) -> Q:
@@ -48,11 +48,12 @@ def build_returned_compliance_filter(viewer: Viewer) -> Q:
     kind = OuterRef("kind")
     subject = OuterRef("subject")
     pk = OuterRef("pk")
-    known_subject = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))
-    renamed = Q(~known_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
-    same = Q(subject=subject) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
-    replaced = Exists(Sheet.objects.filter(same | renamed, kind=kind, pk__gt=pk))
-    return Q(~replaced, approved=False, made_by=viewer.ref)
+
+    subject_existed = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))
+    resubmitted_with_new_subject = Q(~subject_existed, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
+    same_subject = Q(subject=subject) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))
+    is_replaced = Exists(Sheet.objects.filter(same_subject | resubmitted_with_new_subject, kind=kind, pk__gt=pk))
+    return Q(~is_replaced, approved=False, made_by=viewer.ref)
 
 
 def _list_pending_compliance_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:

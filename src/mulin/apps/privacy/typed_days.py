@@ -15,17 +15,17 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _apply_date_correction(row: Sheet, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    approved = to_local_date(row.decided_at or writer.now)
-    require(row.filed_on and approved <= row.filed_on, _("报送日期须在批准日期至今天之间。"))
-    row.save(update_fields=["filed_on"])
+def _apply_date_correction(sheet: Sheet, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    approved_on = to_local_date(sheet.decided_at or writer.now)
+    require(sheet.filed_on and approved_on <= sheet.filed_on, _("报送日期须在批准日期至今天之间。"))
+    sheet.save(update_fields=["filed_on"])
 
 
 register(
     Sheet,
     CorrectableDateSource(
-        may_correct=lambda row, by: gate.has_permission(by, "read", row),
-        list_days=lambda row: list_column_dates(row, filed_on=_("报送日期")),
+        may_correct=lambda sheet, by: gate.has_permission(by, "read", sheet),
+        list_days=lambda sheet: list_column_dates(sheet, filed_on=_("报送日期")),
         follow=_apply_date_correction,
     ),
 )

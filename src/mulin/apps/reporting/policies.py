@@ -21,17 +21,19 @@ def _build_own_reports_filter(viewer: Viewer) -> Q:
     Reports recorded at work are left out once the viewer has left that place or her last role.
     """
     day = OuterRef("noted_at__date")
-    held_then = RoleGrant.objects.filter(
+    grants_at_the_time = RoleGrant.objects.filter(
         Q(ends_on=None) | Q(ends_on__gte=day),
         Q(ended_at=None) | Q(ended_at__gte=OuterRef("noted_at")),
         login__uuid__in=parse_ref_uuids([viewer.ref], "login:"),
         starts_on__lte=day,
     )
     if viewer.grants:
-        held_then = held_then.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
-    allowed = Q(~Exists(held_then))
+        grants_at_the_time = grants_at_the_time.filter(Q(place=OuterRef("place")) | Q(place=OuterRef("place__parent")))
+
+    allowed = Q(~Exists(grants_at_the_time))
     for path in {grant.path for grant in viewer.grants}:
         allowed |= Q(place__in=Place.objects.filter(path__startswith=path))
+
     return Q(noted_by=viewer.ref) & allowed
 
 
@@ -43,12 +45,12 @@ class ReportPolicy:
 
     def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:  # noqa: ARG002
         """Return the reports that the viewer wrote or works on, except others' reports on the viewer's household."""
-        work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(CARE_WORK_PERMISSION, "path")))
+        at_work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(CARE_WORK_PERMISSION, "path")))
         if viewer.person:
-            work &= ~Q(
+            at_work &= ~Q(
                 person__in=Person.objects.filter(Q(uuid=viewer.person) | Q(household__people__uuid=viewer.person))
             )
-        return rows.filter(work | _build_own_reports_filter(viewer))
+        return rows.filter(at_work | _build_own_reports_filter(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Report) -> bool:
         """Allow reading a visible report; anything else also needs the permission at the report's place."""

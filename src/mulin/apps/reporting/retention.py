@@ -24,9 +24,9 @@ def _list_expired_reports(now: datetime, days: int) -> QuerySet[Report]:
 
 
 def _shred_and_delete_reports(rows: Sequence[Report], now: datetime) -> int:
-    for row in rows:
-        for text in filter(None, (row.words, row.outcome)):
-            erase_sealed_text(text, now=now)
+    for report in rows:
+        for sealed_text in filter(None, (report.words, report.outcome)):
+            erase_sealed_text(sealed_text, now=now)
     return retention.delete_rows(rows, now)
 
 

@@ -18,16 +18,16 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _apply_date_correction(row: Report, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
-    require(row.reported_at and row.reported_at.year >= row.noted_at.year - 1, _("报告时间过早，请核对年份。"))
-    row.save(update_fields=["reported_at"])
+def _apply_date_correction(report: Report, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+    require(report.reported_at and report.reported_at.year >= report.noted_at.year - 1, _("报告时间过早，请核对年份。"))
+    report.save(update_fields=["reported_at"])
 
 
 register(
     Report,
     CorrectableDateSource(
-        may_correct=lambda row, by: gate.has_permission(by, "read", row),
-        list_days=lambda row: list_column_dates(row, reported_at=_("报告时间")),
+        may_correct=lambda report, by: gate.has_permission(by, "read", report),
+        list_days=lambda report: list_column_dates(report, reported_at=_("报告时间")),
         follow=_apply_date_correction,
     ),
 )

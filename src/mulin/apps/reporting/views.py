@@ -42,7 +42,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
         )
 
     if viewer.grants:
-        home = reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk")
+        back_url = reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk")
         action = Action(
             _("登记强制报告"),
             save_report,
@@ -51,25 +51,32 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
             button=_("保存"),
             intro="reporting/calls.html",
         )
-        subject = ActionSubject(title=TITLE, url=home, facts="reporting/new_facts.html", context=lambda: context)
+        subject = ActionSubject(title=TITLE, url=back_url, facts="reporting/new_facts.html", context=lambda: context)
         return serve_action(request, subject, action)
+
     form = build_form(request.POST if request.method == "POST" else None)
     if form.is_valid():
         return redirect(save_report(form))
     return render(request, "reporting/new.html", {**context, "form": form}, status=get_form_status_code(request))
 
 
-def _serve_non_staff_author_page(request: Request, row: Report) -> HttpResponse:
+def _serve_non_staff_author_page(request: Request, report: Report) -> HttpResponse:
     """Serve the page on which an author without a staff role reads a report and records who was told."""
-    form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=row.kind)
+    form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=report.kind)
     if form.is_valid():
         with refusal_as_form_error(form):
             actions.record_report_to_authority(
-                uuid=row.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data
+                uuid=report.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data
             )
-            return redirect("reporting:report", row.uuid)
-    who = get_actor_names_for_data_subject([row.noted_by, row.closed_by])
-    context = {"row": row, "form": form, "noted_by": who.get(row.noted_by, ""), "closed_by": who.get(row.closed_by, "")}
+            return redirect("reporting:report", report.uuid)
+
+    names = get_actor_names_for_data_subject([report.noted_by, report.closed_by])
+    context = {
+        "row": report,
+        "form": form,
+        "noted_by": names.get(report.noted_by, ""),
+        "closed_by": names.get(report.closed_by, ""),
+    }
     return render(request, "reporting/report.html", context, status=get_form_status_code(request))
 
 
@@ -80,10 +87,12 @@ def show_mandatory_report(request: Request, uuid: UUID) -> HttpResponse:
     The access is logged under the report, because the person's own log would reveal the reporter.
     """
     viewer = request.viewer
-    row = gate.get_visible_or_404(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
-    with log_access(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
+    report = gate.get_visible_or_404(
+        Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid
+    )
+    with log_access(subjects=[report.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
         return (
-            serve_staff_mandatory_report_page(request, row)
+            serve_staff_mandatory_report_page(request, report)
             if viewer.grants
-            else _serve_non_staff_author_page(request, row)
+            else _serve_non_staff_author_page(request, report)
         )

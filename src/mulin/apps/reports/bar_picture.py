@@ -36,7 +36,8 @@ def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
         box = (left, middle - LETTER // 2, right, middle + LETTER // 2)
         draw.rectangle(box, fill="black" if filled else "white", outline="black", width=LINE if n else 0)
         draw.text((right + GAP, middle), str(n), "black", font, anchor="lm")
+
     draw.line((left, 0, left, image.height), "black", LINE)
-    out = io.BytesIO()
-    image.save(out, "PNG")
-    return out.getvalue()
+    buffer = io.BytesIO()
+    image.save(buffer, "PNG")
+    return buffer.getvalue()

@@ -23,42 +23,46 @@ def render_community_rows(
     >>> render_community_rows(["逾期"], [("桂花里", [(3, "/list/?place=a&late=1")])])[:84]
     '<tr><th scope="row">桂花里</th><td class="num"><a href="/list/?place=a&amp;late=1">3<sp'
     """
-    said = [escape(str(head)) for head in heads]  # translated and escaped once
-    drawn = []
+    escaped_heads = [escape(str(head)) for head in heads]  # translated and escaped once
+    html_parts = []
     for name, figures in rows:
         title = escape(name)
-        drawn.append(f'<tr><th scope="row">{title}</th>')
-        for head, (n, link) in zip(said, figures, strict=True):
-            if n is None:
-                drawn.append('<td class="num soft">—</td>')
+        html_parts.append(f'<tr><th scope="row">{title}</th>')
+        for head, (count, link) in zip(escaped_heads, figures, strict=True):
+            if count is None:
+                html_parts.append('<td class="num soft">—</td>')
                 continue
-            inside = f'{n}<span class="visually-hidden"> {title} {head}</span>'
-            drawn.append('<td class="num">')
-            drawn.append(f'<a href="{escape(link)}">{inside}</a></td>')
-        drawn.append("</tr>")
-    return mark_safe("".join(drawn))
+            link_text = f'{count}<span class="visually-hidden"> {title} {head}</span>'
+            html_parts.append('<td class="num">')
+            html_parts.append(f'<a href="{escape(link)}">{link_text}</a></td>')
+
+        html_parts.append("</tr>")
+
+    return mark_safe("".join(html_parts))
 
 
 def render_community_comparison_rows(
     heads: Sequence[str], rows: Iterable[tuple[str, Sequence[ReportLine]]], month: Month
 ) -> SafeString:
     """Render one table row per community, with last month's and last year's value below each figure."""
-    said = [escape(head) for head in heads]
-    earlier = [escape(head) for head in get_comparison_headings()[1:]]
-    drawn = []
+    escaped_heads = [escape(head) for head in heads]
+    period_heads = [escape(head) for head in get_comparison_headings()[1:]]
+    html_parts = []
     for name, lines in rows:
         title = escape(name)
-        drawn.append(f'<tr><th scope="row">{title}</th>')
-        for head, line in zip(said, lines, strict=True):
-            then = "".join(
-                f"<span><i>{when} </i>{'—' if n is None else n}</span>"
-                for when, n in zip(earlier, line.compared, strict=True)
+        html_parts.append(f'<tr><th scope="row">{title}</th>')
+        for head, line in zip(escaped_heads, lines, strict=True):
+            comparisons = "".join(
+                f"<span><i>{period} </i>{'—' if count is None else count}</span>"
+                for period, count in zip(period_heads, line.compared, strict=True)
             )
-            drawn.append(
+            html_parts.append(
                 f'<td class="num">'
                 f'<a href="{escape(line.build_rows_url(month))}">{line.n}'
                 f'<span class="visually-hidden"> {title} {head}</span></a>'
-                f'<small class="month__then">{then}</small></td>'
+                f'<small class="month__then">{comparisons}</small></td>'
             )
-        drawn.append("</tr>")
-    return mark_safe("".join(drawn))
+
+        html_parts.append("</tr>")
+
+    return mark_safe("".join(html_parts))

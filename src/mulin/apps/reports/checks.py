@@ -18,22 +18,28 @@ CHECKED_ENTRY_TYPES = ("brief_published", "brief_answered")
 def _verify_briefs() -> Iterator[int | Finding]:
     """Compare every brief with its register entries."""
     heads = {*Brief.objects.values_list("head", flat=True)}
-    known = {canon.GENESIS, *Entry.objects.filter(hash__in=heads).values_list("hash", flat=True)}
+    known_heads = {canon.GENESIS, *Entry.objects.filter(hash__in=heads).values_list("hash", flat=True)}
+
     for brief in Brief.objects.select_related("thread").order_by("pk").iterator():
-        said = {
-            line.verb: line.payload for line in load_thread_entries(brief.thread) if line.verb in CHECKED_ENTRY_TYPES
+        payload_by_verb = {
+            entry.verb: entry.payload
+            for entry in load_thread_entries(brief.thread)
+            if entry.verb in CHECKED_ENTRY_TYPES
         }
-        for what in _list_brief_mismatches(brief, said, known):
-            yield Finding(brief.thread.number, what)
+        for mismatch in _list_brief_mismatches(brief, payload_by_verb, known_heads):
+            yield Finding(brief.thread.number, mismatch)
         yield 1
 
 
-def _list_brief_mismatches(brief: Brief, said: dict[str, dict[str, object]], heads: set[str]) -> Iterator[str]:
-    published, answered = (said.get(verb) for verb in CHECKED_ENTRY_TYPES)
+def _list_brief_mismatches(
+    brief: Brief, payload_by_verb: dict[str, dict[str, object]], heads: set[str]
+) -> Iterator[str]:
+    published, answered = (payload_by_verb.get(verb) for verb in CHECKED_ENTRY_TYPES)
     if brief.state == Brief.State.DRAFT:
-        if said:
+        if payload_by_verb:
             yield "台账显示已公布，但建议仍为草稿"
         return
+
     if published is None:
         yield "建议已公布，但台账中没有公布记录"
         return
@@ -41,28 +47,34 @@ def _list_brief_mismatches(brief: Brief, said: dict[str, dict[str, object]], hea
         yield "公布后被修改：标题、主送单位、建议内容、数据或依据与台账的校验值不一致"
     if brief.head not in heads:
         yield "台账中找不到公布时记录的校验值"
+
     now = (brief.answer, str(brief.answered_on)) if brief.state == Brief.State.ANSWERED else None
     if now != ((answered["text"], answered["on"]) if answered else None):
         yield "答复与台账不一致"
+
     yield from _list_citation_mismatches(brief)
 
 
 def _list_citation_mismatches(brief: Brief) -> Iterator[str]:
     try:
-        counted = json.loads(brief.figures)
-        cited = {number: (seq, hashed) for number, seq, hashed in counted["cited"]}
-        numbers = [*counted["matters"]]
+        frozen_figures = json.loads(brief.figures)
+        cited = {number: (seq, entry_hash) for number, seq, entry_hash in frozen_figures["cited"]}
+        numbers = [*frozen_figures["matters"]]
     except (ValueError, KeyError, TypeError):
         yield "无法读取公布时记录的数据"
         return
+
     if {*numbers} != {*cited} or {*numbers} != {*brief.matters.values_list("thread__number", flat=True)}:
         yield "依据事项与公布时不一致"
-    entries = Entry.objects.filter(seq__in=[seq for seq, _hashed in cited.values()])
-    stand = {seq: (number, hashed) for seq, number, hashed in entries.values_list("seq", "thread__number", "hash")}
-    for number, (seq, hashed) in cited.items():
-        if seq not in stand:
+
+    entries = Entry.objects.filter(seq__in=[seq for seq, _hash in cited.values()])
+    registered = {
+        seq: (number, entry_hash) for seq, number, entry_hash in entries.values_list("seq", "thread__number", "hash")
+    }
+    for number, (seq, entry_hash) in cited.items():
+        if seq not in registered:
             yield f"引用的台账第 {seq} 条（{number}）已丢失"
-        elif stand[seq] != (number, hashed):
+        elif registered[seq] != (number, entry_hash):
             yield f"引用的台账第 {seq} 条（{number}）与公布时不一致"
 
 

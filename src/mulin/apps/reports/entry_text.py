@@ -12,9 +12,11 @@ from mulin.core.records.writing import EntryData
 
 
 def _describe_brief_publication(fact: dict[str, Any]) -> tuple[str, str]:
-    n = len(fact["matters"])
-    said = ngettext("公布了建议，依据 %(n)d 件事项", "公布了建议，依据 %(n)d 件事项", n) % {"n": n}
-    return said, _("提请%(asked)s办理") % {"asked": fact["asked"]}
+    matter_count = len(fact["matters"])
+    headline = ngettext("公布了建议，依据 %(n)d 件事项", "公布了建议，依据 %(n)d 件事项", matter_count) % {
+        "n": matter_count
+    }
+    return headline, _("提请%(asked)s办理") % {"asked": fact["asked"]}
 
 
 ENTRY_DESCRIBERS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {

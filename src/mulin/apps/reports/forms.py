@@ -28,8 +28,8 @@ class BriefTextForm(TokenForm):
 
     def build_brief_text(self) -> BriefText:
         """Return the brief's text from the cleaned data."""
-        data = self.cleaned_data
-        return BriefText(data["title"], data["asked"], data["ask"])
+        cleaned = self.cleaned_data
+        return BriefText(cleaned["title"], cleaned["asked"], cleaned["ask"])
 
 
 class NewBriefForm(PlaceChoicesMixin, BriefTextForm):

@@ -13,24 +13,25 @@ from django.utils.safestring import SafeString, mark_safe
 from mulin.apps.reports.rules.map_drawing import RADIUS, WIDTH, DrawnArea, MapLayout
 
 
-def _render_area_polygon(one: DrawnArea) -> str:
-    shape = f'<polygon points="{one.points}" fill="{one.colour}" stroke="#fffdf8" stroke-width="5"/>'
-    return f'<a href="{escape(one.link)}" aria-label="{escape(one.name)} {one.n}">{shape}</a>'
+def _render_area_polygon(area: DrawnArea) -> str:
+    shape = f'<polygon points="{area.points}" fill="{area.colour}" stroke="#fffdf8" stroke-width="5"/>'
+    return f'<a href="{escape(area.link)}" aria-label="{escape(area.name)} {area.n}">{shape}</a>'
 
 
-def _render_area_label(one: DrawnArea) -> str:
-    lines = "".join(f'<text x="{one.x}" y="{y}">{escape(text)}</text>' for text, y in one.lines)
-    return f'{lines}<text class="map__n" x="{one.x}" y="{one.y}">{one.n}</text>'
+def _render_area_label(area: DrawnArea) -> str:
+    lines = "".join(f'<text x="{area.x}" y="{y}">{escape(text)}</text>' for text, y in area.lines)
+    return f'{lines}<text class="map__n" x="{area.x}" y="{area.y}">{area.n}</text>'
 
 
 def render_map_svg(drawn: MapLayout, label: str) -> SafeString:
     """Render the community map as SVG with `label` for screen readers; empty if no community has a shape."""
     if not drawn.areas:
         return SafeString()
+
     marks = "".join(
-        f'<circle class="map__mark" cx="{one.x}" cy="{one.y}" r="{RADIUS}"/>'
-        f'<text class="map__digit" x="{one.x}" y="{one.y}" dy="14">{one.number}</text>'
-        for one in drawn.marks
+        f'<circle class="map__mark" cx="{mark.x}" cy="{mark.y}" r="{RADIUS}"/>'
+        f'<text class="map__digit" x="{mark.x}" y="{mark.y}" dy="14">{mark.number}</text>'
+        for mark in drawn.marks
     )
     return mark_safe(
         f'<svg class="map" role="group" aria-label="{escape(label)}" viewBox="0 0 {WIDTH} {drawn.height}">'

@@ -32,8 +32,8 @@ class Brief(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="brief")
     title = models.CharField(max_length=80)
-    asked = models.CharField(max_length=80)
-    ask = models.TextField()
+    asked = models.CharField(max_length=80)  # the authority it is addressed to
+    ask = models.TextField()  # what it proposes
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     matters = models.ManyToManyField(Matter, related_name="briefs")
@@ -57,13 +57,13 @@ class Brief(models.Model):
     @property
     def counted(self) -> dict[str, Any]:
         """Return the figures frozen at publication, or an empty dict for a draft."""
-        found: dict[str, Any] = json.loads(self.figures) if self.figures else {}
-        return found
+        figures: dict[str, Any] = json.loads(self.figures) if self.figures else {}
+        return figures
 
     @property
     def digest(self) -> str:
         """Return the SHA-256 of the brief's content, as recorded in its publication entry."""
-        whole = serialize_brief_content(
+        content = serialize_brief_content(
             number=self.thread.number,
             title=self.title,
             asked=self.asked,
@@ -72,7 +72,7 @@ class Brief(models.Model):
             head=self.head,
             counted=self.figures,
         )
-        return hashlib.sha256(whole.encode()).hexdigest()
+        return hashlib.sha256(content.encode()).hexdigest()
 
 
 class MonthNote(models.Model):
@@ -96,13 +96,13 @@ class Topic(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     rank = models.PositiveSmallIntegerField()
-    place = models.CharField(max_length=80, blank=True)  # the name most of them say
-    place_path = models.CharField(max_length=120)  # what they all lie in
-    words = models.CharField(max_length=200)  # the words that hold them together, with 、 between
+    place = models.CharField(max_length=80, blank=True)  # the place name that most reports mention
+    place_path = models.CharField(max_length=120)  # the smallest place that contains all reports
+    words = models.CharField(max_length=200)  # the shared keywords, separated by 、
     people = models.PositiveIntegerField()
     first_at = models.DateTimeField()
     last_at = models.DateTimeField()
-    heat = models.PositiveIntegerField()  # hundredths of a person of today
+    heat = models.PositiveIntegerField()  # in hundredths; one person reporting today counts 100
     made_at = models.DateTimeField()
     voices = models.ManyToManyField(Voice, related_name="topics")
 

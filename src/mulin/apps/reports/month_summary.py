@@ -55,10 +55,10 @@ def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]
 
 def describe_office_follow_up(matter: Matter) -> str:
     """Describe how often the sub-district office has chased an overdue matter and whether it supervises it."""
-    urged = getattr(matter, "urged", 0)
-    watched = getattr(matter, "watched", False)
-    said = [_("催办 %(n)s 次") % {"n": urged} if urged else "", _("督办中") if watched else ""]
-    return " · ".join(filter(None, said))
+    reminder_count = getattr(matter, "urged", 0)
+    is_supervised = getattr(matter, "watched", False)
+    parts = [_("催办 %(n)s 次") % {"n": reminder_count} if reminder_count else "", _("督办中") if is_supervised else ""]
+    return " · ".join(filter(None, parts))
 
 
 def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str, object]:
@@ -66,12 +66,12 @@ def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str
 
     `with_unit` formats an earlier month's figure with its measure word.
     """
-    before, year_ago = line.compared
-    said = [
-        _("上月%(figure)s") % {"figure": with_unit % {"n": before}} if before is not None else "",
+    last_month, year_ago = line.compared
+    comparisons = [
+        _("上月%(figure)s") % {"figure": with_unit % {"n": last_month}} if last_month is not None else "",
         _("去年同月%(figure)s") % {"figure": with_unit % {"n": year_ago}} if year_ago is not None else "",
     ]
-    earlier = _("，").join(filter(None, said))
+    earlier = _("，").join(filter(None, comparisons))
     return {"n": line.n, "then": _("（%(earlier)s）") % {"earlier": earlier} if earlier else ""}
 
 
@@ -87,52 +87,54 @@ def _describe_top_category(report: MonthReport) -> str:
 def _describe_timely_answers(rate: Rate) -> str:
     if not rate.n:
         return _("无到期应答复的事项。")
-    said = {
+    placeholders = {
         "n": rate.n,
         "good": rate.good,
         "share": _("，占%(share)s") % {"share": format_rate_for_table(rate)} if rate.enough else "",
     }
-    return _("应答复%(n)s件，按时答复%(good)s件%(share)s。") % said
+    return _("应答复%(n)s件，按时答复%(good)s件%(share)s。") % placeholders
 
 
 def _describe_units_with_overdue_matters(report: MonthReport) -> str:
     if not report.holders:
         return _("各承办单位均无逾期事项。")
-    first = report.late[0]
-    whose = (_("%(name)s%(n)s件") % {"name": one.name, "n": one.n} for one in report.holders[:3])
-    said = {
-        "whose": _("、").join(whose),
-        "title": first.title,
-        "day": format_short_date(to_local_date(first.due_at or report.made_at), report.month.first),
+
+    longest_overdue = report.late[0]
+    unit_counts = (_("%(name)s%(n)s件") % {"name": unit.name, "n": unit.n} for unit in report.holders[:3])
+    placeholders = {
+        "whose": _("、").join(unit_counts),
+        "title": longest_overdue.title,
+        "day": format_short_date(to_local_date(longest_overdue.due_at or report.made_at), report.month.first),
     }
     if report.holders[3:]:
-        return _("逾期较多的单位有%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % said
-    return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % said
+        return _("逾期较多的单位有%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
+
+    return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
 
 
 def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
     month = report.month
     today = to_local_date(report.made_at)
-    when = dateformat.format(month.first, _("Y年n月"))
+    month_name = dateformat.format(month.first, _("Y年n月"))
     if month.start <= report.made_at < month.end:
-        when = _("%(month)s（截至%(day)s）") % {"month": when, "day": format_short_date(today, today)}
+        month_name = _("%(month)s（截至%(day)s）") % {"month": month_name, "day": format_short_date(today, today)}
 
-    units = {
+    measure_words = {
         "heard": pgettext("earlier requests", "%(n)s条"),
         "delivered": pgettext("earlier commitments", "%(n)s项"),
         **dict.fromkeys(("opened", "late"), pgettext("earlier matters", "%(n)s件")),
     }
 
     def build_placeholders(what: str) -> dict[str, object]:
-        return _build_summary_sentence_values(report.get_total_line(what), units[what])
+        return _build_summary_sentence_values(report.get_total_line(what), measure_words[what])
 
     def get_totals(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
 
     late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今日逾期%(n)s件%(then)s。")
     heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (
-        build_placeholders("heard") | {"when": when, "where": where}
+        build_placeholders("heard") | {"when": month_name, "where": where}
     )
     unrecorded = report.over and not any(line.n for _section, line in report.iter_lines())
     met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
@@ -162,6 +164,7 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
     """Return two charts: this month against earlier ones, and residents' reports by community or by channel."""
     month = report.month
     names = {"heard": _("收到诉求"), "delivered": _("单位办结"), "late": _("逾期事项")}
+
     compared = [
         ChartBar(f"{name} · {head}", n, line, when)
         for name, line in ((name, report.get_total_line(what)) for what, name in names.items())
@@ -172,10 +175,11 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
     ]
     if report.across:
         title = _("各社区诉求量")
-        parts = [(name, lines[0]) for name, lines in report.across]
+        labelled_lines = [(name, lines[0]) for name, lines in report.across]
     else:
-        heard = [line for _section, line in report.iter_lines() if line.parted == "channel"]
+        channel_lines = [line for _section, line in report.iter_lines() if line.parted == "channel"]
         title = _("诉求来源")
-        parts = [(line.label, line) for line in heard]
-    bars = sorted((ChartBar(name, line.n, line, month) for name, line in parts), key=lambda bar: -bar.n)
-    return [one for one in (BarChart(_("环比和同比"), compared), BarChart(title, bars)) if one.bars]
+        labelled_lines = [(line.label, line) for line in channel_lines]
+
+    bars = sorted((ChartBar(name, line.n, line, month) for name, line in labelled_lines), key=lambda bar: -bar.n)
+    return [chart for chart in (BarChart(_("环比和同比"), compared), BarChart(title, bars)) if chart.bars]

@@ -19,8 +19,8 @@ class OverviewLinks:
         self.rows = reverse("reports:figure_rows", args=["name"]).removesuffix("name/")
 
     def _build_query(self, group: str, **more: str | Sequence[str]) -> str:
-        narrowed = {"place": self.place, "category": group} if self.place else {"place": group}
-        return urlencode({name: value for name, value in (more | narrowed).items() if value}, doseq=True)
+        scope = {"place": self.place, "category": group} if self.place else {"place": group}
+        return urlencode({name: value for name, value in (more | scope).items() if value}, doseq=True)
 
     def build_state_url(self, state: str, group: str = TOTAL, units: Sequence[str] = ()) -> str:
         """Return the URL of the list of matters that are currently in a state."""

@@ -22,13 +22,13 @@ class OverviewMap(NamedTuple):
 
     drawing: PinMap | None
     buildings: list[tuple[str, Building]]
-    pinned: int  # matters
+    pinned: int  # the number of matters that have a pin
 
 
 def format_building_name(path: str, places: dict[str, Place], *, with_community: bool) -> str:
     """Return a building's name prefixed by its compound's, since numbers repeat between compounds."""
-    above = [places[prefix].title for prefix in list_path_prefixes(path)[2:] if prefix in places]
-    return " ".join([get_community_title(path), *above] if with_community else above)
+    names = [places[prefix].title for prefix in list_path_prefixes(path)[2:] if prefix in places]
+    return " ".join([get_community_title(path), *names] if with_community else names)
 
 
 def _find_hot_topic_coordinates(topic: Topic, places: dict[str, Place]) -> Point | None:
@@ -68,6 +68,7 @@ def build_overview_map(
     ]
     if home and not any(region.shape for region in regions):
         regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
+
     hot = [point for topic in topics if (point := _find_hot_topic_coordinates(topic, places))]
     drawing = lay_out_pin_map(regions, pins, houses=[point for point in houses if point], hot=hot)
     return OverviewMap(drawing, named, sum(pin.running for pin in pins))

@@ -97,20 +97,24 @@ class OverviewPanels:
         return ngettext("最长 %(n)s 天", "最长 %(n)s 天", days) % {"n": days} if days else _("不到 1 天")
 
     def _build_matter_count_for_state(self, state: str, group: str = TOTAL, label: str = "") -> LinkedFigure:
-        n = self.found.counts[state, group]
-        style = "late" if n and state == "late" else ""
-        return LinkedFigure(label or STATE_NAMES[state], n, self.links.build_state_url(state, group), style=style)
+        count = self.found.counts[state, group]
+        style = "late" if count and state == "late" else ""
+        return LinkedFigure(label or STATE_NAMES[state], count, self.links.build_state_url(state, group), style=style)
 
     def _build_completion_and_solved_rates(self, group: str) -> list[LinkedFigure]:
-        kept = self.found.get_completion_rate(group)
+        completion = self.found.get_completion_rate(group)
         solved = self.found.get_solved_rate(group)
-        due, judged = (self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged"))
+        due_url, judged_url = (
+            self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged")
+        )
         return [
-            LinkedFigure(self.heads[3], kept.n, due, format_rate(kept), style="" if kept.enough else "soft"),
+            LinkedFigure(
+                self.heads[3], completion.n, due_url, format_rate(completion), style="" if completion.enough else "soft"
+            ),
             LinkedFigure(
                 self.heads[4],
                 solved.n,
-                judged,
+                judged_url,
                 format_rate(solved),
                 style="" if solved.enough else "soft",
                 meter=render_meter(solved.percent) if solved.enough else "",
@@ -119,18 +123,21 @@ class OverviewPanels:
 
     def build_headline_figures(self) -> list[LinkedFigure]:
         """Return the five headline figures at the top of the overview."""
-        found = self.found
-        month = _("本月 %(n)s") % {"n": found.list_monthly_counts("opened")[-1]} if found.period != self.month else ""
-        opened = self.links.build_figure_url("opened", found.period)
-        kept, solved = self._build_completion_and_solved_rates(TOTAL)
+        overview = self.found
+        month_note = (
+            _("本月 %(n)s") % {"n": overview.list_monthly_counts("opened")[-1]} if overview.period != self.month else ""
+        )
+        opened_url = self.links.build_figure_url("opened", overview.period)
+        completion, solved = self._build_completion_and_solved_rates(TOTAL)
+
         return [
-            LinkedFigure(_("受理事项"), found.sum_period("opened"), opened, note=month),
+            LinkedFigure(_("受理事项"), overview.sum_period("opened"), opened_url, note=month_note),
             self._build_matter_count_for_state("running")._replace(
-                note=_("本周到期 %(n)s") % {"n": found.counts["week", TOTAL]}
+                note=_("本周到期 %(n)s") % {"n": overview.counts["week", TOTAL]}
             ),
-            self._build_matter_count_for_state("late")._replace(note=self._describe_longest_delay(found.late_units)),
-            kept._replace(note=_("单位报告 %(good)s/%(n)s") % vars(found.get_completion_rate())),
-            solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(found.get_solved_rate())),
+            self._build_matter_count_for_state("late")._replace(note=self._describe_longest_delay(overview.late_units)),
+            completion._replace(note=_("单位报告 %(good)s/%(n)s") % vars(overview.get_completion_rate())),
+            solved._replace(note=_("居民确认 %(good)s/%(n)s") % vars(overview.get_solved_rate())),
         ]
 
     def build_trend_chart(self) -> dict[str, Any]:
@@ -138,14 +145,15 @@ class OverviewPanels:
         months = self.found.year.months
         series = [self.found.list_monthly_counts(name) for name in TREND]
         labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
-        heads = [pgettext("overview", "受理"), _("单位办结"), _("居民确认解决")]
+        headings = [pgettext("overview", "受理"), _("单位办结"), _("居民确认解决")]
         rows = []
         for month, *counts in zip(months, *series, strict=True):
             links = [self.links.build_figure_url(name, Period((month,))) for name in TREND]
-            rows.append((dateformat.format(month.first, _("Y年n月")), [*map(LinkedFigure, heads, counts, links)]))
+            rows.append((dateformat.format(month.first, _("Y年n月")), [*map(LinkedFigure, headings, counts, links)]))
+
         description = _("每月受理、办结、解决的数量；数字见下方数据表")
         chart = render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2])
-        return {"chart": chart, "heads": heads, "rows": rows}
+        return {"chart": chart, "heads": headings, "rows": rows}
 
     def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
         """Return the table row of one community or category, or of the total."""
@@ -162,47 +170,53 @@ class OverviewPanels:
     def build_overdue_unit_rows(self) -> list[LinkedFigure]:
         """Return the responsible organisations with the most overdue matters; the rest share the last line."""
         units = self.found.late_units
-        named = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
-        parts = [(choose_localized_name(unit.name, unit.name_en), [unit]) for unit in named]
-        if rest := units[len(named) :]:
-            parts.append((ngettext("其他 %(n)s 家", "其他 %(n)s 家", len(rest)) % {"n": len(rest)}, rest))
-        counts = [sum(unit.n for unit in some) for _name, some in parts]
+        named_units = units if len(units) <= NAMED_UNITS + 1 else units[:NAMED_UNITS]
+        unit_groups = [(choose_localized_name(unit.name, unit.name_en), [unit]) for unit in named_units]
+        if other_units := units[len(named_units) :]:
+            unit_groups.append(
+                (ngettext("其他 %(n)s 家", "其他 %(n)s 家", len(other_units)) % {"n": len(other_units)}, other_units)
+            )
+
+        counts = [sum(unit.n for unit in group_units) for _name, group_units in unit_groups]
         return [
             LinkedFigure(
                 name,
-                n,
-                self.links.build_state_url("late", units=[unit.uuid for unit in some]),
-                note=self._describe_longest_delay(some),
-                meter=render_meter(100 * n // max(counts), "meter--wide meter--late"),
+                count,
+                self.links.build_state_url("late", units=[unit.uuid for unit in group_units]),
+                note=self._describe_longest_delay(group_units),
+                meter=render_meter(100 * count // max(counts), "meter--wide meter--late"),
             )
-            for (name, some), n in zip(parts, counts, strict=True)
+            for (name, group_units), count in zip(unit_groups, counts, strict=True)
         ]
 
     def build_pending_counts(self) -> list[LinkedFigure]:
         """Return the counts of residents' reports (voices) and of matters that await a decision."""
-        pile = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
-        meets = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within("meetings", self.place)
-        states = [state for state in PENDING if meets or state != "meeting"]
+        pile_url = reverse("voice:pile") + (f"?{urlencode({'place': self.place})}" if self.place else "")
+        has_meetings = self.found.counts["meeting", TOTAL] or get_feature_switches().is_on_within(
+            "meetings", self.place
+        )
+        states = [state for state in PENDING if has_meetings or state != "meeting"]
         if is_community_alone():
             states.remove("watched")
+
         return [
-            LinkedFigure(WAITING, self.found.counts["waiting", TOTAL], pile),
+            LinkedFigure(WAITING, self.found.counts["waiting", TOTAL], pile_url),
             *map(self._build_matter_count_for_state, states),
         ]
 
     def build_channel_counts(self) -> list[LinkedFigure]:
         """Return this month's number of residents' reports (voices) for each intake channel."""
-        rows = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
+        rows_url = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
         names = dict(Channel.choices)
-        counted = self.found.count_channels()
+        channel_counts = self.found.count_channels()
         return [
             LinkedFigure(
                 names.get(code, code),
-                n,
-                f"{rows}?{urlencode({'place': self.place, 'key': code})}",
-                meter=render_meter(100 * n // counted[0][1], "meter--wide"),
+                count,
+                f"{rows_url}?{urlencode({'place': self.place, 'key': code})}",
+                meter=render_meter(100 * count // channel_counts[0][1], "meter--wide"),
             )
-            for code, n in counted
+            for code, count in channel_counts
         ]
 
 
@@ -210,25 +224,26 @@ def list_overview_export_rows(
     found: Overview, head: Text, groups: Sequence[tuple[str, Text]]
 ) -> Iterator[list[object]]:
     """Yield the overview's table as spreadsheet rows, each rate with the two counts behind it."""
-    days = f"{found.period.first_day}–{found.period.last_day}"
-    rates = ("应办结", "按时办结", "按时办结率", "有评价", "居民确认解决", "解决率", "未评价")
+    period = f"{found.period.first_day}–{found.period.last_day}"
+    rate_headings = ("应办结", "按时办结", "按时办结率", "有评价", "居民确认解决", "解决率", "未评价")
     yield [
         str(head),
         "统计期间",
         "受理",
         "在办",
         "逾期",
-        *rates,
+        *rate_headings,
         *(f"{month.text} 受理" for month in found.year.months),
     ]
+
     for group, name in groups:
-        kept = found.get_completion_rate(group)
+        completion = found.get_completion_rate(group)
         solved = found.get_solved_rate(group)
-        shares = [(rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (kept, solved)]
+        shares = [(rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (completion, solved)]
         counts = found.sum_period("opened", group), found.counts["running", group], found.counts["late", group]
         yield [
             str(name),
-            days,
+            period,
             *counts,
             *shares[0],
             *shares[1],

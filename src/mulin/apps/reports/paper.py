@@ -46,11 +46,13 @@ def _describe_timeline_event(event: TimelineEvent) -> str:
     number = event.matter.thread.number
     if event.what == "heard":
         return _("首次反映（%(number)s）") % {"number": number}
-    said = {"what": event.text, "number": number}
+
+    placeholders = {"what": event.text, "number": number}
     if event.what == "promised":
-        return _("承诺办理：%(what)s（%(number)s）") % said
+        return _("承诺办理：%(what)s（%(number)s）") % placeholders
     if event.what == "delivered":
-        return _("办结：%(what)s（%(number)s）") % said
+        return _("办结：%(what)s（%(number)s）") % placeholders
+
     return _("%(what)s（%(number)s）") % {"what": _describe_round_result(event.text), "number": number}
 
 
@@ -58,14 +60,17 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
     promise = attempt.promise
     if promise is None:
         return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _describe_round_result(attempt.result)}
+
     if promise.delivered_at:
         done = _("%(day)s办结") % {"day": format_short_date(to_local_date(promise.delivered_at))}
     else:
         done = _("承诺已取消") if promise.dropped_at else _("尚未办结")
+
     if promise.promised_at:
         sentence = _("%(unit)s：%(what)s（%(days)s），%(done)s；%(result)s。")
     else:
         sentence = _("%(unit)s：%(done)s；%(result)s。")
+
     return sentence % {
         "unit": attempt.unit,
         "what": promise.what,
@@ -84,71 +89,87 @@ def _format_quote_source(voice: Voice) -> str:
     return f"{voice.get_channel_display()} · {_format_full_date(to_local_date(voice.heard_at))} · {voice.thread.number}"
 
 
-def _format_voice_count(n: int) -> str:
-    return ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}
+def _format_voice_count(count: int) -> str:
+    return ngettext("%(n)d 次", "%(n)d 次", count) % {"n": count}
 
 
-def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typeset.Section]:
-    homes = {path: name for path, name, _n in found.places}
+def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typeset.Section]:
+    community_names = {path: name for path, name, _count in evidence.places}
 
     def get_community_name(path: str) -> str:
-        return next((name for home, name in homes.items() if path.startswith(home)), "")
+        return next((name for community_path, name in community_names.items() if path.startswith(community_path)), "")
 
     yield typeset.Section(
-        _("总体情况"), "figures", [[one.figure, one.words] for one in build_brief_sentences(brief, found)]
+        _("总体情况"),
+        "figures",
+        [[sentence.figure, sentence.words] for sentence in build_brief_sentences(brief, evidence)],
     )
-    if found.places:
-        yield typeset.Section(_("地点分布（件）"), "bars", [[name, str(n)] for _path, name, n in found.places])
-    if found.months:
-        rows = [[dateformat.format(month.first, _("Y年n月")), str(n)] for month, n in found.months]
+
+    if evidence.places:
+        yield typeset.Section(
+            _("地点分布（件）"), "bars", [[name, str(count)] for _path, name, count in evidence.places]
+        )
+
+    if evidence.months:
+        rows = [[dateformat.format(month.first, _("Y年n月")), str(count)] for month, count in evidence.months]
         yield typeset.Section(_("每月反映次数"), "bars", rows)
-    if found.events:
+
+    if evidence.events:
         rows = [
             [_format_full_date(event.day), _describe_timeline_event(event)]
-            for event in found.events[:MAX_TIMELINE_EVENTS]
+            for event in evidence.events[:MAX_TIMELINE_EVENTS]
         ]
         yield typeset.Section(_("办理经过"), "events", rows)
-    if found.tried:
+
+    if evidence.tried:
         rows = [
-            [one.matter.title, "\n".join(map(_describe_attempt_to_solve_matter, one.attempts))] for one in found.tried
+            [history.matter.title, "\n".join(map(_describe_attempt_to_solve_matter, history.attempts))]
+            for history in evidence.tried
         ]
         yield typeset.Section(_("已采取的措施"), "tried", rows)
-    if found.quotes:
+
+    if evidence.quotes:
         rows = [
             [
                 _truncate_quote(voice.words.text),
                 _format_quote_source(voice),
             ]
-            for voice in found.quotes[:QUOTES]
+            for voice in evidence.quotes[:QUOTES]
         ]
         yield typeset.Section(_("居民原话"), "quotes", rows, note=_("经本人同意公开。"))
+
     rows = [
-        [row.thread.number, row.title, get_community_name(row.place_path), _format_voice_count(row.voice_count)]
-        for row in found.matters
+        [
+            matter.thread.number,
+            matter.title,
+            get_community_name(matter.place_path),
+            _format_voice_count(matter.voice_count),
+        ]
+        for matter in evidence.matters
     ]
     if rows:
         yield typeset.Section(_("依据事项"), "matters", rows)
 
 
 def _format_brief_status_line(brief: Brief) -> str:
-    said = [brief.place.title]
+    parts = [brief.place.title]
     if brief.published_at:
-        said.append(_("%(day)s公布") % {"day": _format_full_date(to_local_date(brief.published_at))})
-    return " · ".join([*said, str(brief.get_state_display())])
+        parts.append(_("%(day)s公布") % {"day": _format_full_date(to_local_date(brief.published_at))})
+    return " · ".join([*parts, str(brief.get_state_display())])
 
 
 def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: datetime) -> typeset.Brief:
     """Build the typesetter's input for a printed brief."""
-    asked = {"asked": brief.asked}
-    answered = asked | {"day": _format_full_date(brief.answered_on)} if brief.answered_on else {}
+    addressee = {"asked": brief.asked}
+    answer_values = addressee | {"day": _format_full_date(brief.answered_on)} if brief.answered_on else {}
     return typeset.Brief(
         kind=pgettext("brief", "建议"),
         number=brief.thread.number,
         title=brief.title,
         standing=_format_brief_status_line(brief),
-        asked=_("提请%(asked)s办理") % asked,
+        asked=_("提请%(asked)s办理") % addressee,
         ask=brief.ask,
-        answered=_("%(asked)s %(day)s答复") % answered if answered else "",
+        answered=_("%(asked)s %(day)s答复") % answer_values if answer_values else "",
         answer=brief.answer,
         sections=[*_build_brief_sections(brief, found)],
         scan=_("扫码查看数据明细"),
@@ -166,5 +187,5 @@ def render_brief_pdf(request: HttpRequest, brief: Brief, found: BriefEvidence, *
     """Return a brief as an A4 PDF response."""
     number = brief.thread.number
     link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
-    piece = build_brief_document(brief, found, link=link, now=now)
-    return render_pdf_response("brief", piece, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)
+    document = build_brief_document(brief, found, link=link, now=now)
+    return render_pdf_response("brief", document, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)

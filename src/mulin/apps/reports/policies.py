@@ -14,17 +14,17 @@ class BriefPolicy:
 
     def visible(self, rows: QuerySet[Brief], viewer: Viewer, purpose: str) -> QuerySet[Brief]:
         """Return the published proposals (briefs) or, for staff pages, those the viewer may edit."""
-        own = viewer.build_scope_filter("brief.write") & (
+        editable = viewer.build_scope_filter("brief.write") & (
             Q(made_by=viewer.ref) | viewer.build_scope_filter("office.see")
         )
-        return rows.filter(own) if purpose == "desk" else rows.exclude(state=Brief.State.DRAFT)
+        return rows.filter(editable) if purpose == "desk" else rows.exclude(state=Brief.State.DRAFT)
 
     def may(self, viewer: Viewer, verb: str, row: Brief) -> bool:
         """Allow anybody to read a published brief, and only its author and the office to edit it."""
         if verb == "read":
             return row.state != Brief.State.DRAFT
-        hers = row.made_by == viewer.ref or viewer.can("office.see", row.place_path)
-        return hers and viewer.can("brief.write", row.place_path)
+        is_author_or_office = row.made_by == viewer.ref or viewer.can("office.see", row.place_path)
+        return is_author_or_office and viewer.can("brief.write", row.place_path)
 
 
 class TopicPolicy:

@@ -18,10 +18,10 @@ from mulin.core.refusals import require
 
 
 def _on_answer_date_corrected(brief: Brief, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    answered = next(line for line in writer.list_thread_entries(brief.thread) if line.verb == "brief_answered")
-    brief.answered_on = date.fromisoformat(answered.payload["on"])
-    published = to_local_date(brief.published_at or writer.now)
-    require(published <= brief.answered_on, _("答复日期不能早于公布日期，也不能晚于今天。"))
+    answer_entry = next(entry for entry in writer.list_thread_entries(brief.thread) if entry.verb == "brief_answered")
+    brief.answered_on = date.fromisoformat(answer_entry.payload["on"])
+    published_on = to_local_date(brief.published_at or writer.now)
+    require(published_on <= brief.answered_on, _("答复日期不能早于公布日期，也不能晚于今天。"))
     brief.save(update_fields=["answered_on"])
 
 

@@ -70,37 +70,41 @@ def _get_brief_or_404(request: Request, number: str, purpose: str = "read") -> B
 
 def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     """Return the template context for a brief's evidence; a draft's figures have no links."""
-    found = brief_queries.compute_brief_evidence(brief, now=now)
-    published = brief.state != Brief.State.DRAFT
+    evidence = brief_queries.compute_brief_evidence(brief, now=now)
+    is_published = brief.state != Brief.State.DRAFT
 
-    def build_drill_down_url(what: str, **narrow: str | int) -> str:
-        to = reverse("reports:brief_rows", args=[brief.thread.number, what])
-        return f"{to}?{urlencode(narrow)}" if published else ""
+    def build_drill_down_url(what: str, **filters: str | int) -> str:
+        url = reverse("reports:brief_rows", args=[brief.thread.number, what])
+        return f"{url}?{urlencode(filters)}" if is_published else ""
 
-    cited = {number: seq for number, seq, _hash in brief.counted.get("cited", [])}
-    for matter in found.matters:
-        matter.cited = cited.get(matter.thread.number)  # type: ignore[attr-defined]
+    cited_sequences = {number: seq for number, seq, _hash in brief.counted.get("cited", [])}
+    for matter in evidence.matters:
+        matter.cited = cited_sequences.get(matter.thread.number)  # type: ignore[attr-defined]
+
     return {
         "brief": brief,
-        "counted": found,
-        "matters": [(row, get_public_status(row.phase, row.outcome)) for row in found.matters],
-        "sentences": build_brief_sentences(brief, found),
+        "counted": evidence,
+        "matters": [(matter, get_public_status(matter.phase, matter.outcome)) for matter in evidence.matters],
+        "sentences": build_brief_sentences(brief, evidence),
         "places": render_bar_list(
-            ((name, n, build_drill_down_url("matters", place=path)) for path, name, n in found.places),
-            lambda n: npgettext("数字后面", "件", "件", n),
+            ((name, count, build_drill_down_url("matters", place=path)) for path, name, count in evidence.places),
+            lambda count: npgettext("数字后面", "件", "件", count),
         ),
         "categories": render_bar_list(
-            ((name, n, build_drill_down_url("matters", category=code)) for code, name, n in found.categories),
-            lambda n: npgettext("数字后面", "件", "件", n),
+            (
+                (name, count, build_drill_down_url("matters", category=code))
+                for code, name, count in evidence.categories
+            ),
+            lambda count: npgettext("数字后面", "件", "件", count),
         ),
         "months": render_bar_list(
             (
-                (format_month_name(month.number), n, build_drill_down_url("voices", month=month.number))
-                for month, n in found.months
+                (format_month_name(month.number), count, build_drill_down_url("voices", month=month.number))
+                for month, count in evidence.months
             ),
-            lambda n: npgettext("数字后面", "次", "次", n),
+            lambda count: npgettext("数字后面", "次", "次", count),
         ),
-        "published": published,
+        "published": is_published,
         "waited": (to_local_date(now) - to_local_date(brief.published_at)).days if brief.published_at else 0,
     }
 
@@ -108,8 +112,8 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
 @declare_page_access(everybody=True)
 def list_published_briefs(request: Request) -> HttpResponse:
     viewer = request.viewer
-    shown = Paginator(brief_queries.list_visible_briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
-    return render(request, "reports/brief_list.html", {"page": shown})
+    page = Paginator(brief_queries.list_visible_briefs(viewer, "list"), ROWS).get_page(request.GET.get("page"))
+    return render(request, "reports/brief_list.html", {"page": page})
 
 
 @declare_page_access(everybody=True)
@@ -123,29 +127,33 @@ def show_public_brief(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_records_behind_brief_figure(request: Request, number: str, what: str) -> HttpResponse:
     """List the rows that one figure of a brief counts now, optionally for a place, category or month."""
-    one = _get_brief_or_404(request, number)
-    which, _dash, part = what.partition("-")
-    get = request.GET
-    place = clean_public_place_path(get.get("place", ""))
-    category = get.get("category", "")[:40].replace("\x00", "")
-    month = parse_month_parameter(get.get("month", ""))
-    if which in {*RateKind} and part in PARTS:
-        found = brief_queries.list_rounds_behind_brief_rate(one, RateKind(which), part, now=timezone.now())
-        title = f"{RATES[RateKind(which)]} · {PART_NAMES[part]}"
+    brief = _get_brief_or_404(request, number)
+    rate_kind, _dash, part = what.partition("-")
+    query = request.GET
+    place = clean_public_place_path(query.get("place", ""))
+    category = query.get("category", "")[:40].replace("\x00", "")
+    month = parse_month_parameter(query.get("month", ""))
+
+    if rate_kind in {*RateKind} and part in PARTS:
+        records = brief_queries.list_rounds_behind_brief_rate(brief, RateKind(rate_kind), part, now=timezone.now())
+        title = f"{RATES[RateKind(rate_kind)]} · {PART_NAMES[part]}"
     elif what in NAMES:
-        found = brief_queries.list_records_behind_brief_figure(one, what, place=place, category=category, month=month)
+        records = brief_queries.list_records_behind_brief_figure(
+            brief, what, place=place, category=category, month=month
+        )
         title = str(NAMES[what])
     else:
         raise Http404
-    of_what = [community.title for community in list_communities().filter(path=place)] if place else []
-    of_what += [categories.get_category_name(category)] if category else []
-    of_what += [format_month_name(month)] if month else []
+
+    filter_labels = [community.title for community in list_communities().filter(path=place)] if place else []
+    filter_labels += [categories.get_category_name(category)] if category else []
+    filter_labels += [format_month_name(month)] if month else []
     context = {
-        "brief": one,
-        "page": Paginator(found, ROWS).get_page(get.get("page")),
+        "brief": brief,
+        "page": Paginator(records, ROWS).get_page(query.get("page")),
         "what": title,
-        "of_what": of_what,
-        "form": FORMS[found.model],
+        "of_what": filter_labels,
+        "form": FORMS[records.model],
     }
     return render(request, "reports/brief_rows.html", context)
 
@@ -153,6 +161,6 @@ def show_records_behind_brief_figure(request: Request, number: str, what: str) -
 @declare_page_access(everybody=True)
 def download_brief_pdf(request: Request, number: str) -> HttpResponse:
     """Return a brief as a PDF, with only the quotations that are still public today."""
-    one = _get_brief_or_404(request, number, "print")
+    brief = _get_brief_or_404(request, number, "print")
     now = timezone.now()
-    return paper.render_brief_pdf(request, one, brief_queries.compute_brief_evidence(one, now=now), now=now)
+    return paper.render_brief_pdf(request, brief, brief_queries.compute_brief_evidence(brief, now=now), now=now)

@@ -107,10 +107,10 @@ def _add_letterhead(document: Document, name: str) -> None:
     word.set_run_font(run, word.TITLE_FONT, min(36, 400 // len(name)))
     run.font.color.rgb = RED
 
-    line = parse_xml(
+    border = parse_xml(
         f'<w:pBdr {nsdecls("w")}><w:bottom w:val="thickThinSmallGap" w:sz="24" w:space="6" w:color="{RED}"/></w:pBdr>'
     )
-    paragraph.paragraph_format.element.get_or_add_pPr().pStyle.addnext(line)  # Word insists on this order
+    paragraph.paragraph_format.element.get_or_add_pPr().pStyle.addnext(border)  # Word insists on this order
 
 
 def _add_work_paragraphs(document: Document, summary: WorkSummary) -> None:

@@ -31,19 +31,21 @@ class MapAreaForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         """Parse coordinates in either order and convert them from their source map's system to WGS-84."""
-        data: dict[str, Any] = super().clean() or {}
-        text = normalize_input(data.get("where", ""))
-        source = data.pop("coordinates", "")
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        text = normalize_input(cleaned_data.get("where", ""))
+        coordinate_system = cleaned_data.pop("coordinates", "")
         if not re.fullmatch(r"[-\d.,\s]+", text):
-            return data
+            return cleaned_data
+
         points = parse_map_points(text) or parse_map_points(",".join(reversed(re.split(r"[,\s]+", text))))
         if not points:
             self.add_error("where", _("经纬度应为两个数字，如 120.1551,30.2741。"))
-        elif not source:
+        elif not coordinate_system:
             self.add_error("coordinates", _("请选择经纬度来源。高德、腾讯和百度地图的坐标有数百米偏移。"))
         else:
-            data["where"] = format_map_points([convert_to_wgs84(*points[0], source)])
-        return data
+            cleaned_data["where"] = format_map_points([convert_to_wgs84(*points[0], coordinate_system)])
+
+        return cleaned_data
 
 
 class MapUploadForm(MapAreaForm, TokenForm):
@@ -51,7 +53,7 @@ class MapUploadForm(MapAreaForm, TokenForm):
 
     file = forms.FileField(
         label=_("地图文件"),
-        allow_empty_file=True,  # the action names the cause
+        allow_empty_file=True,  # the action refuses an empty file with a clearer message
         help_text=_("支持 .osm、.osm.pbf 及其 .gz、.bz2、.xz 压缩文件，不超过 200 MB"),
         widget=forms.FileInput(attrs={"data-most-bytes": MEGABYTES * 2**20, "data-too-large": TOO_LARGE}),
     )

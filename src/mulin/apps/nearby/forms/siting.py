@@ -64,8 +64,10 @@ class StudyForm(TokenForm):
 
     def to_siting_question(self) -> SitingQuestion:
         """Return the cleaned data as a siting question."""
-        said = self.cleaned_data
-        return SitingQuestion(said["need"], said["count"], said["who"], said["pace"], said["aim"], only=said["points"])
+        cleaned = self.cleaned_data
+        return SitingQuestion(
+            cleaned["need"], cleaned["count"], cleaned["who"], cleaned["pace"], cleaned["aim"], only=cleaned["points"]
+        )
 
 
 class CentreForm(TokenForm):
@@ -118,10 +120,10 @@ class CentreForm(TokenForm):
 
     def to_room_plan_question(self) -> RoomPlanQuestion:
         """Return the cleaned data as a room plan question."""
-        said = self.cleaned_data
-        wishes = tuple((code, said[code]) for code in ROOMS)
+        cleaned = self.cleaned_data
+        wishes = tuple((code, cleaned[code]) for code in ROOMS)
         return RoomPlanQuestion(
-            said["area_m2"], said["points"], wishes, said["pace"], said["people"] or 0, said["source"]
+            cleaned["area_m2"], cleaned["points"], wishes, cleaned["pace"], cleaned["people"] or 0, cleaned["source"]
         )
 
 
@@ -153,5 +155,6 @@ class AgendaForm(TokenForm):
 class StudyConstraintForm(TokenForm):
     """The form that adds one constraint to the input of a facility siting study."""
 
-    site = forms.RegexField(r"[\w./-]+|-?\d+,-?\d+", max_length=120, widget=forms.HiddenInput)  # or what moves away
+    # A candidate site, or the facility that moves away.
+    site = forms.RegexField(r"[\w./-]+|-?\d+,-?\d+", max_length=120, widget=forms.HiddenInput)
     change = forms.ChoiceField(choices=[("must", ""), ("never", ""), ("gone", "")], widget=forms.HiddenInput)

@@ -81,19 +81,26 @@ class FacilitiesImport:
         self._community = community
         self._coordinates = coordinates
         self._atlas = PlaceIndex()
+
         self._needs: dict[str, str] = {}
-        known = list(Need.objects.order_by("starts_on"))
-        self._names = list(dict.fromkeys(need.title for need in known if need.ends_on is None))
-        for need in known:
+        needs = list(Need.objects.order_by("starts_on"))
+        self._names = list(dict.fromkeys(need.title for need in needs if need.ends_on is None))
+        for need in needs:
             self._needs |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
-        for need in known:  # a street's own names come first
+
+        for need in needs:  # a sub-district's own names override the synonyms
             self._needs |= {build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
-        rows = Facility.objects.filter(ends_on=None)
-        self._known = {(row.place_path, row.need, build_name_key(row.name)): row for row in rows}
-        closed = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
-        self._closed = {(path, need, build_name_key(name)) for path, need, name in closed}
+
+        open_facilities = Facility.objects.filter(ends_on=None)
+        self._known = {
+            (facility.place_path, facility.need, build_name_key(facility.name)): facility
+            for facility in open_facilities
+        }
+        closed_facilities = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
+        self._closed = {(path, need, build_name_key(name)) for path, need, name in closed_facilities}
+
         self._closing: list[Facility] = []
-        self._phones = {row.phone for row in self._known.values()}
+        self._phones = {facility.phone for facility in self._known.values()}
         self._new: list[Facility] = []
         self._changed: list[tuple[Facility, FacilityDetails]] = []
         self._seen: set[tuple[str, str, str]] = set()
@@ -109,19 +116,21 @@ class FacilitiesImport:
     def _parse_facility_category(self, text: str) -> str:
         code = self._needs.get(build_name_key(text), "")
         if not code:
-            said = {"text": text[:40], "names": _("、").join(self._names)}
-            raise Wrong("need", _("没有“%(text)s”这一类别，可填写：%(names)s。") % said)
+            placeholders = {"text": text[:40], "names": _("、").join(self._names)}
+            raise Wrong("need", _("没有“%(text)s”这一类别，可填写：%(names)s。") % placeholders)
         return code
 
     def _resolve_community_path(self, text: str) -> str:
         place = self._atlas.find_place_by_name(text) if text else self._community
         if place is None or get_community_path(place.path) not in self._atlas.by_path:
             raise Wrong("community", _("请填写所属社区。") if not text else _("未找到该社区或村。"))
+
         path = get_community_path(place.path)
         if self._atlas.by_path[path].kind not in COMMUNITIES:
             raise Wrong("community", _("请填写所属社区。"))
         if self._by.ref != SYSTEM.ref and not self._by.can("map.edit", path):
             raise Wrong("community", _("您没有%(name)s的登记权限。") % {"name": place.title})
+
         return path
 
     def _plan_facility_row(self, row: ImportRow) -> str:
@@ -133,52 +142,62 @@ class FacilitiesImport:
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
-        wheels = row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free"))
+        step_free = row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free"))
         if row.faults:
             return ""
-        key = path, need, build_name_key(name)
-        if key in self._seen:
+
+        facility_key = path, need, build_name_key(name)
+        if facility_key in self._seen:
             raise Wrong("name", _("与前面的行重复。"))
-        self._seen.add(key)
-        before = self._known.get(key)
-        if row.text(ENDED) and before:
-            row.note_change(before.name, _("开放时间"), before.hours, _("已关停"))
-            self._closing.append(before)
-            self._note_dependent_arrangements(row, before)
+
+        self._seen.add(facility_key)
+        stored = self._known.get(facility_key)
+        if row.text(ENDED) and stored:
+            row.note_change(stored.name, _("开放时间"), stored.hours, _("已关停"))
+            self._closing.append(stored)
+            self._note_dependent_arrangements(row, stored)
             return "changed"
-        if row.text(ENDED) and key in self._closed:
+
+        if row.text(ENDED) and facility_key in self._closed:
             return "same"
-        lon, lat = point or (before.point if before else None) or (None, None)
-        said = FacilityDetails(
+
+        lon, lat = point or (stored.point if stored else None) or (None, None)
+        details = FacilityDetails(
             need=need,
             name=name,
             place_path=path,
             lat_e7=lat,
             lon_e7=lon,
-            source=collapse_whitespace(row.text("source"))[:200] or (before.source if before else SOURCE),
-            name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
-            phone=phone or (before.phone if before else ""),
-            hours=_merge_opening_hours(hours, before.hours if before else ""),
-            capacity=before.capacity if before else None,
-            step_free=wheels or (before.step_free if before else ""),
-            checked_on=before.checked_on if before else None,
+            source=collapse_whitespace(row.text("source"))[:200] or (stored.source if stored else SOURCE),
+            name_en=collapse_whitespace(row.text("name_en"))[:120] or (stored.name_en if stored else ""),
+            phone=phone or (stored.phone if stored else ""),
+            hours=_merge_opening_hours(hours, stored.hours if stored else ""),
+            capacity=stored.capacity if stored else None,
+            step_free=step_free or (stored.step_free if stored else ""),
+            checked_on=stored.checked_on if stored else None,
         )
-        if before is None:
+        if stored is None:
             today = to_local_date(self._now)
-            ends_on = today - timedelta(days=1) if row.text(ENDED) else None  # its last day: today it is not there
-            self._new.append(Facility(**vars(said), key=SPREADSHEET_KEY, starts_on=ends_on or today, ends_on=ends_on))
+            # `ends_on` is the last day open, so a facility listed as closed ends yesterday.
+            ends_on = today - timedelta(days=1) if row.text(ENDED) else None
+            self._new.append(
+                Facility(**vars(details), key=SPREADSHEET_KEY, starts_on=ends_on or today, ends_on=ends_on)
+            )
             return "new"
-        if all(getattr(before, field) == value for field, value in vars(said).items()):
+
+        if all(getattr(stored, field) == value for field, value in vars(details).items()):
             return "same"
-        self._changed.append((before, said))
-        if said.hours != before.hours:
-            self._note_dependent_arrangements(row, before)
+
+        self._changed.append((stored, details))
+        if details.hours != stored.hours:
+            self._note_dependent_arrangements(row, stored)
+
         return "changed"
 
     @cached_property
     def _arrangements(self) -> list[arrangement_checks.Arrangement]:
         """All scheduled events and other promised plans that may depend on a facility."""
-        return [one for _watch, one in arrangement_checks.list_all_arrangements(self._now)]
+        return [arrangement for _watch, arrangement in arrangement_checks.list_all_arrangements(self._now)]
 
     def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:
         """Add to the import preview the scheduled events and other plans that depend on a facility."""
@@ -189,33 +208,36 @@ class FacilitiesImport:
 
     def write(self, journal: ImportJournal) -> None:
         """Save the validated facilities, all or none."""
-        new = defaultdict[str, list[Facility]](list)
-        for row in self._new:
-            new[row.place_path].append(row)
+        new_by_community = defaultdict[str, list[Facility]](list)
+        for new_facility in self._new:
+            new_by_community[new_facility.place_path].append(new_facility)
+
         with transaction.atomic():
             journal.track_changes(
                 Facility, [old.pk for old in (*self._closing, *(old for old, _said in self._changed))]
             )
             for facility in self._closing:
                 close_facility(facility=facility, by=self._by, now=self._now)
-            for path, rows in new.items():
-                import_facilities(rows=rows, source=SOURCE, place_path=path, by=self._by, now=self._now)
+
+            for path, facilities in new_by_community.items():
+                import_facilities(rows=facilities, source=SOURCE, place_path=path, by=self._by, now=self._now)
+
             journal.track_created(self._new)
-            for facility, said in self._changed:
-                update_facility(facility=facility, said=said, by=self._by, now=self._now)
+            for facility, details in self._changed:
+                update_facility(facility=facility, said=details, by=self._by, now=self._now)
 
 
-def _merge_opening_hours(written: OpeningHours | None, before: str) -> str:
+def _merge_opening_hours(imported: OpeningHours | None, stored: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
-    if written is None or (
-        before and describe_opening_hours(parse_opening_hours(before)) == describe_opening_hours(written)
+    if imported is None or (
+        stored and describe_opening_hours(parse_opening_hours(stored)) == describe_opening_hours(imported)
     ):
-        return before
-    return written.text
+        return stored
+    return imported.text
 
 
 def _parse_wheelchair_access(text: str) -> str:
-    said = build_name_key(text)
-    if said and said not in _STEP_FREE_WORDS:
+    answer = build_name_key(text)
+    if answer and answer not in _STEP_FREE_WORDS:
         raise Wrong("step_free", _("轮椅能否进入，请填写“是”或“否”。"))
-    return _STEP_FREE_WORDS[said].value if said else ""
+    return _STEP_FREE_WORDS[answer].value if answer else ""

@@ -20,7 +20,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 
-METRE = 90  # 1e-7 degree of latitude
+METRE = 90  # one metre in units of 1e-7 degree of latitude
 NEAR_M = 1000
 COLUMNS = ("name", "need", "community", "lat", "lon", "hours", "phone", "step_free", "source")
 SOURCE = "OpenStreetMap"
@@ -43,50 +43,68 @@ def format_building_name(building: Place) -> str:
 def list_unregistered_facilities(found: Iterable[MapFacility]) -> list[FacilityCandidate]:
     """List map facilities not yet registered at their point or nearby by name, those nearest to a home first."""
     needs = {need.code: need.title for need in Need.objects.filter(ends_on=None)}
-    rows = Facility.objects.exclude(source=SOURCE, ends_on__isnull=False)  # undoing an import closes its rows
-    placed = list(rows.exclude(lat_e7=None).values_list("need", "name", "lon_e7", "lat_e7"))
-    points = {(need, lon, lat) for need, _name, lon, lat in placed}
+    facilities = Facility.objects.exclude(source=SOURCE, ends_on__isnull=False)  # undoing an import closes its rows
+    positioned = list(facilities.exclude(lat_e7=None).values_list("need", "name", "lon_e7", "lat_e7"))
+    registered_points = {(need, lon, lat) for need, _name, lon, lat in positioned}
     namesakes = defaultdict(list)
-    for need, name, lon, lat in placed:
+    for need, name, lon, lat in positioned:
         namesakes[need, build_name_key(name)].append((lon or 0, lat or 0))
+
     houses = list(Place.objects.filter(kind=Kind.BUILDING).exclude(lat_e7=None).select_related("parent").order_by("pk"))
     doors = [(house.lon_e7 or 0, house.lat_e7 or 0) for house in houses]
-    offered = []
+
+    candidates = []
     for one in found:
         is_known = _find_nearest_point(one, namesakes[one.need, build_name_key(one.name)])[1] <= NEAR_M // 10
-        if one.need in needs and not is_known and (one.need, one.lon7, one.lat7) not in points:
+        if one.need in needs and not is_known and (one.need, one.lon7, one.lat7) not in registered_points:
             at, metres = _find_nearest_point(one, doors)
-            offered.append(FacilityCandidate(one, needs[one.need], houses[at] if metres <= NEAR_M else None, metres))
-    return sorted(offered, key=lambda one: (one.metres, one.category, one.facility.name, one.facility.key))
+            candidates.append(FacilityCandidate(one, needs[one.need], houses[at] if metres <= NEAR_M else None, metres))
+
+    return sorted(candidates, key=lambda one: (one.metres, one.category, one.facility.name, one.facility.key))
 
 
-def _find_nearest_point(one: MapFacility, points: Sequence[tuple[int, int]]) -> tuple[int, int]:
+def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]) -> tuple[int, int]:
     """Return the nearest point's index and straight-line distance in metres; a huge distance if there is none."""
     if not points:
         return 0, 1000 * NEAR_M
-    east, north = (np.array(points) - (one.lon7, one.lat7)).T
-    metres = np.hypot(east * math.cos(math.radians(one.lat7 / geometry.E7)), north) / METRE
+
+    east, north = (np.array(points) - (facility.lon7, facility.lat7)).T
+    metres = np.hypot(east * math.cos(math.radians(facility.lat7 / geometry.E7)), north) / METRE
     return int(metres.argmin()), int(metres.min())
 
 
 def build_facilities_sheet(chosen: Sequence[FacilityCandidate], community: Place) -> Sheet:
     """Build an import sheet from map facilities; one already registered without a point gets only the point."""
-    registered = Facility.objects.filter(place_path=community.path, ends_on=None)
-    known = {(row.need, build_name_key(row.name)): row.point is not None for row in registered}
-    lines = []
+    registered_facilities = Facility.objects.filter(place_path=community.path, ends_on=None)
+    has_point = {
+        (stored.need, build_name_key(stored.name)): stored.point is not None for stored in registered_facilities
+    }
+
+    sheet_rows = []
     for number, offer in enumerate(chosen, 1):
-        one = offer.facility
-        name = first = one.name or offer.category
+        facility = offer.facility
+        name = base_name = facility.name or offer.category
         count = 1
-        while known.get((one.need, build_name_key(name))):  # a stop on each side of the road, or two branches of a shop
+        # Number the namesakes, such as a stop on each side of the road or two branches of a shop.
+        while has_point.get((facility.need, build_name_key(name))):
             count += 1
-            name = f"{first}（{count}）"
-        cells = [name, one.need, community.path, geometry.format_degrees(one.lat7), geometry.format_degrees(one.lon7)]
-        is_new = (one.need, build_name_key(name)) not in known
-        cells += [one.hours, _clean_phone_or_blank(one.phone), one.step_free, SOURCE] if is_new else [""] * 4
-        known[one.need, build_name_key(name)] = True
-        lines.append(SheetRow(number, tuple(map(SheetCell, cells))))
-    return Sheet(COLUMNS, tuple(lines), answers={})
+            name = f"{base_name}（{count}）"
+
+        cells = [
+            name,
+            facility.need,
+            community.path,
+            geometry.format_degrees(facility.lat7),
+            geometry.format_degrees(facility.lon7),
+        ]
+        is_new = (facility.need, build_name_key(name)) not in has_point
+        cells += (
+            [facility.hours, _clean_phone_or_blank(facility.phone), facility.step_free, SOURCE] if is_new else [""] * 4
+        )
+        has_point[facility.need, build_name_key(name)] = True
+        sheet_rows.append(SheetRow(number, tuple(map(SheetCell, cells))))
+
+    return Sheet(COLUMNS, tuple(sheet_rows), answers={})
 
 
 def _clean_phone_or_blank(text: str) -> str:
@@ -106,20 +124,26 @@ def describe_map_facility(offer: FacilityCandidate) -> str:
 
 def match_map_buildings(found: Iterable[MapBuilding]) -> list[tuple[Place, MapBuilding]]:
     """Pair buildings that have no position with map buildings, where estate and number are unique on both sides."""
-    drawn = defaultdict(list)
-    for one in found:
+    map_buildings_by_key = defaultdict(list)
+    for map_building in found:
         home = parse_home_address(
-            f"{one.name}幢" if one.name.isdecimal() else one.name, [SOURCE]
+            f"{map_building.name}幢" if map_building.name.isdecimal() else map_building.name, [SOURCE]
         )  # no place name is left off
-        if home and home.number and not home.is_group and (home.estate or one.estate):
-            drawn[build_estate_key(home.estate or one.estate), home.number.upper()].append(one)
-    rows = Place.objects.filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
-    keys = {
-        row: (build_estate_key(row.parent.name), row.code.upper())
-        for row in rows
-        if row.parent and GROUP not in row.name
+        if home and home.number and not home.is_group and (home.estate or map_building.estate):
+            map_buildings_by_key[build_estate_key(home.estate or map_building.estate), home.number.upper()].append(
+                map_building
+            )
+
+    buildings = Place.objects.filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
+    key_by_building = {
+        building: (build_estate_key(building.parent.name), building.code.upper())
+        for building in buildings
+        if building.parent and GROUP not in building.name
     }
-    counts = Counter(keys.values())
+    registered_counts = Counter(key_by_building.values())
+
     return [
-        (row, drawn[key][0]) for row, key in keys.items() if row.lat_e7 is None and counts[key] == len(drawn[key]) == 1
+        (building, map_buildings_by_key[key][0])
+        for building, key in key_by_building.items()
+        if building.lat_e7 is None and registered_counts[key] == len(map_buildings_by_key[key]) == 1
     ]

@@ -16,16 +16,16 @@ from mulin.core.places.models import Facility
 
 def _close_imported_facilities(rows: Sequence[Facility], by: Viewer, now: datetime) -> dict[int, str]:
     """Close imported facilities instead of deleting them, because the register recorded their opening."""
-    for row in rows:
-        close_facility(facility=row, by=by, now=now)
+    for facility in rows:
+        close_facility(facility=facility, by=by, now=now)
     return {}
 
 
-def _revert_facility(row: Facility, old: Values, by: Viewer, now: datetime) -> None:
-    was = {one.name: old.get(one.name, getattr(row, one.name)) for one in fields(FacilityDetails)}
-    update_facility(facility=row, said=FacilityDetails(**was), by=by, now=now)
+def _revert_facility(facility: Facility, old: Values, by: Viewer, now: datetime) -> None:
+    old_details = {field.name: old.get(field.name, getattr(facility, field.name)) for field in fields(FacilityDetails)}
+    update_facility(facility=facility, said=FacilityDetails(**old_details), by=by, now=now)
     if "ends_on" in old:
-        reopen_facility(facility=row, by=by, now=now)
+        reopen_facility(facility=facility, by=by, now=now)
 
 
 def register_undo_handlers() -> None:

@@ -59,11 +59,11 @@ class HomeService(models.Model):
     """A service that visits homes between two dates, for people who cannot walk to one or have none near."""
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    place_path = models.CharField(max_length=120, db_index=True)  # where they go
-    need = models.CharField(max_length=20, blank=True)  # what it stands in for
+    place_path = models.CharField(max_length=120, db_index=True)  # the place whose homes the service visits
+    need = models.CharField(max_length=20, blank=True)  # the code of the need that it meets instead of a facility
     name = models.CharField(max_length=80)
     name_en = models.CharField(max_length=120, blank=True)
-    does = models.CharField(max_length=200)
+    does = models.CharField(max_length=200)  # a description of the service
     does_en = models.CharField(max_length=300, blank=True)
     phone = models.CharField(max_length=40, blank=True)
     hours = models.CharField(max_length=200, blank=True)
@@ -108,10 +108,10 @@ class Report(models.Model):
     facility = models.ForeignKey("places.Facility", on_delete=models.CASCADE, related_name="reports")
     place_path = models.CharField(max_length=120, db_index=True)
     what = models.CharField(max_length=10, choices=ReportedProblem.choices)
-    words = models.CharField(max_length=200, blank=True)
-    at = models.DateTimeField()
-    looked_at = models.DateTimeField(null=True, blank=True)
-    right = models.BooleanField(null=True)  # whether it was as they said
+    words = models.CharField(max_length=200, blank=True)  # the resident's own description
+    at = models.DateTimeField()  # when it was reported
+    looked_at = models.DateTimeField(null=True, blank=True)  # when staff checked it
+    right = models.BooleanField(null=True)  # whether the report proved true; null until checked
 
     class Meta:
         indexes = [models.Index(fields=["looked_at", "place_path"], name="report_waiting")]
@@ -130,9 +130,9 @@ class Study(models.Model):
     asked = models.TextField()
     answer = models.TextField(blank=True)
     proof = models.BinaryField(default=bytes)
-    code = models.CharField(max_length=20, blank=True)
+    code = models.CharField(max_length=20, blank=True)  # the check code of the proof
     asked_at = models.DateTimeField()
-    found_at = models.DateTimeField(null=True, blank=True)
+    found_at = models.DateTimeField(null=True, blank=True)  # when the result was computed
 
     def __str__(self) -> str:
         return self.thread.number
@@ -154,14 +154,15 @@ class MapFile(models.Model):
     place_path = models.CharField(max_length=120)
     name = models.CharField(max_length=200)
     state = models.CharField(max_length=10, default=READING)
-    problem = models.CharField(max_length=300, blank=True)
+    problem = models.CharField(max_length=300, blank=True)  # why the file could not be read
     where = models.CharField(max_length=80, blank=True)
     radius_km = models.PositiveSmallIntegerField(default=3)
-    readings = models.PositiveSmallIntegerField(default=0)  # each has a job; only the last may store its result
+    # How often the file was queued for reading; only the last job stores its result.
+    readings = models.PositiveSmallIntegerField(default=0)
     settlements = models.TextField(default="[]")
     features = models.TextField(default="{}", db_default="{}")  # see `queries/map_features.py`
     data = models.BinaryField(default=bytes)
-    credit = models.CharField(max_length=120, blank=True)
+    credit = models.CharField(max_length=120, blank=True)  # the attribution of the map's source
     added_at = models.DateTimeField()
     survey = models.OneToOneField("places.Survey", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
 

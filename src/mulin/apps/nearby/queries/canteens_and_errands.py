@@ -30,7 +30,7 @@ class FacilityHours:
     community: str
     hours: str
     open: bool | None
-    hers: bool
+    hers: bool  # whether it lies in the resident's own community
 
 
 @dataclass(frozen=True)
@@ -49,19 +49,20 @@ def list_current_facilities(now: datetime) -> QuerySet[Facility]:
 
 def list_facility_hours(rows: list[Facility], home: str, now: datetime) -> list[FacilityHours]:
     """Return facilities with their hours, those of the resident's own community first."""
-    local = timezone.localtime(now)
-    free = is_public_holiday(local)
-    found = [
+    local_now = timezone.localtime(now)
+    is_holiday = is_public_holiday(local_now)
+
+    openings = [
         FacilityHours(
-            facility=row,
-            community=get_community_title(row.place_path),
-            hours=describe_opening_hours(parse_opening_hours(row.hours)),
-            open=is_facility_open(row, local, holiday=free),
-            hers=bool(home) and row.place_path.startswith(home),
+            facility=facility,
+            community=get_community_title(facility.place_path),
+            hours=describe_opening_hours(parse_opening_hours(facility.hours)),
+            open=is_facility_open(facility, local_now, holiday=is_holiday),
+            hers=bool(home) and facility.place_path.startswith(home),
         )
-        for row in rows
+        for facility in rows
     ]
-    return sorted(found, key=lambda one: (not one.hers, one.facility.place_path, one.facility.pk))
+    return sorted(openings, key=lambda opening: (not opening.hers, opening.facility.place_path, opening.facility.pk))
 
 
 def list_canteens(home: str, now: datetime) -> list[FacilityHours]:
@@ -71,12 +72,14 @@ def list_canteens(home: str, now: datetime) -> list[FacilityHours]:
 
 def list_documents_needed_for_errands(home: str, now: datetime) -> list[ErrandPapers]:
     """Return each errand with the documents to bring, once per distinct list that service counters ask for."""
-    errands: dict[Facility, list[Errand]] = {}
-    for row in Errand.objects.filter(facility__in=list_current_facilities(now)).select_related("facility"):
-        errands.setdefault(row.facility, []).append(row)
-    found: dict[tuple[str, tuple[str, ...]], ErrandPapers] = {}
-    for counter in list_facility_hours(list(errands), home, now):
-        for row in errands[counter.facility]:
-            asked = (row.title, tuple(row.to_bring))
-            found.setdefault(asked, ErrandPapers(*asked)).counters.append(counter)
-    return list(found.values())
+    errands_by_facility: dict[Facility, list[Errand]] = {}
+    for errand in Errand.objects.filter(facility__in=list_current_facilities(now)).select_related("facility"):
+        errands_by_facility.setdefault(errand.facility, []).append(errand)
+
+    errand_papers: dict[tuple[str, tuple[str, ...]], ErrandPapers] = {}
+    for counter in list_facility_hours(list(errands_by_facility), home, now):
+        for errand in errands_by_facility[counter.facility]:
+            title_and_papers = (errand.title, tuple(errand.to_bring))
+            errand_papers.setdefault(title_and_papers, ErrandPapers(*title_and_papers)).counters.append(counter)
+
+    return list(errand_papers.values())

@@ -29,29 +29,32 @@ class CorrectionEffect:
 def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -> CorrectionEffect:
     """Simulate an unsaved map correction: a ramp for wheelchairs, others for older walkers, timed gates shut."""
     edit = convert_map_edit_for_engine(mark)
-    ramp = isinstance(edit, reach.Ramp)
-    after = preview_walking_map_edit(known, edit)
-    if not after.net.outcomes[-1].applied:
+    is_ramp = isinstance(edit, reach.Ramp)
+    edited_map = preview_walking_map_edit(known, edit)
+    if not edited_map.net.outcomes[-1].applied:
         raise Refusal(
-            _("所选位置附近没有台阶，请点选台阶所在位置。") if ramp else _("所选位置离道路太远，请靠近道路点选。")
+            _("所选位置附近没有台阶，请点选台阶所在位置。") if is_ramp else _("所选位置离道路太远，请靠近道路点选。")
         )
+
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
-        after = preview_walking_map_edit(known, reach.Gate(edit.at, shut=True))
+        edited_map = preview_walking_map_edit(known, reach.Gate(edit.at, shut=True))
+
     people = count_residents_by_building(known, now)
-    pace = "wheelchair" if ramp else "old"
+    pace = "wheelchair" if is_ramp else "old"
     pairs = zip(
         *(
             count_unserved_people_per_service(compute_walking_times(ground, pace), people, [""])
-            for ground in (known, after)
+            for ground in (known, edited_map)
         ),
         strict=True,
     )
     changes = [(old, new) for old, new in pairs if old.people != new.people]
     if not isinstance(edit, reach.Closed):
         return CorrectionEffect("", 0, changes)
+
     before = _get_closed_path_segments(known.net)
-    pieces = [piece for ends, piece in _get_closed_path_segments(after.net).items() if ends not in before]
+    pieces = [piece for ends, piece in _get_closed_path_segments(edited_map.net).items() if ends not in before]
     return CorrectionEffect(pieces[0][0] if pieces else "", sum(mm for _name, mm in pieces) // 1000, changes)
 
 

@@ -16,7 +16,8 @@ from mulin.apps.nearby.rules.paces import OLD, WALK_LIMIT_SECONDS
 from mulin.core.places.models import Facility
 from mulin.core.places.walking_network import load_walking_map
 
-LISTED_AS_CLOSED = Q(ends_on__isnull=False, ends_on=F("starts_on")) & ~Q(key="")  # nobody knows since when
+# Facilities that were imported as already closed, so that the day they closed is unknown.
+LISTED_AS_CLOSED = Q(ends_on__isnull=False, ends_on=F("starts_on")) & ~Q(key="")
 QUARTER = timedelta(days=91)
 Ints = NDArray[np.int64]
 
@@ -41,24 +42,27 @@ class Coverage:
 
 def count_reachable_service_types(known: WalkingTimes) -> Ints:
     """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
-    counted = [column for column, need in enumerate(known.ground.needs) if need.counts]
-    seconds = known.doors[0][:, counted]
-    found: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
-    return found
+    scored_columns = [column for column, need in enumerate(known.ground.needs) if need.counts]
+    seconds = known.doors[0][:, scored_columns]
+    service_counts: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
+    return service_counts
 
 
 def compute_walking_coverage(served: Ints, people: Ints, which: NDArray[np.bool_] | None = None) -> Coverage:
     """Compute the walking coverage of the selected buildings, or of all."""
-    counted = people if which is None else people * which
-    return Coverage(int(served @ counted), int(counted.sum()))
+    counted_people = people if which is None else people * which
+    return Coverage(int(served @ counted_people), int(counted_people.sum()))
 
 
 def compute_community_coverage(
     known: WalkingTimes, served: Ints, people: Ints, paths: Sequence[str]
 ) -> dict[str, Coverage]:
     """Compute the walking coverage of each community."""
-    home = np.array([path[: path.index("/", path.index("/") + 1) + 1] for path in known.ground.buildings], str)
-    return {path: compute_walking_coverage(served, people, home == path) for path in paths}
+    # A building's path up to its second slash is the path of its community.
+    building_communities = np.array(
+        [path[: path.index("/", path.index("/") + 1) + 1] for path in known.ground.buildings], str
+    )
+    return {path: compute_walking_coverage(served, people, building_communities == path) for path in paths}
 
 
 @dataclass(frozen=True)
@@ -74,28 +78,32 @@ def compute_quarterly_coverage(
     today: WalkingTimes, people: Ints, paths: Sequence[str], now: datetime
 ) -> list[CoverageSnapshot]:
     """Compute coverage at an older pace for each quarter of the past year, blank before the first facility."""
-    found = []
-    first = Facility.objects.aggregate(day=Min("starts_on"))["day"]
-    for quarters in range(4, -1, -1):
-        day = today.ground.day - quarters * QUARTER
-        then = load_walking_map(now, day=day) if quarters else today.ground
-        if then is None:
+    snapshots = []
+    first_facility_day = Facility.objects.aggregate(day=Min("starts_on"))["day"]
+    for quarters_ago in range(4, -1, -1):
+        day = today.ground.day - quarters_ago * QUARTER
+        walking_map = load_walking_map(now, day=day) if quarters_ago else today.ground
+        if walking_map is None:
             continue
-        known = walking_times.compute_walking_times(then, OLD)
-        served = count_reachable_service_types(known)
-        counted = people * 0 if quarters and (first is None or day < first) else people
-        found.append(
+
+        times = walking_times.compute_walking_times(walking_map, OLD)
+        service_counts = count_reachable_service_types(times)
+        counted_people = (
+            people * 0 if quarters_ago and (first_facility_day is None or day < first_facility_day) else people
+        )
+        snapshots.append(
             CoverageSnapshot(
                 day,
-                compute_walking_coverage(served, counted),
-                compute_community_coverage(known, served, counted, paths),
+                compute_walking_coverage(service_counts, counted_people),
+                compute_community_coverage(times, service_counts, counted_people, paths),
             )
         )
-    return found
+
+    return snapshots
 
 
 def list_facility_changes(since: date, until: date) -> QuerySet[Facility]:
     """Return the facilities added or closed between two days, newest first; imports do not count."""
-    came = Q(starts_on__gt=since, starts_on__lte=until, key="")
-    went = Q(ends_on__gt=since, ends_on__lt=until)
-    return Facility.objects.filter(came | went).exclude(LISTED_AS_CLOSED).order_by("-starts_on", "-pk")
+    added = Q(starts_on__gt=since, starts_on__lte=until, key="")
+    closed = Q(ends_on__gt=since, ends_on__lt=until)
+    return Facility.objects.filter(added | closed).exclude(LISTED_AS_CLOSED).order_by("-starts_on", "-pk")

@@ -25,7 +25,9 @@ def group_facilities_by_service_type(
 ) -> list[NeedFacilities]:
     """Group facilities and their hours by need, in the order of the needs, omitting unmet needs."""
     openings = list_facility_hours(list(rows), "", now)
-    offers = (NeedFacilities(need, [one for one in openings if one.facility.need == need.code]) for need in needs)
+    offers = (
+        NeedFacilities(need, [opening for opening in openings if opening.facility.need == need.code]) for need in needs
+    )
     return [offer for offer in offers if offer.openings]
 
 

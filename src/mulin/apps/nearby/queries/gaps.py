@@ -42,9 +42,9 @@ class ServiceGap:
     """
 
     part: str  # path of the compound or hamlet
-    buildings: tuple[int, ...]  # numbers of the ground
+    buildings: tuple[int, ...]  # indexes into the walking map's buildings
     people: int
-    old: int
+    old: int  # how many of `people` are older residents
     nearest: int | None
     farthest: int | None
     straight_m: int
@@ -63,9 +63,9 @@ def select_buildings_within(known: WalkingTimes, paths: Sequence[str]) -> NDArra
 def count_unserved_people_per_service(known: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     weights = people.sum(axis=1) * select_buildings_within(known, paths)
-    found = reach.circle(known.doors[0], weights, WALK_LIMIT_SECONDS)
+    reached = reach.circle(known.doors[0], weights, WALK_LIMIT_SECONDS)
     return [
-        NeedShortfall(need, found.total - int(found.people[column]), found.total)
+        NeedShortfall(need, reached.total - int(reached.people[column]), reached.total)
         for column, need in enumerate(known.ground.needs)
         if need.counts
     ]
@@ -73,42 +73,47 @@ def count_unserved_people_per_service(known: WalkingTimes, people: Ints, paths: 
 
 def find_service_gaps(known: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
     """Return the compounds in the given places with buildings that lack a service, most people first."""
-    column = next(number for number, one in enumerate(known.ground.needs) if one.code == need)
+    column = next(number for number, mapped_need in enumerate(known.ground.needs) if mapped_need.code == need)
     seconds = known.doors[0][:, column]
-    straight = _compute_straight_distances(known, need)
+    straight_metres = _compute_straight_distances(known, need)
     lacking = np.flatnonzero(
         ((seconds < 0) | (seconds > WALK_LIMIT_SECONDS))
         & select_buildings_within(known, paths)
         & (people.sum(axis=1) > 0)
     )
-    parts: dict[str, list[int]] = {}
+    buildings_by_compound: dict[str, list[int]] = {}
     for number in lacking.tolist():
-        parts.setdefault(known.ground.buildings[number].rstrip("/").rpartition("/")[0] + "/", []).append(number)
-    found = []
-    for part, numbers in parts.items():
-        walked = seconds[numbers]
-        reached = walked[walked >= 0]
-        found.append(
+        buildings_by_compound.setdefault(
+            known.ground.buildings[number].rstrip("/").rpartition("/")[0] + "/", []
+        ).append(number)
+
+    gaps = []
+    for compound_path, numbers in buildings_by_compound.items():
+        walk_seconds = seconds[numbers]
+        reached_seconds = walk_seconds[walk_seconds >= 0]
+        gaps.append(
             ServiceGap(
-                part,
+                compound_path,
                 tuple(numbers),
                 int(people[numbers].sum()),
                 int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
-                round_up_minutes(int(reached.min())) if len(reached) else None,
-                round_up_minutes(int(reached.max())) if len(reached) == len(walked) else None,
-                int(straight[numbers].min()) if len(straight) else -1,
+                round_up_minutes(int(reached_seconds.min())) if len(reached_seconds) else None,
+                round_up_minutes(int(reached_seconds.max())) if len(reached_seconds) == len(walk_seconds) else None,
+                int(straight_metres[numbers].min()) if len(straight_metres) else -1,
             )
         )
-    return sorted(found, key=lambda gap: (-gap.people, gap.part))
+
+    return sorted(gaps, key=lambda gap: (-gap.people, gap.part))
 
 
-def _compute_straight_distances(known: WalkingTimes, need: str) -> Ints:
+def _compute_straight_distances(times: WalkingTimes, need: str) -> Ints:
     """Return each building's straight-line metres to the nearest facility of a need; empty if none exists."""
-    places = known.ground.places.take(np.array(known.numbers[need], np.int64))
-    if not len(places):
+    facilities = times.ground.places.take(np.array(times.numbers[need], np.int64))
+    if not len(facilities):
         return np.empty(0, np.int64)
-    doors = known.ground.net.project(known.ground.doors.lon7, known.ground.doors.lat7)
-    there = known.ground.net.project(places.lon7, places.lat7)
-    far = np.hypot(*(doors[:, None, :] - there[None, :, :]).transpose(2, 0, 1)).min(axis=1)
+
+    doors = times.ground.net.project(times.ground.doors.lon7, times.ground.doors.lat7)
+    facility_points = times.ground.net.project(facilities.lon7, facilities.lat7)
+    far = np.hypot(*(doors[:, None, :] - facility_points[None, :, :]).transpose(2, 0, 1)).min(axis=1)
     metres: Ints = far.astype(np.int64)
     return metres

@@ -18,10 +18,10 @@ from mulin.engines import reach
 from mulin.engines.reach.extract import Settlement
 from mulin.engines.reach.osm import Box
 
-UNITS_PER_KM = 90_000  # 1e-7 degree of latitude
+UNITS_PER_KM = 90_000  # one kilometre in units of 1e-7 degree of latitude
 MARGIN_KM = 1
 WIDEST_KM = 20
-MOST_WAYS = 60_000  # of a file that is taken whole
+MOST_WAYS = 60_000  # the most ways in a file that is read without clipping
 NAMES_SHOWN = 8
 
 
@@ -40,8 +40,8 @@ def add_box_margin(box: Box) -> Box:
 
 def list_place_and_facility_coordinates() -> list[Point]:
     """Return every place and open facility that has coordinates."""
-    tables = (Place.objects.all(), Facility.objects.filter(ends_on=None))
-    pairs = (pair for rows in tables for pair in rows.exclude(lat_e7=None).values_list("lon_e7", "lat_e7"))
+    querysets = (Place.objects.all(), Facility.objects.filter(ends_on=None))
+    pairs = (pair for queryset in querysets for pair in queryset.exclude(lat_e7=None).values_list("lon_e7", "lat_e7"))
     return [(lon, lat) for lon, lat in pairs if lon is not None and lat is not None]
 
 
@@ -55,8 +55,11 @@ def _build_box_around_points(points: Sequence[Point], radius_km: int) -> Box:
 
 
 def _strip_place_name_suffix(name: str) -> str:
-    key = build_name_key(name).removesuffix("办事处")
-    return next((key.removesuffix(end) for end in ("街道", "社区", "镇", "乡", "村") if key.endswith(end)), key)
+    name_key = build_name_key(name).removesuffix("办事处")
+    return next(
+        (name_key.removesuffix(suffix) for suffix in ("街道", "社区", "镇", "乡", "村") if name_key.endswith(suffix)),
+        name_key,
+    )
 
 
 def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
@@ -67,10 +70,12 @@ def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
     found = list({one[1:]: one for one in found}.values())  # two names of one place
     if len(found) == 1:
         return found[0].lon7, found[0].lat7
+
     if found:
         points = _("、").join(format_map_points([(one.lon7, one.lat7)]) for one in found[:4])
         said = _("文件中有多处名为“%(name)s”：%(points)s。请填写其中一处的 GPS 经纬度，或换用其他地名。")
         raise Refusal(said % {"name": name, "points": points})
+
     alike = sorted(
         settlements, key=lambda one: -len(set(build_name_key(one.name)) & set(_strip_place_name_suffix(name)))
     )[:NAMES_SHOWN]
@@ -92,14 +97,15 @@ def _abort_if_map_too_large(ways: int) -> None:
 def _read_unclipped_map(path: Path) -> reach.RawWays | None:
     """Return all paths of a file already cut to a neighbourhood, or None for a larger file."""
     try:
-        raw = reach.read_osm(path, progress=_abort_if_map_too_large)
+        ways = reach.read_osm(path, progress=_abort_if_map_too_large)
     except _TooLargeError:
         return None
     except reach.NoWays as error:
         raise Refusal(_("文件中没有可步行的道路，请重新框选有道路的范围并下载。")) from error
-    west, south, east, north = measure_map_extent(raw)
+
+    west, south, east, north = measure_map_extent(ways)
     widest = build_bounding_box((west, south), WIDEST_KM)
-    return raw if east <= widest[2] and north <= widest[3] else None
+    return ways if east <= widest[2] and north <= widest[3] else None
 
 
 def measure_map_extent(raw: reach.RawWays) -> Box:
@@ -120,16 +126,17 @@ def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: st
     """
     if where:
         box = build_bounding_box((parse_map_points(where) or [_locate_settlement(where, settlements)])[0], radius_km)
-    elif known := list_place_and_facility_coordinates():
-        box = _build_box_around_points(known, radius_km)
-    elif whole := _read_unclipped_map(path):
-        return whole
+    elif known_points := list_place_and_facility_coordinates():
+        box = _build_box_around_points(known_points, radius_km)
+    elif whole_map := _read_unclipped_map(path):
+        return whole_map
     else:
-        home = find_subdistrict()
-        box = build_bounding_box(_locate_settlement(home.name if home else "", settlements), radius_km)
+        subdistrict = find_subdistrict()
+        box = build_bounding_box(_locate_settlement(subdistrict.name if subdistrict else "", settlements), radius_km)
+
     try:
         return reach.read_osm(path, box)
     except reach.NoWays as error:
         middle = format_map_points([((box[0] + box[2]) // 2, (box[1] + box[3]) // 2)])
-        said = _("文件中 %(point)s 附近没有道路。请检查下载的区域和所填位置是否正确。")
-        raise Refusal(said % {"point": middle}) from error
+        message = _("文件中 %(point)s 附近没有道路。请检查下载的区域和所填位置是否正确。")
+        raise Refusal(message % {"point": middle}) from error

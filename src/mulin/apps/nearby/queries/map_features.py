@@ -46,10 +46,10 @@ class MapFeatures(NamedTuple):
     buildings: list[MapBuilding]
 
 
-def _get_map_feature_name(one: Feature) -> str:
-    return collapse_whitespace(one.tags.get("name:zh") or one.tags.get("name") or one.tags.get("addr:housename", ""))[
-        :LONGEST_NAME
-    ]
+def _get_map_feature_name(feature: Feature) -> str:
+    return collapse_whitespace(
+        feature.tags.get("name:zh") or feature.tags.get("name") or feature.tags.get("addr:housename", "")
+    )[:LONGEST_NAME]
 
 
 def _find_enclosing_housing_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
@@ -69,43 +69,54 @@ def extract_map_features(path: Path, box: Box) -> str:
     facilities = []
     houses = []
     estates = list[tuple[Box, Feature]]()
-    for one in reach.read_features(path, (*osm_tags.KEYS, "name", "name:zh", "addr:housename")):
-        if not (west <= one.lon7 <= east and south <= one.lat7 <= north):
+    for feature in reach.read_features(path, (*osm_tags.KEYS, "name", "name:zh", "addr:housename")):
+        if not (west <= feature.lon7 <= east and south <= feature.lat7 <= north):
             continue
-        if need := osm_tags.get_service_type_from_osm_tags(one.tags):
+
+        if need := osm_tags.get_service_type_from_osm_tags(feature.tags):
             facts = (
-                osm_tags.get_hours_from_osm_tags(one.tags)[:200],
-                one.tags.get("phone", "")[:40],
-                osm_tags.get_wheelchair_access_from_osm(one.tags),
+                osm_tags.get_hours_from_osm_tags(feature.tags)[:200],
+                feature.tags.get("phone", "")[:40],
+                osm_tags.get_wheelchair_access_from_osm(feature.tags),
             )
             facilities.append(
-                MapFacility(f"{one.kind}/{one.osm_id}", need, _get_map_feature_name(one), one.lon7, one.lat7, *facts)
+                MapFacility(
+                    f"{feature.kind}/{feature.osm_id}",
+                    need,
+                    _get_map_feature_name(feature),
+                    feature.lon7,
+                    feature.lat7,
+                    *facts,
+                )
             )
-        elif _get_map_feature_name(one) and osm_tags.is_residential_building(one.tags):
-            houses.append(one)
-        elif one.tags.get("landuse") == "residential" and len(one.outline) > 3:
-            xs, ys = zip(*one.outline, strict=True)
-            estates.append(((min(xs), min(ys), max(xs), max(ys)), one))
+        elif _get_map_feature_name(feature) and osm_tags.is_residential_building(feature.tags):
+            houses.append(feature)
+        elif feature.tags.get("landuse") == "residential" and len(feature.outline) > 3:
+            xs, ys = zip(*feature.outline, strict=True)
+            estates.append(((min(xs), min(ys), max(xs), max(ys)), feature))
+
     # Smallest area first, so that a building gets the innermost estate that contains it.
     estates.sort(key=lambda pair: (pair[0][2] - pair[0][0]) * (pair[0][3] - pair[0][1]))
     buildings = [
-        MapBuilding(_get_map_feature_name(one), _find_enclosing_housing_estate(one, estates), one.lon7, one.lat7)
-        for one in houses
+        MapBuilding(
+            _get_map_feature_name(house), _find_enclosing_housing_estate(house, estates), house.lon7, house.lat7
+        )
+        for house in houses
     ]
     return json.dumps({"facilities": facilities, "buildings": buildings}, ensure_ascii=False)
 
 
 def load_map_features(stored: str) -> MapFeatures:
     """Parse the stored JSON of a map's facilities and buildings."""
-    found = json.loads(stored)
+    features = json.loads(stored)
     return MapFeatures(
-        [MapFacility(*one) for one in found.get("facilities", ())],
-        [MapBuilding(*one) for one in found.get("buildings", ())],
+        [MapFacility(*values) for values in features.get("facilities", ())],
+        [MapBuilding(*values) for values in features.get("buildings", ())],
     )
 
 
 def load_current_map_features() -> MapFeatures | None:
     """Return the facilities and buildings of the map in use; None if it was not uploaded."""
-    newest = Survey.objects.order_by("-pk").values("pk")[:1]
-    stored = MapFile.objects.filter(survey=newest).values_list("features", flat=True).first()
-    return None if stored is None else load_map_features(stored)
+    newest_survey = Survey.objects.order_by("-pk").values("pk")[:1]
+    stored_features = MapFile.objects.filter(survey=newest_survey).values_list("features", flat=True).first()
+    return None if stored_features is None else load_map_features(stored_features)

@@ -40,22 +40,24 @@ def list_disconnected_places(ground: WalkingMap, viewer: Viewer) -> list[MapFaul
 
 def list_unapplied_map_corrections(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
     """Return the map corrections that had no effect because they lie too far from any path."""
-    told = zip(ground.edits, ground.net.outcomes, strict=True)
+    corrections_with_outcomes = zip(ground.edits, ground.net.outcomes, strict=True)
     return [
-        MapFault(outcome.sentence, row.place_path)
-        for row, outcome in told
-        if not outcome.applied and viewer.can("map.edit", row.place_path)
+        MapFault(outcome.sentence, correction.place_path)
+        for correction, outcome in corrections_with_outcomes
+        if not outcome.applied and viewer.can("map.edit", correction.place_path)
     ]
 
 
 def list_facilities_without_coordinates(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the viewer's current facilities that have no coordinates."""
-    rows = Facility.objects.filter(build_in_force_filter(today), viewer.build_scope_filter("map.edit"), lat_e7=None)
-    return rows.order_by("place_path", "need", "pk")
+    facilities = Facility.objects.filter(
+        build_in_force_filter(today), viewer.build_scope_filter("map.edit"), lat_e7=None
+    )
+    return facilities.order_by("place_path", "need", "pk")
 
 
 def list_facilities_to_check(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities with unknown hours or step-free access, or not checked for a year."""
-    old = Q(checked_on=None) | Q(checked_on__lt=today - RECHECK_AFTER)
-    rows = Facility.objects.filter(build_in_force_filter(today)).filter(viewer.build_scope_filter("map.edit"))
-    return rows.filter(Q(hours="") | Q(step_free="") | old).order_by("place_path", "need", "pk")
+    check_overdue = Q(checked_on=None) | Q(checked_on__lt=today - RECHECK_AFTER)
+    facilities = Facility.objects.filter(build_in_force_filter(today)).filter(viewer.build_scope_filter("map.edit"))
+    return facilities.filter(Q(hours="") | Q(step_free="") | check_overdue).order_by("place_path", "need", "pk")

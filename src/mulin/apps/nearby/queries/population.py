@@ -31,14 +31,18 @@ def _query_resident_counts(today: date) -> dict[str, list[int]]:
             found.setdefault(home, [0] * (UNKNOWN_AGE_GROUP + 1))[
                 get_age_group(None if age is None else max(0, age))
             ] += n
+
     return found
 
 
 def count_residents_by_building(ground: WalkingMap, now: datetime) -> NDArray[np.int64]:
     """Return resident counts as a (buildings, age groups) array, in the order of the map's buildings."""
-    known: dict[str, list[int]] | None = cache.get(CACHE_KEY)
-    if known is None:
-        known = _query_resident_counts(to_local_date(now))
-        cache.set(CACHE_KEY, known, CACHE_SECONDS)
-    nobody = [0] * (UNKNOWN_AGE_GROUP + 1)
-    return np.array([known.get(path, nobody) for path in ground.buildings], np.int64).reshape(-1, UNKNOWN_AGE_GROUP + 1)
+    counts_by_building: dict[str, list[int]] | None = cache.get(CACHE_KEY)
+    if counts_by_building is None:
+        counts_by_building = _query_resident_counts(to_local_date(now))
+        cache.set(CACHE_KEY, counts_by_building, CACHE_SECONDS)
+
+    zero_counts = [0] * (UNKNOWN_AGE_GROUP + 1)
+    return np.array([counts_by_building.get(path, zero_counts) for path in ground.buildings], np.int64).reshape(
+        -1, UNKNOWN_AGE_GROUP + 1
+    )

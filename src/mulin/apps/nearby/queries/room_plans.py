@@ -23,9 +23,9 @@ CATCHMENT_SECONDS = 15 * 60
 SOLVER_TIME_LIMIT = 20.0
 
 
-def _convert_wanted_rooms_for_solver(asked: RoomPlanQuestion) -> list[siting.Room]:
+def _convert_wanted_rooms_for_solver(question: RoomPlanQuestion) -> list[siting.Room]:
     """Convert the wanted rooms to the engine's format; a most wanted room must open at least once."""
-    kinds = [(code, wish, ROOMS[code]) for code, wish in asked.wishes if wish and code in ROOMS]
+    wanted_rooms = [(code, priority, ROOMS[code]) for code, priority in question.wishes if priority and code in ROOMS]
     return [
         siting.Room(
             code,
@@ -34,62 +34,70 @@ def _convert_wanted_rooms_for_solver(asked: RoomPlanQuestion) -> list[siting.Roo
             kind.least_m2,
             kind.most_m2,
             kind.dm2_per_person,
-            sessions=int(wish == FIRST),
-            priority=wish,
+            sessions=int(priority == FIRST),
+            priority=priority,
         )
-        for code, wish, kind in kinds
+        for code, priority, kind in wanted_rooms
     ]
 
 
 def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting.Wish]:
     """Estimate how many people in walking distance want each room in each time slot, omitting zeros."""
-    found = []
+    wishes = []
     for room in rooms:
         kind = ROOMS[room.code]
-        comers = int(people @ np.array(kind.ages, np.int64))
-        found += [
-            siting.Wish("", room.code, str(slot), comers * kind.when[slot] // 100_000) for slot in range(len(SLOTS))
+        visitors = int(people @ np.array(kind.ages, np.int64))
+        wishes += [
+            siting.Wish("", room.code, str(slot), visitors * kind.when[slot] // 100_000) for slot in range(len(SLOTS))
         ]
-    return [wish for wish in found if wish.people]
+
+    return [wish for wish in wishes if wish.people]
 
 
 def compute_community_centre_room_plan(
     ground: WalkingMap, people: Ints, place_path: str, asked: RoomPlanQuestion
 ) -> tuple[dict[str, Any], bytes]:
     """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
-    there = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
-    require(there.edge[0] >= 0 and not there.island[0], _("该位置无路可达，请在道路旁点选。"))
+    centre = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
+    require(centre.edge[0] >= 0 and not centre.island[0], _("该位置无路可达，请在道路旁点选。"))
+
     seconds = compute_walking_seconds(
-        ground, walking_times.compute_walking_times(ground, asked.pace).reach.cost, there
+        ground, walking_times.compute_walking_times(ground, asked.pace).reach.cost, centre
     )[:, 0]
-    mine = np.array([path.startswith(place_path) for path in ground.buildings], bool)
-    near = mine & (seconds <= CATCHMENT_SECONDS)
-    comers: Ints = people[near].sum(axis=0)
-    registered = int(people[mine].sum())
+    in_place = np.array([path.startswith(place_path) for path in ground.buildings], bool)
+    in_catchment = in_place & (seconds <= CATCHMENT_SECONDS)
+    visitors: Ints = people[in_catchment].sum(axis=0)
+    registered_count = int(people[in_place].sum())
     # Where not everybody is registered, scale the counts up to the population that was entered.
     if asked.people:
-        comers = comers * asked.people // max(registered, 1)
+        visitors = visitors * asked.people // max(registered_count, 1)
+
     rooms = _convert_wanted_rooms_for_solver(asked)
-    wishes = _estimate_room_demand(rooms, comers)
+    wishes = _estimate_room_demand(rooms, visitors)
     require(bool(wishes), _("步行 15 分钟范围内的居民过少，无法测算。"))
+
     sites = {SITE: asked.area_m2 * USABLE_AREA_PERCENT // 100}
     try:
         plan = siting.programme(sites, rooms, wishes, time_s=SOLVER_TIME_LIMIT)
     except siting.Impossible as error:
         raise Refusal(_("面积不足以容纳所有优先设置的功能室，请增加面积或减少优先项。")) from error
-    all_ages = people.sum(axis=1) * mine
+
+    residents_per_building = people.sum(axis=1) * in_place
     answer = {
         "value": plan.unmet,
         "bound": plan.lower_bound,
         "proven": plan.proven,
         "usable": sites[SITE],
-        "comers": int(comers.sum()),
-        "registered": registered,
-        "after": summarize_walking_times(seconds[all_ages > 0].clip(max=UNREACHABLE_SECONDS), all_ages[all_ages > 0]),
+        "comers": int(visitors.sum()),
+        "registered": registered_count,
+        "after": summarize_walking_times(
+            seconds[residents_per_building > 0].clip(max=UNREACHABLE_SECONDS),
+            residents_per_building[residents_per_building > 0],
+        ),
         "area": {share: area for (_site, share), area in plan.area.items()},
         "open": [
             [code, int(slot), area, _count_people_served(plan, wishes, code, slot)]
-            for (_s, code, slot), area in plan.offered.items()
+            for (_site, code, slot), area in plan.offered.items()
         ],
         "wanted": [[wish.room, int(wish.slot), wish.people] for wish in wishes],
     }
@@ -108,7 +116,7 @@ def _serialize_room_plan_proof(
     sites: dict[str, int], rooms: list[siting.Room], wishes: list[siting.Wish], plan: siting.Programme
 ) -> bytes:
     """Serialise a room plan with everything needed to check it again."""
-    told = {
+    proof = {
         "sites": sites,
         "rooms": [list(vars(room).values()) for room in rooms],
         "wishes": [list(vars(wish).values()) for wish in wishes],
@@ -117,23 +125,24 @@ def _serialize_room_plan_proof(
         "served": [[*key, people] for key, people in plan.served.items()],
         "figures": [plan.unmet, plan.lower_bound, plan.proven],
     }
-    return canon.to_canonical_json(told).encode()
+    return canon.to_canonical_json(proof).encode()
 
 
 def is_room_plan_valid(data: bytes, told: str) -> bool:
     """Return whether a room plan matches its check code and is feasible; optimality is left to the solver."""
     if siting_proof.compute_proof_check_code(data) != told:
         return False
-    found = json.loads(data)
+
+    proof = json.loads(data)
     plan = siting.Programme(
-        sites=tuple(found["sites"]),
-        area={(site, share): area for site, share, area in found["area"]},
-        offered={(site, code, slot): area for site, code, slot, area in found["offered"]},
-        served={(number, site): people for number, site, people in found["served"]},
-        unmet=found["figures"][0],
-        lower_bound=found["figures"][1],
-        proven=found["figures"][2],
+        sites=tuple(proof["sites"]),
+        area={(site, share): area for site, share, area in proof["area"]},
+        offered={(site, code, slot): area for site, code, slot, area in proof["offered"]},
+        served={(number, site): people for number, site, people in proof["served"]},
+        unmet=proof["figures"][0],
+        lower_bound=proof["figures"][1],
+        proven=proof["figures"][2],
     )
-    rooms = [siting.Room(*row) for row in found["rooms"]]
-    wishes = [siting.Wish(*row) for row in found["wishes"]]
-    return siting.check_programme(found["sites"], rooms, wishes, plan) == []
+    rooms = [siting.Room(*values) for values in proof["rooms"]]
+    wishes = [siting.Wish(*values) for values in proof["wishes"]]
+    return siting.check_programme(proof["sites"], rooms, wishes, plan) == []

@@ -23,9 +23,9 @@ from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 
 
-def _snap_points_to_walking_network(ground: WalkingMap, points: list[Point]) -> reach.Snap:
-    at = np.array(points, np.int64).reshape(-1, 2)
-    return reach.snap(ground.net, at[:, 0], at[:, 1])
+def _snap_points_to_walking_network(walking_map: WalkingMap, points: list[Point]) -> reach.Snap:
+    coordinates = np.array(points, np.int64).reshape(-1, 2)
+    return reach.snap(walking_map.net, coordinates[:, 0], coordinates[:, 1])
 
 
 def evaluate_moved_site(
@@ -35,23 +35,27 @@ def evaluate_moved_site(
 
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.
     """
-    there = _snap_points_to_walking_network(ground, [to])
-    if there.edge[0] < 0 or there.island[0]:
+    new_site = _snap_points_to_walking_network(ground, [to])
+    if new_site.edge[0] < 0 or new_site.island[0]:
         return None
-    asked = rules.parse_siting_study_input(json.loads(study.asked))
+
+    question = rules.parse_siting_study_input(json.loads(study.asked))
     people = count_residents_by_building(ground, now)
     sites = [tuple(site["at"]) for site in json.loads(study.answer)["sites"]]
 
     def compute_walks_to_other_sites() -> tuple[SitingBaseline, Ints, Ints]:
-        known = compute_siting_baseline(ground, people, study.place_path, asked)
-        planned = np.minimum(
-            compute_walking_seconds(ground, known.cost, _snap_points_to_walking_network(ground, sites)),
-            known.kept[:, None],
+        baseline = compute_siting_baseline(ground, people, study.place_path, question)
+        seconds_per_site = np.minimum(
+            compute_walking_seconds(ground, baseline.cost, _snap_points_to_walking_network(ground, sites)),
+            baseline.kept[:, None],
         )
-        rest = np.delete(planned, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
-        return known, np.minimum(rest, known.kept), planned.min(axis=1)
+        seconds_to_other_sites = np.delete(seconds_per_site, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
+        return baseline, np.minimum(seconds_to_other_sites, baseline.kept), seconds_per_site.min(axis=1)
 
-    known, rest, planned = ground.memoize(("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites)
-    counted = (known.weight > 0) & (planned < UNREACHABLE_SECONDS)
-    after = np.minimum(rest, compute_walking_seconds(ground, known.cost, there)[:, 0])
-    return summarize_walking_times(after[counted], known.weight[counted])
+    baseline, seconds_without_site, planned_seconds = ground.memoize(
+        ("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites
+    )
+
+    is_counted = (baseline.weight > 0) & (planned_seconds < UNREACHABLE_SECONDS)
+    seconds_after = np.minimum(seconds_without_site, compute_walking_seconds(ground, baseline.cost, new_site)[:, 0])
+    return summarize_walking_times(seconds_after[is_counted], baseline.weight[is_counted])

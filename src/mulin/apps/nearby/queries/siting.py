@@ -17,9 +17,9 @@ from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
 from mulin.engines import reach, siting
 
-UNREACHABLE_SECONDS = 3 * 3600  # who cannot get there at all walks three hours, as the reckoning sees it
+UNREACHABLE_SECONDS = 3 * 3600  # stands in for the walking time of somebody who cannot get there at all
 MOST_SITES = 1200
-ALTERNATIVE_MARGIN_PERCENT = 10  # hundredths: how much worse another plan may be to be named
+ALTERNATIVE_MARGIN_PERCENT = 10  # how much worse than the best plan a listed alternative may be
 MAX_ALTERNATIVES = 5
 
 Ints = NDArray[np.int64]
@@ -39,11 +39,11 @@ class SitingBaseline:
     """The situation before any new facility: each building's walking seconds and its counted residents."""
 
     cost: reach.Costs
-    today: Ints
-    kept: Ints  # to what stays; longer than today where something moves away
-    weight: Ints
-    there: int
-    mine: NDArray[np.bool_]
+    today: Ints  # seconds to the nearest existing facility
+    kept: Ints  # seconds to the nearest facility that stays; longer than `today` where one moves away
+    weight: Ints  # residents of the target group, per building
+    there: int  # the number of existing facilities
+    mine: NDArray[np.bool_]  # which buildings lie in the study's place
 
 
 @dataclass(frozen=True)
@@ -56,24 +56,30 @@ class _CandidateSites:
 
 
 def _build_candidate_sites(
-    ground: WalkingMap, cost: reach.Costs, place_path: str, asked: SitingQuestion
+    walking_map: WalkingMap, cost: reach.Costs, place_path: str, question: SitingQuestion
 ) -> _CandidateSites:
-    never = set(asked.never)
-    if asked.only:
-        keys = [key for key in dict.fromkeys(asked.only) if key not in never]
+    excluded = set(question.never)
+    if question.only:
+        keys = [key for key in dict.fromkeys(question.only) if key not in excluded]
         spots = np.array([key.split(",") for key in keys], np.int64).reshape(-1, 2)
-        snap = reach.snap(ground.net, spots[:, 0], spots[:, 1])
+        snap = reach.snap(walking_map.net, spots[:, 0], spots[:, 1])
     else:
-        inside = tuple(asked.inside) or (place_path,)
-        at = [number for number, path in enumerate(ground.buildings) if path.startswith(inside) and path not in never]
-        keys = [ground.buildings[number] for number in at]
-        snap = ground.doors.take(np.array(at, np.int64))
-    near = np.flatnonzero((snap.edge >= 0) & ~snap.island)
-    require(len(near) >= asked.count, _("与道路连通的候选位置不足，请增加候选位置。"))
-    require(len(near) <= MOST_SITES, _("候选位置过多，请在地图上点选合适的位置。"))
-    snap = snap.take(near)
+        allowed_paths = tuple(question.inside) or (place_path,)
+        building_numbers = [
+            number
+            for number, path in enumerate(walking_map.buildings)
+            if path.startswith(allowed_paths) and path not in excluded
+        ]
+        keys = [walking_map.buildings[number] for number in building_numbers]
+        snap = walking_map.doors.take(np.array(building_numbers, np.int64))
+
+    connected = np.flatnonzero((snap.edge >= 0) & ~snap.island)
+    require(len(connected) >= question.count, _("与道路连通的候选位置不足，请增加候选位置。"))
+    require(len(connected) <= MOST_SITES, _("候选位置过多，请在地图上点选合适的位置。"))
+
+    snap = snap.take(connected)
     return _CandidateSites(
-        tuple(keys[number] for number in near.tolist()), snap, compute_walking_seconds(ground, cost, snap)
+        tuple(keys[number] for number in connected.tolist()), snap, compute_walking_seconds(walking_map, cost, snap)
     )
 
 
@@ -88,69 +94,78 @@ def compute_walking_seconds(ground: WalkingMap, cost: reach.Costs, there: reach.
 
 def list_facilities_kept_in_siting(known: walking_times.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
     """Return the indices of a need's existing facilities that the study does not remove."""
-    there = known.numbers.get(asked.need, ())
-    return tuple(number for number in there if str(known.ground.facilities[number].uuid) not in asked.gone)
+    existing_numbers = known.numbers.get(asked.need, ())
+    return tuple(number for number in existing_numbers if str(known.ground.facilities[number].uuid) not in asked.gone)
 
 
 def compute_siting_baseline(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingBaseline:
     """Compute the walking times of a place's residents without any new facility."""
-    known = walking_times.compute_walking_times(ground, asked.pace)
-    cost = known.reach.cost
-    there = known.numbers.get(asked.need, ())
-    stays = list_facilities_kept_in_siting(known, asked)
+    times = walking_times.compute_walking_times(ground, asked.pace)
+    cost = times.reach.cost
+    existing_numbers = times.numbers.get(asked.need, ())
+    kept_numbers = list_facilities_kept_in_siting(times, asked)
     today, kept = (
         compute_walking_seconds(ground, cost, ground.places.take(np.array(those, np.int64))).min(
             axis=1, initial=UNREACHABLE_SECONDS
         )
-        for those in (there, stays)
+        for those in (existing_numbers, kept_numbers)
     )
-    mine = np.array([path.startswith(place_path) for path in ground.buildings], bool)
-    weight = people[:, list(TARGET_GROUPS[asked.who][1])].sum(axis=1) * mine
-    return SitingBaseline(cost, today, kept, weight, len(there), mine)
+    in_place = np.array([path.startswith(place_path) for path in ground.buildings], bool)
+    weight = people[:, list(TARGET_GROUPS[asked.who][1])].sum(axis=1) * in_place
+    return SitingBaseline(cost, today, kept, weight, len(existing_numbers), in_place)
 
 
 def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingResult:
     """Compute the best sites for a place's residents, keeping existing facilities except removed ones."""
-    now = compute_siting_baseline(ground, people, place_path, asked)
-    sites = _build_candidate_sites(ground, now.cost, place_path, asked)
-    today = now.today
-    weight = now.weight
-    mine = now.mine
-    walk = np.minimum(sites.seconds, now.kept[:, None])
+    baseline = compute_siting_baseline(ground, people, place_path, asked)
+    sites = _build_candidate_sites(ground, baseline.cost, place_path, asked)
+    seconds_today = baseline.today
+    weight = baseline.weight
+    in_place = baseline.mine
+    seconds_per_site = np.minimum(sites.seconds, baseline.kept[:, None])
+
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
-    counted = (weight > 0) & (walk.min(axis=1) < UNREACHABLE_SECONDS)
-    require(counted.any(), _("该范围内没有符合条件的居民，或其所在楼栋未接入路网。"))
-    must = tuple(sites.keys.index(key) for key in asked.must if key in sites.keys)
-    require(len(must) == len(asked.must), _("部分指定位置未接入路网。"))
-    task = SitingProblem(asked.aim, asked.count, walk[counted], weight[counted], must)
-    plan = task.solve()
-    after = walk[:, list(plan.sites)].min(axis=1)
+    is_counted = (weight > 0) & (seconds_per_site.min(axis=1) < UNREACHABLE_SECONDS)
+    require(is_counted.any(), _("该范围内没有符合条件的居民，或其所在楼栋未接入路网。"))
+
+    required_columns = tuple(sites.keys.index(key) for key in asked.must if key in sites.keys)
+    require(len(required_columns) == len(asked.must), _("部分指定位置未接入路网。"))
+
+    problem = SitingProblem(asked.aim, asked.count, seconds_per_site[is_counted], weight[is_counted], required_columns)
+    plan = problem.solve()
+    seconds_after = seconds_per_site[:, list(plan.sites)].min(axis=1)
+
     answer = {
         "value": plan.value,
         "bound": plan.lower_bound,
-        "proven": plan.proven and task.verify(plan),
+        "proven": plan.proven and problem.verify(plan),
         "cases": plan.certificate.cases if plan.certificate else 0,
         "sites": [
             _build_site_summary(
-                ground, sites, column, int(weight[(after < now.kept) & (walk[:, column] == after)].sum())
+                ground,
+                sites,
+                column,
+                int(weight[(seconds_after < baseline.kept) & (seconds_per_site[:, column] == seconds_after)].sum()),
             )
             for column in plan.sites
         ],
         "choices": len(sites.keys),
-        "there": now.there,
-        "left_out": int(weight.sum() - weight[counted].sum()),
-        "before": summarize_walking_times(today[counted], weight[counted]) if now.there else None,
-        "after": summarize_walking_times(after[counted], weight[counted]),
-        "communities": _summarize_coverage_by_community(ground, weight * counted, today, after),
-        "others": _list_alternative_sites(ground, sites, task, plan),
-        "gained": _list_building_paths(ground, mine & (today > WALK_LIMIT_SECONDS) & (after <= WALK_LIMIT_SECONDS)),
-        "still": _list_building_paths(ground, mine & (after > WALK_LIMIT_SECONDS)),
+        "there": baseline.there,
+        "left_out": int(weight.sum() - weight[is_counted].sum()),
+        "before": summarize_walking_times(seconds_today[is_counted], weight[is_counted]) if baseline.there else None,
+        "after": summarize_walking_times(seconds_after[is_counted], weight[is_counted]),
+        "communities": _summarize_coverage_by_community(ground, weight * is_counted, seconds_today, seconds_after),
+        "others": _list_alternative_sites(ground, sites, problem, plan),
+        "gained": _list_building_paths(
+            ground, in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
+        ),
+        "still": _list_building_paths(ground, in_place & (seconds_after > WALK_LIMIT_SECONDS)),
     }
-    return SitingResult(answer, task, plan)
+    return SitingResult(answer, problem, plan)
 
 
-def _list_building_paths(ground: WalkingMap, which: NDArray[np.bool_]) -> list[str]:
-    return [ground.buildings[number] for number in np.flatnonzero(which).tolist()]
+def _list_building_paths(walking_map: WalkingMap, building_mask: NDArray[np.bool_]) -> list[str]:
+    return [walking_map.buildings[number] for number in np.flatnonzero(building_mask).tolist()]
 
 
 def summarize_walking_times(seconds: Ints, weight: Ints) -> dict[str, int]:
@@ -164,50 +179,65 @@ def summarize_walking_times(seconds: Ints, weight: Ints) -> dict[str, int]:
     }
 
 
-def _build_site_summary(ground: WalkingMap, sites: _CandidateSites, column: int, people: int = 0) -> dict[str, Any]:
+def _build_site_summary(
+    walking_map: WalkingMap, sites: _CandidateSites, column: int, people: int = 0
+) -> dict[str, Any]:
     """Return a site's key, coordinates, nearest building and the number of people it would serve."""
-    at = [int(sites.snap.lon7[column]), int(sites.snap.lat7[column])]
-    key = sites.keys[column]
-    if key not in ground.number:
-        spots = ground.net.project(ground.doors.lon7, ground.doors.lat7)
-        away = spots - ground.net.project(np.array(at[:1]), np.array(at[1:]))
-        key = ground.buildings[int(np.hypot(*away.T).argmin())]
-    return {"key": sites.keys[column], "at": at, "near": key, "people": people}
+    point = [int(sites.snap.lon7[column]), int(sites.snap.lat7[column])]
+    nearest_building = sites.keys[column]
+    # A site picked on the map is named after the nearest building.
+    if nearest_building not in walking_map.number:
+        doors = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7)
+        offsets = doors - walking_map.net.project(np.array(point[:1]), np.array(point[1:]))
+        nearest_building = walking_map.buildings[int(np.hypot(*offsets.T).argmin())]
+
+    return {"key": sites.keys[column], "at": point, "near": nearest_building, "people": people}
 
 
-def _summarize_coverage_by_community(ground: WalkingMap, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
+def _summarize_coverage_by_community(
+    walking_map: WalkingMap, weight: Ints, seconds_today: Ints, seconds_after: Ints
+) -> list[list[Any]]:
     """Return each community's path, residents, and those within ten minutes before and after."""
-    home = np.array(["/".join(path.split("/")[:2]) + "/" for path in ground.buildings])
-    found = []
-    for path in np.unique(home[weight > 0]).tolist():
-        own = weight * (home == path)
-        within = [int(own[seconds <= WALK_LIMIT_SECONDS].sum()) for seconds in (today, after)]
-        found.append([path, int(own.sum()), *within])
-    return found
+    building_communities = np.array(["/".join(path.split("/")[:2]) + "/" for path in walking_map.buildings])
+    summaries = []
+    for path in np.unique(building_communities[weight > 0]).tolist():
+        community_weight = weight * (building_communities == path)
+        people_within = [
+            int(community_weight[seconds <= WALK_LIMIT_SECONDS].sum()) for seconds in (seconds_today, seconds_after)
+        ]
+        summaries.append([path, int(community_weight.sum()), *people_within])
+
+    return summaries
 
 
 def _list_alternative_sites(
-    ground: WalkingMap, sites: _CandidateSites, task: SitingProblem, plan: siting.Siting
+    walking_map: WalkingMap, sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting
 ) -> list[dict[str, Any]]:
     """Return the best single-site alternative of each compound or hamlet, unless it is much worse."""
-    best = task.to_comparable_value(plan.value)
-    seen = {_get_parent_path(_build_site_summary(ground, sites, column)["near"]) for column in plan.sites}
-    found: list[dict[str, Any]] = []
-    for one in task.list_site_swaps(plan.sites):
+    best_value = problem.to_comparable_value(plan.value)
+    seen_compounds = {
+        _get_parent_path(_build_site_summary(walking_map, sites, column)["near"]) for column in plan.sites
+    }
+
+    alternatives: list[dict[str, Any]] = []
+    for swap in problem.list_site_swaps(plan.sites):
         if (
-            abs(task.to_comparable_value(one.value) - best) * 100 > best * ALTERNATIVE_MARGIN_PERCENT
-            or len(found) == MAX_ALTERNATIVES
+            abs(problem.to_comparable_value(swap.value) - best_value) * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT
+            or len(alternatives) == MAX_ALTERNATIVES
         ):
             break
-        site = _build_site_summary(ground, sites, one.column)
-        if _get_parent_path(site["near"]) in seen:
+
+        site = _build_site_summary(walking_map, sites, swap.column)
+        if _get_parent_path(site["near"]) in seen_compounds:
             continue
-        seen.add(_get_parent_path(site["near"]))
-        time = task.seconds[:, [*one.rest, one.column]].min(axis=1)
-        found.append(
-            {**site, "instead": plan.sites.index(one.gone), "after": summarize_walking_times(time, task.weight)}
+
+        seen_compounds.add(_get_parent_path(site["near"]))
+        time = problem.seconds[:, [*swap.rest, swap.column]].min(axis=1)
+        alternatives.append(
+            {**site, "instead": plan.sites.index(swap.gone), "after": summarize_walking_times(time, problem.weight)}
         )
-    return found
+
+    return alternatives
 
 
 def _get_parent_path(path: str) -> str:

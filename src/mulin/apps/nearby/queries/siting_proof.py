@@ -16,7 +16,8 @@ from mulin.apps.nearby.rules.siting import FAR, STEPS, WITHIN
 from mulin.engines import siting
 
 Ints = NDArray[np.int64]
-MAX_PROOF_CASES = 300  # of a proof that nobody is far away; beyond, the plan stands without one that can be checked
+# The most cases in a proof for the shortest longest walk; beyond that, the plan has no checkable proof.
+MAX_PROOF_CASES = 300
 
 
 @dataclass(frozen=True)
@@ -24,10 +25,10 @@ class SiteSwap:
     """The swap of one chosen site for another candidate, with the resulting objective and total walk."""
 
     value: int
-    steps: int
-    gone: int
-    column: int
-    rest: tuple[int, ...]
+    steps: int  # the seconds walked by all residents together
+    gone: int  # the column of the site that is given up
+    column: int  # the column of the site that replaces it
+    rest: tuple[int, ...]  # the columns of the sites that stay
 
 
 @dataclass(frozen=True)
@@ -46,8 +47,8 @@ class SitingProblem:
     def compute_objective(self, seconds: Ints) -> Ints:
         """Compute the objective for each column of walking times; lower is better."""
         if self.aim == FAR:
-            found: Ints = seconds.max(axis=0)
-            return found
+            longest_walks: Ints = seconds.max(axis=0)
+            return longest_walks
         return self.weight @ ((seconds > WALK_LIMIT_SECONDS) if self.aim == WITHIN else seconds)
 
     def to_comparable_value(self, value: int) -> int:
@@ -56,38 +57,42 @@ class SitingProblem:
 
     def list_site_swaps(self, chosen: Sequence[int]) -> list[SiteSwap]:
         """Return every plan that differs from the chosen one in a single site, best first."""
-        found = []
-        for gone in chosen:
-            if gone in self.must:
+        swaps = []
+        for removed in chosen:
+            if removed in self.must:
                 continue
-            rest = tuple(column for column in chosen if column != gone)
-            near = self.seconds[:, list(rest)].min(axis=1, initial=int(self.seconds.max()))
-            time = np.minimum(near[:, None], self.seconds)
-            values = self.compute_objective(time).tolist()
-            steps = (self.weight @ time).tolist()
-            found += [
-                SiteSwap(value, walked, gone, column, rest)
-                for column, (value, walked) in enumerate(zip(values, steps, strict=True))
+
+            remaining = tuple(column for column in chosen if column != removed)
+            seconds_to_remaining = self.seconds[:, list(remaining)].min(axis=1, initial=int(self.seconds.max()))
+            seconds_per_candidate = np.minimum(seconds_to_remaining[:, None], self.seconds)
+            values = self.compute_objective(seconds_per_candidate).tolist()
+            total_walks = (self.weight @ seconds_per_candidate).tolist()
+            swaps += [
+                SiteSwap(value, total_walk, removed, column, remaining)
+                for column, (value, total_walk) in enumerate(zip(values, total_walks, strict=True))
                 if column not in chosen
             ]
-        return sorted(found, key=lambda one: (one.value, one.steps, one.column))
+
+        return sorted(swaps, key=lambda swap: (swap.value, swap.steps, swap.column))
 
     def solve(self) -> siting.Siting:
         """Return the best plan; among equal ones, single swaps lead to the one with the least walking."""
         if self.aim == STEPS:
             return siting.p_median(self.seconds, self.count, weight=self.weight, fixed=self.must)
+
         if self.aim == WITHIN:
             plan = siting.max_cover(
                 self.seconds, self.count, WALK_LIMIT_SECONDS, weight=self.weight, fixed=self.must
             ).siting
         else:
             plan = siting.p_centre(self.seconds, self.count, fixed=self.must, max_nodes=MAX_PROOF_CASES)
+
         while True:
-            steps = int(self.weight @ self.seconds[:, list(plan.sites)].min(axis=1))
-            best = next(iter(self.list_site_swaps(plan.sites)), None)
-            if best is None or best.value > plan.value or best.steps >= steps:
+            total_walk = int(self.weight @ self.seconds[:, list(plan.sites)].min(axis=1))
+            best_swap = next(iter(self.list_site_swaps(plan.sites)), None)
+            if best_swap is None or best_swap.value > plan.value or best_swap.steps >= total_walk:
                 return plan
-            plan = self._replace_plan_sites(plan, sorted([*best.rest, best.column]))
+            plan = self._replace_plan_sites(plan, sorted([*best_swap.rest, best_swap.column]))
 
     def _replace_plan_sites(self, plan: siting.Siting, sites: list[int]) -> siting.Siting:
         nearest = self._build_cost_matrix()[:, sites].argmin(axis=1)
@@ -105,37 +110,40 @@ class SitingProblem:
 
 def pack_siting_proof(task: SitingProblem, plan: siting.Siting) -> bytes:
     """Serialise a siting problem and its plan with everything needed to verify it again."""
-    proof = plan.certificate
-    out = io.BytesIO()
+    certificate = plan.certificate
+    buffer = io.BytesIO()
     np.savez_compressed(
-        out,
+        buffer,
         aim=np.frombuffer(task.aim.encode(), np.uint8),
         figures=np.array(
-            [task.count, plan.value, plan.lower_bound, plan.proven, proof.scale if proof else 0], np.int64
+            [task.count, plan.value, plan.lower_bound, plan.proven, certificate.scale if certificate else 0], np.int64
         ),
         seconds=task.seconds.astype(np.int32),
         weight=task.weight,
         must=np.array(task.must, np.int64),
         sites=np.array(plan.sites, np.int64),
         assign=plan.assign,
-        branch=proof.branch if proof else np.empty(0, np.int64),
-        price=proof.price if proof else np.empty((0, 0), np.int64),
+        branch=certificate.branch if certificate else np.empty(0, np.int64),
+        price=certificate.price if certificate else np.empty((0, 0), np.int64),
     )
-    return out.getvalue()
+    return buffer.getvalue()
 
 
 def unpack_siting_proof(data: bytes) -> tuple[SitingProblem, siting.Siting]:
     """Return the siting problem and the plan in a stored proof."""
-    with np.load(io.BytesIO(data), allow_pickle=False) as found:
-        count, value, bound, proven, scale = found["figures"].tolist()
-        seconds = found["seconds"].astype(np.int64)
-        task = SitingProblem(
-            found["aim"].tobytes().decode(), count, seconds, found["weight"], tuple(found["must"].tolist())
+    with np.load(io.BytesIO(data), allow_pickle=False) as arrays:
+        count, value, bound, proven, scale = arrays["figures"].tolist()
+        seconds = arrays["seconds"].astype(np.int64)
+        problem = SitingProblem(
+            arrays["aim"].tobytes().decode(), count, seconds, arrays["weight"], tuple(arrays["must"].tolist())
         )
-        proof = siting.Certificate(scale, found["branch"], found["price"]) if scale else None
-        sites = tuple(found["sites"].tolist())
-        plan = siting.Siting(sites, found["assign"], value, bound, bool(proven), proof, len(found["branch"]), ())
-    return task, plan
+        certificate = siting.Certificate(scale, arrays["branch"], arrays["price"]) if scale else None
+        sites = tuple(arrays["sites"].tolist())
+        plan = siting.Siting(
+            sites, arrays["assign"], value, bound, bool(proven), certificate, len(arrays["branch"]), ()
+        )
+
+    return problem, plan
 
 
 def compute_proof_check_code(data: bytes) -> str:

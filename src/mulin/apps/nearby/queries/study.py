@@ -22,15 +22,15 @@ from mulin.core.places.walking_network import load_walking_map
 
 def attach_siting_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
     """Pair each facility siting study with its title in the visitor's language."""
-    called = {need.code: need.title for need in Need.objects.order_by("starts_on")}
+    need_titles = {need.code: need.title for need in Need.objects.order_by("starts_on")}
 
     def format_study_title(row: Study) -> str:
         if row.thread.kind == rules.ROOMS:
             return _("%(place)s服务中心功能配置") % {"place": row.place.title}
         need = json.loads(row.asked)["need"]
-        return _("%(what)s选址测算") % {"what": called.get(need, need)}
+        return _("%(what)s选址测算") % {"what": need_titles.get(need, need)}
 
-    return [(row, format_study_title(row)) for row in rows]
+    return [(study, format_study_title(study)) for study in rows]
 
 
 def is_stored_siting_study_verified(study: Study) -> bool:
@@ -43,58 +43,64 @@ def is_stored_siting_study_verified(study: Study) -> bool:
 def _format_site_name(place: Place | None) -> str:
     if place is None:
         return _("已从地图移除的楼栋")
-    above = place.parent.title if place.parent else ""
-    return place.title if place.title.startswith(above) else f"{above} {place.title}"
+    parent_title = place.parent.title if place.parent else ""
+    return place.title if place.title.startswith(parent_title) else f"{parent_title} {place.title}"
 
 
 def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
     """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
     if study.thread.kind == rules.ROOMS:
         return timetable.build_room_plan_context(study, now)
-    asked = rules.parse_siting_study_input(json.loads(study.asked))
-    found = json.loads(study.answer or "{}")
-    wanted = Need.objects.filter(code=asked.need).order_by("-starts_on").first()
+
+    question = rules.parse_siting_study_input(json.loads(study.asked))
+    answer = json.loads(study.answer or "{}")
+    need = Need.objects.filter(code=question.need).order_by("-starts_on").first()
     context: dict[str, Any] = {
         "study": study,
-        "asked": asked,
-        "what": wanted.title if wanted else asked.need,
-        "who": rules.TARGET_GROUPS[asked.who][0],
-        "pace": PACES[asked.pace],
-        "aim": rules.OBJECTIVES[asked.aim],
+        "asked": question,
+        "what": need.title if need else question.need,
+        "who": rules.TARGET_GROUPS[question.who][0],
+        "pace": PACES[question.pace],
+        "aim": rules.OBJECTIVES[question.aim],
         "state": rules.STATES[study.thread.state],
-        "found": found,
+        "found": answer,
     }
-    if not found:
+    if not answer:
         return context
-    shown = [*found["sites"], *found["others"]]
-    paths = {one["near"] for one in shown} | {path for path, *_more in found["communities"]}
-    names = {row.path: row for row in Place.objects.filter(path__in=paths).select_related("parent")}
-    for one in shown:
-        one["title"] = _format_site_name(names.get(one["near"]))
-    for number, one in enumerate(found["others"], len(found["sites"]) + 1):
-        one["after"] = convert_walking_times_to_minutes(one["after"])
-        one["number"] = number
-        one["instead"] = one["instead"] + 1
-    least = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
-    known = load_walking_map(now)
-    walked = walking_times.compute_walking_times(known, asked.pace) if known else None
-    there = walked.numbers.get(asked.need, ()) if walked else ()
-    stays = list_facilities_kept_in_siting(walked, asked) if walked else ()
+
+    sites = [*answer["sites"], *answer["others"]]
+    paths = {site["near"] for site in sites} | {path for path, *_more in answer["communities"]}
+    places_by_path = {place.path: place for place in Place.objects.filter(path__in=paths).select_related("parent")}
+    for site in sites:
+        site["title"] = _format_site_name(places_by_path.get(site["near"]))
+
+    for number, site in enumerate(answer["others"], len(answer["sites"]) + 1):
+        site["after"] = convert_walking_times_to_minutes(site["after"])
+        site["number"] = number
+        site["instead"] = site["instead"] + 1
+
+    min_people = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
+    walking_map = load_walking_map(now)
+    times = walking_times.compute_walking_times(walking_map, question.pace) if walking_map else None
+    existing_numbers = times.numbers.get(question.need, ()) if times else ()
+    kept_numbers = list_facilities_kept_in_siting(times, question) if times else ()
     return context | {
-        "before": convert_walking_times_to_minutes(found["before"]),
-        "after": convert_walking_times_to_minutes(found["after"]),
+        "before": convert_walking_times_to_minutes(answer["before"]),
+        "after": convert_walking_times_to_minutes(answer["after"]),
         "communities": [
-            (names[path].title, people, before, after)
-            for path, people, before, after in found["communities"]
-            if people >= least and path in names
+            (places_by_path[path].title, people, before, after)
+            for path, people, before, after in answer["communities"]
+            if people >= min_people and path in places_by_path
         ],
-        "map": map_svg.draw_siting_study_map(known, found, stays, label=_("新设施的位置及步行可达的楼栋"))
-        if known
+        "map": map_svg.draw_siting_study_map(walking_map, answer, kept_numbers, label=_("新设施的位置及步行可达的楼栋"))
+        if walking_map
         else "",
-        "corners": map_svg.format_siting_map_corners(known, found) if known else "",
-        "stays": [known.facilities[number] for number in stays] if known else [],
-        "gone": [known.facilities[number] for number in there if number not in stays] if known else [],
+        "corners": map_svg.format_siting_map_corners(walking_map, answer) if walking_map else "",
+        "stays": [walking_map.facilities[number] for number in kept_numbers] if walking_map else [],
+        "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers]
+        if walking_map
+        else [],
         "checked": None,
-        "credit": known.credit if known else "",
-        "source": known.source if known else "",
+        "credit": walking_map.credit if walking_map else "",
+        "source": walking_map.source if walking_map else "",
     }

@@ -18,13 +18,14 @@ from mulin.apps.nearby.rules.paces import PACES, round_up_minutes
 from mulin.apps.nearby.rules.siting import STATES
 from mulin.core.places.walking_network import load_walking_map
 
-MAP_HALF_WIDTH_M = 700  # of the map, to each side of the centre
+MAP_HALF_WIDTH_M = 700  # from the centre to each edge of the map
 
 
 def convert_walking_times_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
     """Convert walking time statistics to whole minutes; `far` means somebody cannot reach the facility at all."""
     if found is None:
         return None
+
     longest = found["longest"]
     return {
         **found,
@@ -34,52 +35,62 @@ def convert_walking_times_to_minutes(found: Mapping[str, int] | None) -> dict[st
     }
 
 
-def _build_shared_space_timetable_rows(found: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _build_shared_space_timetable_rows(answer: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each shared space with its area and its use in every time slot, largest first."""
-    slots: dict[str, list[list[dict[str, Any]]]] = {share: [[] for _slot in rules.SLOTS] for share in found["area"]}
-    for code, slot, area, people in found["open"]:
+    slots: dict[str, list[list[dict[str, Any]]]] = {share: [[] for _slot in rules.SLOTS] for share in answer["area"]}
+    for code, slot, area, people in answer["open"]:
         kind = rules.ROOMS[code]
         slots[kind.share][slot].append({"name": kind.name, "area": area, "people": people})
-    largest = sorted(found["area"].items(), key=lambda one: -one[1])
-    return [{"name": rules.SHARES[share], "area": area, "slots": slots[share]} for share, area in largest]
+
+    largest_first = sorted(answer["area"].items(), key=lambda share_and_area: -share_and_area[1])
+    return [{"name": rules.SHARES[share], "area": area, "slots": slots[share]} for share, area in largest_first]
 
 
-def _build_room_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _build_room_demand_rows(question: rules.RoomPlanQuestion, answer: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each requested room with its expected and served visitors, most wanted first."""
     rows = []
-    for code, wish in sorted((one for one in asked.wishes if one[1]), key=lambda one: -one[1]):
-        wanted = sum(people for room, _slot, people in found["wanted"] if room == code)
-        served = sum(people for room, _slot, _area, people in found["open"] if room == code)
+    for code, priority in sorted((one for one in question.wishes if one[1]), key=lambda one: -one[1]):
+        expected_visitors = sum(people for room, _slot, people in answer["wanted"] if room == code)
+        served_visitors = sum(people for room, _slot, _area, people in answer["open"] if room == code)
         rows.append(
-            {"name": rules.ROOMS[code].name, "wish": rules.PRIORITY_LABELS[wish], "wanted": wanted, "served": served}
+            {
+                "name": rules.ROOMS[code].name,
+                "wish": rules.PRIORITY_LABELS[priority],
+                "wanted": expected_visitors,
+                "served": served_visitors,
+            }
         )
+
     return rows
 
 
 def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     """Build the template context of a room plan."""
-    asked = rules.parse_room_plan_input(json.loads(study.asked))
-    found = json.loads(study.answer or "{}")
+    question = rules.parse_room_plan_input(json.loads(study.asked))
+    answer = json.loads(study.answer or "{}")
     context = {
         "study": study,
-        "asked": asked,
-        "found": found,
-        "pace": PACES[asked.pace],
+        "asked": question,
+        "found": answer,
+        "pace": PACES[question.pace],
         "state": STATES[study.thread.state],
     }
-    if not found:
+    if not answer:
         return context
-    known = load_walking_map(now)
-    shown = Frame(*map_svg.project_to_metres(known, *asked.at), MAP_HALF_WIDTH_M) if known else None
-    used = sum(found["area"].values())
+
+    walking_map = load_walking_map(now)
+    shown = Frame(*map_svg.project_to_metres(walking_map, *question.at), MAP_HALF_WIDTH_M) if walking_map else None
+    used_area = sum(answer["area"].values())
     return context | {
         "slots": rules.SLOTS,
-        "walls": _build_shared_space_timetable_rows(found),
-        "wishes": _build_room_demand_rows(asked, found),
-        "used": used,
-        "left": found["usable"] - used,
-        "after": convert_walking_times_to_minutes(found["after"]),
-        "map": map_svg.draw_picker_map(known, shown, [asked.at], label=_("中心位置")) if known and shown else "",
-        "credit": known.credit if known else "",
+        "walls": _build_shared_space_timetable_rows(answer),
+        "wishes": _build_room_demand_rows(question, answer),
+        "used": used_area,
+        "left": answer["usable"] - used_area,
+        "after": convert_walking_times_to_minutes(answer["after"]),
+        "map": map_svg.draw_picker_map(walking_map, shown, [question.at], label=_("中心位置"))
+        if walking_map and shown
+        else "",
+        "credit": walking_map.credit if walking_map else "",
         "checked": None,
     }

@@ -33,8 +33,8 @@ class WalkingTimes:
     @cached_property
     def doors(self) -> tuple[NDArray[np.int32], NDArray[np.int32]]:
         """Return the seconds and the nearest facility's index as (buildings, needs) arrays; -1 if unreachable."""
-        time, which = self.reach.at(self.ground.doors)
-        return round_up_to_seconds(time), which
+        time, facility_indexes = self.reach.at(self.ground.doors)
+        return round_up_to_seconds(time), facility_indexes
 
     def get_facility(self, need: str, which: int) -> Facility:
         """Return the facility with the given index among those of one kind of service."""
@@ -49,7 +49,7 @@ class NearestFacility:
     within ten minutes, but the community has one without coordinates that might.
     """
 
-    number: int  # of the line on the page and the mark on the map
+    number: int  # shown in the list on the page and on the map marker
     need: Need
     seconds: int
     at: int
@@ -102,32 +102,39 @@ def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None 
     # Only facilities known to have steps are excluded; those with unknown access still count.
     if walker.wheels:
         numbers = [number for number in numbers if ground.facilities[number].step_free != StepFree.NO]
+
     minute = None
-    shut: tuple[int, ...] = ()
+    shut_gates: tuple[int, ...] = ()
     if at is not None:
-        local = timezone.localtime(at)
-        minute = minute_of_week(local)
-        free = is_public_holiday(local)
-        numbers = [number for number in numbers if is_facility_open(ground.facilities[number], local, holiday=free)]
+        local_time = timezone.localtime(at)
+        minute = minute_of_week(local_time)
+        is_holiday = is_public_holiday(local_time)
+        numbers = [
+            number for number in numbers if is_facility_open(ground.facilities[number], local_time, holiday=is_holiday)
+        ]
         gates = reach.gates(ground.net).items()
-        shut = tuple(node for node, hours in gates if hours and not any(a <= minute < b for a, b in hours))
+        shut_gates = tuple(
+            node for node, hours in gates if hours and not any(opens <= minute < closes for opens, closes in hours)
+        )
+
     return ground.memoize(
-        ("circle", pace, tuple(numbers), shut),
+        ("circle", pace, tuple(numbers), shut_gates),
         lambda: _search_nearest_facilities(ground, walker, tuple(numbers), minute),
     )
 
 
 def _search_nearest_facilities(
-    ground: WalkingMap, walker: reach.Walker, open_: tuple[int, ...], minute: int | None
+    walking_map: WalkingMap, walker: reach.Walker, open_numbers: tuple[int, ...], minute: int | None
 ) -> WalkingTimes:
-    numbers: dict[str, list[int]] = {need.code: [] for need in ground.needs}
-    for number in open_:
-        if (code := ground.facilities[number].need) in numbers:
+    numbers: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
+    for number in open_numbers:
+        if (code := walking_map.facilities[number].need) in numbers:
             numbers[code].append(number)
-    cost = reach.costs(ground.net, walker, minute)
-    places = {code: ground.places.take(np.array(those, np.int64)) for code, those in numbers.items()}
-    found = reach.nearest(cost, places, SEARCH_LIMIT_SECONDS)
-    return WalkingTimes(ground, found, {code: tuple(those) for code, those in numbers.items()})
+
+    cost = reach.costs(walking_map.net, walker, minute)
+    places = {code: walking_map.places.take(np.array(need_numbers, np.int64)) for code, need_numbers in numbers.items()}
+    nearest = reach.nearest(cost, places, SEARCH_LIMIT_SECONDS)
+    return WalkingTimes(walking_map, nearest, {code: tuple(need_numbers) for code, need_numbers in numbers.items()})
 
 
 def list_nearest_facilities(known: WalkingTimes, building: int) -> list[NearestFacility]:
@@ -142,16 +149,18 @@ def list_nearest_facilities(known: WalkingTimes, building: int) -> list[NearestF
         near = NearestFacility(column + 1, need, int(seconds[building, column]), at, facility)
         rival = None if near.within else next((row for row in unplaced if row.need == need.code), None)
         found.append(replace(near, unplaced=rival))
+
     return found
 
 
 def find_route_to_nearest_facility(known: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
     """Return the route from a building to the nearest facility of a need; None for an unknown need."""
-    wanted = next((one for one in known.ground.needs if one.code == need), None)
-    if wanted is None:
+    wanted_need = next((mapped_need for mapped_need in known.ground.needs if mapped_need.code == need), None)
+    if wanted_need is None:
         return None
-    route = reach.explain(known.reach, known.ground.doors.take([building]), need, name=wanted.title)
-    return FacilityRoute(wanted, route, known.get_facility(need, route.facility) if route.facility >= 0 else None)
+
+    route = reach.explain(known.reach, known.ground.doors.take([building]), need, name=wanted_need.title)
+    return FacilityRoute(wanted_need, route, known.get_facility(need, route.facility) if route.facility >= 0 else None)
 
 
 def compute_ten_minute_walking_area(known: WalkingTimes, building: int) -> reach.Area | None:

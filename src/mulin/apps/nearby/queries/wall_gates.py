@@ -32,32 +32,43 @@ class ProposedGate:
 
 def simulate_new_wall_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
     """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
-    ground = known.ground
+    walking_map = known.ground
     numbers = known.numbers[need]
     if not gap.walled or not numbers:
         return None
-    doors = ground.doors.take(gap.buildings)
-    places = ground.places.take(np.array(numbers, np.int64))
-    from_, to = (ground.net.project(points.lon7, points.lat7) for points in (doors, places))
-    far = np.hypot(*(from_[:, None, :] - to[None, :, :]).transpose(2, 0, 1))
+
+    doors = walking_map.doors.take(gap.buildings)
+    places = walking_map.places.take(np.array(numbers, np.int64))
+    from_, to = (walking_map.net.project(points.lon7, points.lat7) for points in (doors, places))
+    distances = np.hypot(*(from_[:, None, :] - to[None, :, :]).transpose(2, 0, 1))
     # A passage needs both of its ends on the walking network.
-    far[(doors.edge < 0)[:, None] | (places.edge < 0)[None, :]] = np.inf
-    door, place = divmod(int(far.argmin()), len(places))
-    if far[door, place] > NEAR_M:
+    distances[(doors.edge < 0)[:, None] | (places.edge < 0)[None, :]] = np.inf
+    door, place = divmod(int(distances.argmin()), len(places))
+    if distances[door, place] > NEAR_M:
         return None
-    opened = reach.link(known.reach.cost, doors.take([door]), places.take([place]))
-    after = round_up_to_seconds(reach.what_if(known.reach, cost=opened).reach().at(ground.doors)[0])
-    counted = [column for column, one in enumerate(ground.needs) if one.counts]
-    gained = _is_within_ten_minutes(after[:, counted]) & ~_is_within_ten_minutes(known.doors[0][:, counted])
+
+    cost_with_gate = reach.link(known.reach.cost, doors.take([door]), places.take([place]))
+    seconds_after = round_up_to_seconds(
+        reach.what_if(known.reach, cost=cost_with_gate).reach().at(walking_map.doors)[0]
+    )
+    scored_columns = [column for column, mapped_need in enumerate(walking_map.needs) if mapped_need.counts]
+    gained_needs = _is_within_ten_minutes(seconds_after[:, scored_columns]) & ~_is_within_ten_minutes(
+        known.doors[0][:, scored_columns]
+    )
     weights = people.sum(axis=1)
-    helped = int(weights[gained.any(axis=1)].sum())
-    if not helped:
+    people_helped = int(weights[gained_needs.any(axis=1)].sum())
+    if not people_helped:
         return None
+
     return ProposedGate(
-        gap.buildings[door], numbers[place], int(far[door, place]), helped, int(weights @ gained.sum(axis=1))
+        gap.buildings[door],
+        numbers[place],
+        int(distances[door, place]),
+        people_helped,
+        int(weights @ gained_needs.sum(axis=1)),
     )
 
 
 def _is_within_ten_minutes(seconds: NDArray[np.int32]) -> NDArray[np.bool_]:
-    found: NDArray[np.bool_] = (seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)
-    return found
+    is_within: NDArray[np.bool_] = (seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)
+    return is_within

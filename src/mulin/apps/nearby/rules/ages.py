@@ -13,7 +13,7 @@ AGE_GROUPS: tuple[tuple[int, str | Promise], ...] = (  # the youngest of each gr
     (80, _("80 岁以上")),
 )
 UNKNOWN_AGE_GROUP = len(AGE_GROUPS)
-FIRST_OLD_AGE_GROUP = 3  # from this group on
+FIRST_OLD_AGE_GROUP = 3  # this group and the later ones are older people
 
 
 def get_age_group(age: int | None) -> int:

@@ -17,16 +17,17 @@ def merge_route_legs(legs: Sequence[Leg]) -> list[Leg]:
     >>> merge_route_legs([Leg("桂花路", "path", 90), Leg("", "path", 12, "直行"), Leg("桂花路", "path", 60, "直行")])
     [Leg(name='桂花路', kind='path', metres=162, turn='')]
     """
-    found: list[Leg] = []
+    merged_legs: list[Leg] = []
     for leg in legs:
-        last = found[-1] if found else None
-        if (last and not leg.name and leg.kind in {"path", "way"} and leg.metres < SHORT_M) or (
-            last and leg.name == last.name and leg.kind == last.kind and leg.turn in {"", "直行"}
+        previous = merged_legs[-1] if merged_legs else None
+        if (previous and not leg.name and leg.kind in {"path", "way"} and leg.metres < SHORT_M) or (
+            previous and leg.name == previous.name and leg.kind == previous.kind and leg.turn in {"", "直行"}
         ):
-            found[-1] = Leg(last.name, last.kind, last.metres + leg.metres, last.turn)
+            merged_legs[-1] = Leg(previous.name, previous.kind, previous.metres + leg.metres, previous.turn)
         else:
-            found.append(leg)
-    return found
+            merged_legs.append(leg)
+
+    return merged_legs
 
 
 def round_walking_distance(number: int) -> int:
@@ -42,16 +43,18 @@ def round_walking_distance(number: int) -> int:
 def describe_route_steps(legs: Sequence[Leg]) -> list[str]:
     """Return one sentence of walking directions for each stretch of a route."""
     turns = {"左转": _("左转"), "右转": _("右转"), "掉头": _("掉头"), "直行": _("直行")}
-    said = []
+    sentences = []
     for leg in merge_route_legs(legs):
-        facts = {"name": leg.name, "metres": round_walking_distance(leg.metres)}
+        placeholders = {"name": leg.name, "metres": round_walking_distance(leg.metres)}
         if leg.kind == "steps":
-            text = _("走台阶 %(metres)s 米") % facts
+            text = _("走台阶 %(metres)s 米") % placeholders
         elif leg.kind == "ramp":
-            text = _("走坡道 %(metres)s 米") % facts
+            text = _("走坡道 %(metres)s 米") % placeholders
         elif leg.name:
-            text = _("沿%(name)s走 %(metres)s 米") % facts
+            text = _("沿%(name)s走 %(metres)s 米") % placeholders
         else:
-            text = _("走小路 %(metres)s 米") % facts
-        said.append(_("%(turn)s，%(walk)s") % {"turn": turns[leg.turn], "walk": text} if leg.turn else text)
-    return said
+            text = _("走小路 %(metres)s 米") % placeholders
+
+        sentences.append(_("%(turn)s，%(walk)s") % {"turn": turns[leg.turn], "walk": text} if leg.turn else text)
+
+    return sentences

@@ -11,5 +11,5 @@ RECORDED_FIELDS = ("need", "name", "lat_e7", "lon_e7", "hours", "step_free", "ca
 
 def build_facility_payload(row: Facility) -> dict[str, Any]:
     """Return a facility's details for a register entry; `ends` is its last day."""
-    facts = {name: getattr(row, name) for name in RECORDED_FIELDS}
-    return {"place": str(row.uuid), **facts, "ends": row.ends_on.isoformat() if row.ends_on else ""}
+    details = {name: getattr(row, name) for name in RECORDED_FIELDS}
+    return {"place": str(row.uuid), **details, "ends": row.ends_on.isoformat() if row.ends_on else ""}

@@ -10,10 +10,10 @@ from itertools import pairwise
 from math import atan2, degrees, hypot
 from typing import NamedTuple
 
-SIZE = 1000  # of the drawing, to each side
+SIZE = 1000  # the drawing's width and height
 LABEL_FONT_SIZE = 26  # of street names
-RADIUS = 30  # of a mark
-# how far from the door the edge of the drawing lies
+RADIUS = 30  # of a marker
+# The least and greatest distance from the door to the edge of the drawing.
 LEAST_M = 220
 MOST_M = 900
 _MARKER_OFFSETS = (0, 1, -1, 2, -2, 3, -3)
@@ -50,8 +50,8 @@ class Frame(NamedTuple):
         >>> Frame.around_door((0, 0), [(300, 40), (5000, 0)])
         Frame(x=0, y=0, half=345.0)
         """
-        far = [max(abs(x - door[0]), abs(y - door[1])) for x, y in others]
-        half = max([LEAST_M, *(distance for distance in far if distance <= MOST_M)]) * 1.15
+        distances = [max(abs(x - door[0]), abs(y - door[1])) for x, y in others]
+        half = max([LEAST_M, *(distance for distance in distances if distance <= MOST_M)]) * 1.15
         return Frame(*door, half)
 
     @staticmethod
@@ -80,12 +80,14 @@ def place_street_labels(frame: Frame, streets: Iterable[tuple[str, Sequence[Metr
             length = hypot(other[0] - one[0], other[1] - one[1])
             if length > best.get(text, (LABEL_FONT_SIZE * (len(text) + 1), one, other))[0]:
                 best[text] = (length, one, other)
+
     found = []
     for text, (_length, one, other) in best.items():
         angle = round(degrees(atan2(other[1] - one[1], other[0] - one[0])))
         # Turn the label by 180 degrees where it would otherwise be upside down.
         turned = angle - 180 if angle > 90 else angle + 180 if angle <= -90 else angle
         found.append(StreetLabel(text, (one[0] + other[0]) // 2, (one[1] + other[1]) // 2, turned))
+
     return found
 
 
@@ -102,23 +104,31 @@ def place_map_markers(
     frame: Frame, places: Iterable[tuple[int, Metres]], taken: Sequence[Spot] = ()
 ) -> list[MapMarker]:
     """Position a marker for each place in the frame, shifted aside until it overlaps no other."""
-    found: list[MapMarker] = []
-    busy = list(taken)
+    markers: list[MapMarker] = []
+    occupied_spots = list(taken)
     step = 2 * RADIUS + 4
     low = RADIUS + 2
     high = SIZE - RADIUS - 2
-    for number, at in places:
-        if not frame.contains_point(at):
+
+    for number, point in places:
+        if not frame.contains_point(point):
             continue
-        x, y = frame.to_drawing_units(at)
+
+        x, y = frame.to_drawing_units(point)
         spots = [
             (min(max(x + step * across, low), high), min(max(y + step * up, low), high))
             for up in _MARKER_OFFSETS
             for across in _MARKER_OFFSETS
         ]
         spots.sort(key=lambda spot: hypot(spot[0] - x, spot[1] - y))
-        free = (spot for spot in spots if all(hypot(spot[0] - a, spot[1] - b) >= step - 3 for a, b in busy))
-        chosen = next(free, spots[0])
-        busy.append(chosen)
-        found.append(MapMarker(number, *chosen, (x, y)))
-    return found
+
+        free_spots = (
+            spot
+            for spot in spots
+            if all(hypot(spot[0] - other_x, spot[1] - other_y) >= step - 3 for other_x, other_y in occupied_spots)
+        )
+        chosen_spot = next(free_spots, spots[0])
+        occupied_spots.append(chosen_spot)
+        markers.append(MapMarker(number, *chosen_spot, (x, y)))
+
+    return markers

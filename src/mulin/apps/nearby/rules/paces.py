@@ -6,9 +6,9 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 WALK_LIMIT_SECONDS = 600  # ten minutes
-SEARCH_LIMIT_SECONDS = 2700  # how far to look for what is not within them
+SEARCH_LIMIT_SECONDS = 2700  # how far to search for a facility that is not within ten minutes
 OLD = "old"
-PACES: dict[str, str | Promise] = {  # the profiles of `engines.reach`, the slowest feet first
+PACES: dict[str, str | Promise] = {  # the walker profiles of `engines.reach`
     OLD: _("老年人"),
     "adult": _("成年人"),
     "wheelchair": _("轮椅"),

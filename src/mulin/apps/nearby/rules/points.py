@@ -16,15 +16,17 @@ def parse_map_points(text: str) -> list[Point] | None:
     >>> parse_map_points("120.01, 30.002；120.02,30.003"), parse_map_points(""), parse_map_points("here")
     ([(1200100000, 300020000), (1200200000, 300030000)], [], None)
     """
-    found = []
+    points = []
     for part in re.split(r"[;；\n]", text):
         if not part.strip():
             continue
+
         match = _POINT.fullmatch(part)
         if match is None or abs(float(match[1])) > 180 or abs(float(match[2])) > 85:
             return None
-        found.append((round(float(match[1]) * E7), round(float(match[2]) * E7)))
-    return found
+        points.append((round(float(match[1]) * E7), round(float(match[2]) * E7)))
+
+    return points
 
 
 def format_map_points(points: list[Point]) -> str:

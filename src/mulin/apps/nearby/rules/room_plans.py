@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.refusals import require
 
 SLOTS: tuple[str | Promise, ...] = (_("工作日上午"), _("工作日下午"), _("工作日晚上"), _("周末"))
-USABLE_AREA_PERCENT = 70  # hundredths of the floor that are rooms; the rest is corridors, stairs, toilets
+USABLE_AREA_PERCENT = 70  # the share of the floor that is rooms; the rest is corridors, stairs and toilets
 LEAST_M2 = 100
 MOST_M2 = 30_000
 MOST_PEOPLE = 1_000_000
@@ -83,7 +83,7 @@ class RoomPlanQuestion:
     wishes: tuple[tuple[str, int], ...]
     pace: str = "old"
     people: int = 0
-    source: str = ""  # where the wishes were said: a survey, a meeting
+    source: str = ""  # the survey or meeting that the wishes come from
 
     def to_dict(self) -> dict[str, Any]:
         """Return the room plan's input as the dictionary stored in the register."""
@@ -105,4 +105,4 @@ def require_valid_room_plan_input(asked: RoomPlanQuestion) -> None:
     """Refuse a room plan's input with an impossible area or population, or without any room."""
     require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积应在 100 至 30000 平方米之间。"))
     require(0 <= asked.people <= MOST_PEOPLE, _("实有人口不能超过 100 万。"))
-    require(any(wish for code, wish in asked.wishes if code in ROOMS), _("请至少选择一种功能室。"))
+    require(any(priority for code, priority in asked.wishes if code in ROOMS), _("请至少选择一种功能室。"))

@@ -13,11 +13,11 @@ from mulin.engines.budget import State
 
 
 def _map_room_names_to_codes() -> dict[str, str]:
-    found: dict[str, str] = {}
+    codes_by_name: dict[str, str] = {}
     for language in ("zh-hans", "en"):
         with override(language):
-            found |= {build_name_key(str(kind.name)): code for code, kind in ROOMS.items()}
-    return found
+            codes_by_name |= {build_name_key(str(kind.name)): code for code, kind in ROOMS.items()}
+    return codes_by_name
 
 
 def derive_room_priorities_from_poll(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
@@ -25,13 +25,14 @@ def derive_room_priorities_from_poll(rows: Iterable[BudgetOptionRow]) -> tuple[d
 
     A chosen option is most wanted, a ticked one is wanted, and one that nobody ticked is left out.
     """
-    codes = _map_room_names_to_codes()
-    wishes: dict[str, int] = {}
-    unknown = []
-    for row in rows:
-        if code := codes.get(build_name_key(row.name)):
-            wish = FIRST if row.state == State.CHOSEN else LEFT_OUT if row.ticks == 0 else WANTED
-            wishes[code] = max(wish, wishes.get(code, wish))
+    codes_by_name = _map_room_names_to_codes()
+    priorities: dict[str, int] = {}
+    unknown_names = []
+    for option in rows:
+        if code := codes_by_name.get(build_name_key(option.name)):
+            wish = FIRST if option.state == State.CHOSEN else LEFT_OUT if option.ticks == 0 else WANTED
+            priorities[code] = max(wish, priorities.get(code, wish))
         else:
-            unknown.append(row.name)
-    return wishes, unknown
+            unknown_names.append(option.name)
+
+    return priorities, unknown_names

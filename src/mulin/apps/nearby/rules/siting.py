@@ -30,7 +30,7 @@ MIN_PEOPLE_TO_PUBLISH = (
     10  # people: a study for fewer is shown to nobody, a community with fewer is not listed for everybody
 )
 
-# kinds of study: where it stands, and what goes into it (`rules.room_plans`)
+# The kinds of study: where to put a facility, and which rooms a centre gets (`rules.room_plans`).
 SITING = "siting"
 ROOMS = "rooms"
 ASKED = "asked"
@@ -73,10 +73,10 @@ def parse_siting_study_input(plain: dict[str, Any]) -> SitingQuestion:
     True
     """
     names = {field.name for field in fields(SitingQuestion)}
-    found: dict[str, Any] = {
+    values: dict[str, Any] = {
         name: tuple(value) if isinstance(value, list) else value for name, value in plain.items() if name in names
     }
-    return SitingQuestion(**found)
+    return SitingQuestion(**values)
 
 
 def require_valid_siting_study_input(asked: SitingQuestion) -> None:
@@ -86,6 +86,7 @@ def require_valid_siting_study_input(asked: SitingQuestion) -> None:
         _("请选择服务对象、步速和优化目标。"),
     )
     require(1 <= asked.count <= MAX_NEW_SITES, _("每次可测算 1 至 5 处。"))
+
     require(len(asked.must) <= asked.count, _("指定位置的数量不能多于新增设施的数量。"))
     require(not set(asked.must) & set(asked.never), _("同一位置不能既指定又排除。"))
     require(
@@ -99,6 +100,6 @@ def compute_next_siting_study_state(state: str, verb: str) -> str:
     >>> compute_next_siting_study_state("", "siting_asked"), compute_next_siting_study_state("asked", "siting_found")
     ('asked', 'found')
     """
-    after = verb.rpartition("_")[2]
-    require(state == _PREVIOUS_STATE[after], _("当前状态不能执行此操作，请刷新页面。"))
-    return after
+    new_state = verb.rpartition("_")[2]
+    require(state == _PREVIOUS_STATE[new_state], _("当前状态不能执行此操作，请刷新页面。"))
+    return new_state

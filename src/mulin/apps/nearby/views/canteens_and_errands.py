@@ -16,7 +16,10 @@ def show_errands_or_canteens(request: Request) -> HttpResponse:
     """Show errands with their papers, or canteens with their hours, the resident's own community first."""
     now = timezone.now()
     code = request.GET.get("community")
-    home = next((one.path for one in list_cached_communities() if one.code == code), request.viewer.home)
+    home_path = next(
+        (community.path for community in list_cached_communities() if community.code == code), request.viewer.home
+    )
+
     if request.GET.get("need") == queries.CANTEEN:
-        return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home, now)})
-    return render(request, "nearby/papers.html", {"errands": queries.list_documents_needed_for_errands(home, now)})
+        return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home_path, now)})
+    return render(request, "nearby/papers.html", {"errands": queries.list_documents_needed_for_errands(home_path, now)})

@@ -30,24 +30,25 @@ def show_public_facility(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's public details, and accept a report that they are wrong."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Facility.objects.all(), viewer, "read", uuid=uuid)
+    facility = gate.get_visible_or_404(Facility.objects.all(), viewer, "read", uuid=uuid)
     form = ReportForm(request.POST or None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            error_reports.report_facility_error(facility=row, by=viewer, now=now, **form.cleaned_data)
+            error_reports.report_facility_error(facility=facility, by=viewer, now=now, **form.cleaned_data)
             messages.success(request, _("已收到，谢谢您。社区核实后会更正信息。"))
             return redirect("nearby:facility", uuid)
-    local = timezone.localtime(now)
-    waiting = Report.objects.filter(facility=row, looked_at=None).order_by("at").first()
+
+    local_now = timezone.localtime(now)
+    unchecked_report = Report.objects.filter(facility=facility, looked_at=None).order_by("at").first()
     context = {
-        "facility": row,
-        "need": Need.objects.filter(build_in_force_filter(to_local_date(now)), code=row.need).first(),
-        "where": get_community_title(row.place_path),
-        "hours": describe_opening_hours(parse_opening_hours(row.hours)),
-        "open": is_facility_open(row, local, holiday=is_public_holiday(local)),
-        "errands": row.errands.all(),
-        "pictures": row.pictures.select_related("file"),
-        "waiting": waiting,
+        "facility": facility,
+        "need": Need.objects.filter(build_in_force_filter(to_local_date(now)), code=facility.need).first(),
+        "where": get_community_title(facility.place_path),
+        "hours": describe_opening_hours(parse_opening_hours(facility.hours)),
+        "open": is_facility_open(facility, local_now, holiday=is_public_holiday(local_now)),
+        "errands": facility.errands.all(),
+        "pictures": facility.pictures.select_related("file"),
+        "waiting": unchecked_report,
         "form": form,
     }
     return render(request, "nearby/facility.html", context, status=get_form_status_code(request))

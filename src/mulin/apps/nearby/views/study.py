@@ -17,11 +17,12 @@ from mulin.core.web.pages import Request, declare_page_access
 def show_siting_study_report(request: Request, number: str) -> HttpResponse:
     """Show a study's printable report with all its inputs; `?check=1` verifies the proof again."""
     viewer = request.viewer
-    rows = Study.objects.exclude(answer="").select_related("thread", "place")
-    study = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
+    studies = Study.objects.exclude(answer="").select_related("thread", "place")
+    study = gate.get_visible_or_404(studies, viewer, "read", thread__number=number)
     context = build_siting_study_context(study, timezone.now(), everybody=True)
     if request.GET.get("check") == "1":
         context["checked"] = is_stored_siting_study_verified(study)
+
     return render_printout(
         request,
         "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html",

@@ -58,37 +58,49 @@ def parse_walk_options(request: Request) -> WalkOptions:
 @declare_page_access(everybody=True)
 def choose_home_building(request: Request) -> HttpResponse:
     """Let a resident find their building by its number or in a community's list."""
-    known = has_walking_network()
+    has_map = has_walking_network()
     form = AddressForm(request.GET if "community" in request.GET else None, communities=list_communities())
-    if not known:
+    if not has_map:
         form.fields["door"].help_text = _("如 3幢")
+
     form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
     houses = None
-    listed = dict[str, object]()
+    facility_context = dict[str, object]()
     if form.is_valid():
-        home = form.cleaned_data["community"]
+        community = form.cleaned_data["community"]
         door = form.cleaned_data["door"]
         if door:
             with refusal_as_form_error(form, "door"):
-                return redirect("nearby:building", resolve_address(home.path, door)[0].uuid)
-        rows = Place.objects.filter(kind=Kind.BUILDING, path__startswith=home.path, lat_e7__isnull=False)
-        houses = Paginator(rows.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE).get_page(
+                return redirect("nearby:building", resolve_address(community.path, door)[0].uuid)
+
+        buildings = Place.objects.filter(kind=Kind.BUILDING, path__startswith=community.path, lat_e7__isnull=False)
+        houses = Paginator(buildings.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE).get_page(
             request.GET.get("page")
         )
-        if not (known and houses):
+        # Without a map or any building on it, list the community's facilities instead.
+        if not (has_map and houses):
             now = timezone.now()
             houses = None
-            listed = {"home": home, "offers": list_community_facilities(home.path, now), "why": NO_MAP}
-            listed["coming"] = home_services.list_home_services(home.path, to_local_date(now))
-    shown = Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
+            facility_context = {
+                "home": community,
+                "offers": list_community_facilities(community.path, now),
+                "why": NO_MAP,
+            }
+            facility_context["coming"] = home_services.list_home_services(community.path, to_local_date(now))
+
+    public_studies = (
+        Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
+    )
     context = {
         "form": form,
         "houses": houses,
-        "known": known,
-        "studies": attach_siting_study_titles(shown.order_by("-found_at")[:MAX_STUDIES]),
+        "known": has_map,
+        "studies": attach_siting_study_titles(public_studies.order_by("-found_at")[:MAX_STUDIES]),
     }
     return render(
-        request, "nearby/where.html", {**context, **listed, "hers": _find_viewer_building(request) if known else None}
+        request,
+        "nearby/where.html",
+        {**context, **facility_context, "hers": _find_viewer_building(request) if has_map else None},
     )
 
 
@@ -96,44 +108,53 @@ def _find_viewer_building(request: Request) -> Place | None:
     """Return the signed-in resident's building, if it is on the map."""
     if not request.viewer.person:
         return None
-    door = Person.objects.filter(uuid=request.viewer.person).values_list("place_path", flat=True).first() or ""
-    return Place.objects.filter(kind=Kind.BUILDING, path__in=list_path_prefixes(door), lat_e7__isnull=False).first()
+    door_path = Person.objects.filter(uuid=request.viewer.person).values_list("place_path", flat=True).first() or ""
+    return Place.objects.filter(
+        kind=Kind.BUILDING, path__in=list_path_prefixes(door_path), lat_e7__isnull=False
+    ).first()
 
 
 def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
     """Return a building, and the map if walking times can be computed from that building."""
     place = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING)
-    known = load_walking_map(now)
-    return place, known if known and known.is_connected(place.path) else None
+    walking_map = load_walking_map(now)
+    return place, walking_map if walking_map and walking_map.is_connected(place.path) else None
 
 
 def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, Any]:
     """Build the page context for a building without walking times, including the reason."""
     if not has_walking_network():
-        why = str(NO_MAP)
+        reason = str(NO_MAP)
     elif place.lat_e7 is None:
-        why = _("本楼栋尚未在地图上标注，暂时无法显示步行时间。")
+        reason = _("本楼栋尚未在地图上标注，暂时无法显示步行时间。")
     else:
-        why = _("本楼栋附近的道路尚未录入地图，暂时无法显示步行时间。")
+        reason = _("本楼栋附近的道路尚未录入地图，暂时无法显示步行时间。")
+
     return {
         "place": place,
         "address": format_full_address(place),
-        "why": why,
+        "why": reason,
         "offers": list_community_facilities(place.path, now),
         "coming": list(home_services.list_home_services(place.path, to_local_date(now))),
         "day": to_local_date(now),
     }
 
 
-def _get_walking_times(known: WalkingMap, want: WalkOptions, now: datetime) -> WalkingTimes:
-    return walking_times.compute_walking_times(known, want.pace, at=now if want.open else None)
+def _get_walking_times(walking_map: WalkingMap, options: WalkOptions, now: datetime) -> WalkingTimes:
+    return walking_times.compute_walking_times(walking_map, options.pace, at=now if options.open else None)
 
 
-def _draw_ten_minute_walk_map(answer: WalkingTimes, number: int, found: list[NearestFacility]) -> SafeString:
-    places = [(one.number, one.at) for one in found if one.within]
+def _draw_ten_minute_walk_map(
+    times: WalkingTimes, building_number: int, nearest_facilities: list[NearestFacility]
+) -> SafeString:
+    markers = [(nearest.number, nearest.at) for nearest in nearest_facilities if nearest.within]
     label = _("从家步行十分钟可达的设施，编号与列表一致")
     return map_svg.draw_building_surroundings(
-        answer.ground, number, places, walking_times.compute_ten_minute_walking_area(answer, number), label=label
+        times.ground,
+        building_number,
+        markers,
+        walking_times.compute_ten_minute_walking_area(times, building_number),
+        label=label,
     )
 
 
@@ -141,28 +162,36 @@ def _draw_ten_minute_walk_map(answer: WalkingTimes, number: int, found: list[Nea
 def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's walking time to each need, with a map."""
     now = timezone.now()
-    want = parse_walk_options(request)
-    place, known = _get_building_and_map(uuid, now)
-    if known is None:
+    options = parse_walk_options(request)
+    place, walking_map = _get_building_and_map(uuid, now)
+    if walking_map is None:
         return render(request, "nearby/building_unmeasured.html", _build_no_walking_times_context(place, now))
-    number = known.number[place.path]
-    answer = _get_walking_times(known, want, now)
-    found = walking_times.list_nearest_facilities(answer, number)
-    near = [one for one in found if one.within]
-    rivals = known.list_unmapped_facilities(place.path)
+
+    building_number = walking_map.number[place.path]
+    times = _get_walking_times(walking_map, options, now)
+    nearest_facilities = walking_times.list_nearest_facilities(times, building_number)
+    within_reach = [nearest for nearest in nearest_facilities if nearest.within]
+    unmapped_facilities = walking_map.list_unmapped_facilities(place.path)
+
     context = {
         "place": place,
         "address": format_full_address(place),
-        "want": want,
+        "want": options,
         "paces": PACES.items(),
-        "near": near,
-        "far": [one for one in found if not one.within and one.need.counts and (one.facility or not one.unplaced)],
-        "counted": sum(one.need.counts for one in found),
-        "reached": sum(one.need.counts for one in near),
-        "offers": group_facilities_by_service_type(known.needs, rivals, now) if rivals else [],
-        "map": _draw_ten_minute_walk_map(answer, number, near),
-        "coming": home_services.list_home_services(place.path, known.day),
-        "credit": known.credit,
+        "near": within_reach,
+        "far": [
+            nearest
+            for nearest in nearest_facilities
+            if not nearest.within and nearest.need.counts and (nearest.facility or not nearest.unplaced)
+        ],
+        "counted": sum(nearest.need.counts for nearest in nearest_facilities),
+        "reached": sum(nearest.need.counts for nearest in within_reach),
+        "offers": group_facilities_by_service_type(walking_map.needs, unmapped_facilities, now)
+        if unmapped_facilities
+        else [],
+        "map": _draw_ten_minute_walk_map(times, building_number, within_reach),
+        "coming": home_services.list_home_services(place.path, walking_map.day),
+        "credit": walking_map.credit,
     }
     return render(request, "nearby/building.html", context)
 
@@ -171,28 +200,32 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
 def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     """Show directions from a building to the nearest facility of one need."""
     now = timezone.now()
-    want = parse_walk_options(request)
-    place, known = _get_building_and_map(uuid, now)
-    if known is None:
+    options = parse_walk_options(request)
+    place, walking_map = _get_building_and_map(uuid, now)
+    if walking_map is None:
         return redirect("nearby:building", uuid)
-    number = known.number[place.path]
-    found = walking_times.find_route_to_nearest_facility(_get_walking_times(known, want, now), number, need)
-    if found is None:
+
+    building_number = walking_map.number[place.path]
+    way = walking_times.find_route_to_nearest_facility(
+        _get_walking_times(walking_map, options, now), building_number, need
+    )
+    if way is None:
         raise Http404
-    if not found.facility and any(row.need == need for row in known.list_unmapped_facilities(place.path)):
+    if not way.facility and any(facility.need == need for facility in walking_map.list_unmapped_facilities(place.path)):
         return redirect("nearby:building", uuid)
+
     context = {
         "place": place,
         "address": format_full_address(place),
-        "want": want,
-        "way": found,
-        "steps": describe_route_steps(found.route.legs),
+        "want": options,
+        "way": way,
+        "steps": describe_route_steps(way.route.legs),
         "map": map_svg.draw_walking_route(
-            known, number, found.route.points, label=_("从家出发的步行路线，文字说明见下方")
+            walking_map, building_number, way.route.points, label=_("从家出发的步行路线，文字说明见下方")
         )
-        if found.facility
+        if way.facility
         else "",
-        "credit": known.credit,
+        "credit": walking_map.credit,
     }
     return render(request, "nearby/way.html", context)
 
@@ -201,21 +234,24 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
 def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's stairwell poster with its map, for printing from the browser."""
     now = timezone.now()
-    place, known = _get_building_and_map(uuid, now)
-    if known is None:
-        told_of = _build_no_walking_times_context(place, now)
-        return render_printout(request, "nearby/sheet_unmeasured.html", told_of, discloses=NOBODY)
-    number = known.number[place.path]
-    answer = walking_times.compute_walking_times(known, OLD)
-    found = [one for one in walking_times.list_nearest_facilities(answer, number) if one.need.counts]
+    place, walking_map = _get_building_and_map(uuid, now)
+    if walking_map is None:
+        unmeasured_context = _build_no_walking_times_context(place, now)
+        return render_printout(request, "nearby/sheet_unmeasured.html", unmeasured_context, discloses=NOBODY)
+
+    building_number = walking_map.number[place.path]
+    times = walking_times.compute_walking_times(walking_map, OLD)
+    nearest_facilities = [
+        nearest for nearest in walking_times.list_nearest_facilities(times, building_number) if nearest.need.counts
+    ]
     context = {
         "place": place,
         "address": format_full_address(place),
-        "rows": found,
-        "coming": home_services.list_home_services(place.path, known.day)[:5],
-        "map": _draw_ten_minute_walk_map(answer, number, found),
-        "credit": known.credit,
-        "day": known.day,
+        "rows": nearest_facilities,
+        "coming": home_services.list_home_services(place.path, walking_map.day)[:5],
+        "map": _draw_ten_minute_walk_map(times, building_number, nearest_facilities),
+        "credit": walking_map.credit,
+        "day": walking_map.day,
     }
     return render_printout(request, "nearby/sheet.html", context, discloses=NOBODY)
 
@@ -224,13 +260,14 @@ def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
 def download_stairwell_poster_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a building's stairwell poster as a PDF, in the largest print that fits."""
     now = timezone.now()
-    place, known = _get_building_and_map(uuid, now)
+    place, walking_map = _get_building_and_map(uuid, now)
     services = list(home_services.list_home_services(place.path, to_local_date(now)))
-    if known is None:
+    if walking_map is None:
         return paper.render_facility_poster(
             request, place, list_community_facilities(place.path, now), services, today=to_local_date(now)
         )
+
     found = walking_times.list_nearest_facilities(
-        walking_times.compute_walking_times(known, OLD), known.number[place.path]
+        walking_times.compute_walking_times(walking_map, OLD), walking_map.number[place.path]
     )
-    return paper.render_stairwell_poster(request, place, found, services, today=known.day)
+    return paper.render_stairwell_poster(request, place, found, services, today=walking_map.day)

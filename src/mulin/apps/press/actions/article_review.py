@@ -29,9 +29,11 @@ def submit_article_for_review(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
             raise Refusal(_("请填写正文。"))
         require_referenced_photos(article)
         if article.kind == Kind.PRAISE:
-            agreed = Praise.objects.filter(article=article).exclude(agreed_at=None)
-            require(agreed.exists(), _("被表扬人尚未同意，请先征求本人意见。"))
+            agreed_praise = Praise.objects.filter(article=article).exclude(agreed_at=None)
+            require(agreed_praise.exists(), _("被表扬人尚未同意，请先征求本人意见。"))
+
         apply_article_transition(writer, article, "article_sent", {"revision": article.version})
+
     return article
 
 
@@ -57,12 +59,14 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
         authors = list_article_authors(article) | {by.ref}
         require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
         require(not article.expire_at or article.expire_at > now, _("有效期不能早于发布时间，请先修改日期。"))
-        returned = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
-        require(not returned.exclude(by__in=authors).exists(), _("该稿件已被退回，请先修改。"))
+        returning_reviews = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
+        require(not returning_reviews.exclude(by__in=authors).exists(), _("该稿件已被退回，请先修改。"))
+
         article.publish_at = now
         apply_article_transition(writer, article, "article_hung", {"content": article.digest}, "publish_at")
         mark_article_unreviewed(article, authors, now)
         search.reindex_article(article)
+
     return article
 
 
@@ -72,6 +76,7 @@ def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
         article = lock_article(uuid, by, PUBLISH)
         require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
         require(by.ref not in article.unreviewed_by.split(), _("该文章由您撰写或发布，须由其他同事审核。"))
+
         writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _clear_pending_review(article)
         _record_article_review(article, Review.Verdict.APPROVED, "", by, now)
@@ -88,6 +93,7 @@ def return_article_to_writer(*, uuid: UUID, note: str, by: Viewer, now: datetime
     """Return an article to draft with a note on what to change; its writer may do so too."""
     if not note.strip():
         raise Refusal(_("请填写修改意见。"))
+
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
         article.publish_at = None
@@ -103,20 +109,24 @@ def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | Non
         if by.ref in list_article_authors(article):
             raise Refusal(_("您参与了该文章的撰写，须由其他同事审核发布。"))
         if article.kind == Kind.PRAISE and by.person:
-            hers = Praise.objects.filter(article=article, person__uuid=by.person)
-            require(not hers.exists(), _("您是被表扬人，须由其他同事审核发布。"))
-        begins = max(on or now, now)
-        if article.expire_at and article.expire_at <= begins:
+            own_praise = Praise.objects.filter(article=article, person__uuid=by.person)
+            require(not own_praise.exists(), _("您是被表扬人，须由其他同事审核发布。"))
+
+        publish_at = max(on or now, now)
+        if article.expire_at and article.expire_at <= publish_at:
             raise Refusal(_("有效期不能早于发布时间，请先修改日期。"))
+
         _clear_pending_review(article)
-        article.publish_at = begins
-        if begins > now:
+        article.publish_at = publish_at
+        if publish_at > now:
             apply_article_transition(
-                writer, article, "article_approved", {"from": begins.isoformat(timespec="minutes")}, "publish_at"
+                writer, article, "article_approved", {"from": publish_at.isoformat(timespec="minutes")}, "publish_at"
             )
         else:
             _publish_article(writer, article)
+
         _record_article_review(article, Review.Verdict.APPROVED, note, by, now)
+
     return article
 
 
@@ -127,16 +137,17 @@ def _publish_article(writer: RegisterWriter, article: Article) -> None:
 
 def publish_scheduled_articles(*, now: datetime) -> int:
     """Publish the approved articles whose time has come, and return how many."""
-    count = 0
-    due = Article.objects.filter(state=State.SCHEDULED, publish_at__lte=now)
-    for uuid in due.order_by("publish_at", "pk").values_list("uuid", flat=True):
+    published_count = 0
+    due_articles = Article.objects.filter(state=State.SCHEDULED, publish_at__lte=now)
+    for uuid in due_articles.order_by("publish_at", "pk").values_list("uuid", flat=True):
         with write_to_register(by=SYSTEM, now=now) as writer:
             article = lock_article(uuid, SYSTEM, PUBLISH)
             # Checked again under the lock: the article may have been returned since the query.
             if article.state == State.SCHEDULED and article.publish_at and article.publish_at <= now:
                 _publish_article(writer, article)
-                count += 1
-    return count
+                published_count += 1
+
+    return published_count
 
 
 def withdraw_article(*, uuid: UUID, why: str, by: Viewer, now: datetime) -> Article:
@@ -144,11 +155,13 @@ def withdraw_article(*, uuid: UUID, why: str, by: Viewer, now: datetime) -> Arti
     why = " ".join(why.split())
     if not why:
         raise Refusal(_("请填写撤稿原因，读者可以看到。"))
+
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
         article.why = why[:300]
         apply_article_transition(writer, article, "article_withdrawn", {"why": article.why}, "why")
         search.reindex_article(article)
+
     return article
 
 

@@ -75,25 +75,27 @@ def apply_article_transition(
     article.state = article_states.compute_next_article_state(article.state, verb)
     writer.add_entry(article.thread, verb, payload)
     article.save(update_fields=["state", *fields])
-    public = article.state == State.PUBLISHED
-    writer.update_thread(article.thread, state=article.state, public=public, title=article.title)
+    is_public = article.state == State.PUBLISHED
+    writer.update_thread(article.thread, state=article.state, public=is_public, title=article.title)
 
 
-def _set_article_content(article: Article, said: ArticleContent) -> None:
+def _set_article_content(article: Article, content: ArticleContent) -> None:
     """Validate entered content and copy it onto an article without saving."""
     for name in ("title", "title_en", "deck", "byline", "section"):
-        setattr(article, name, " ".join(getattr(said, name).split()))
+        setattr(article, name, " ".join(getattr(content, name).split()))
+
     if not article.title:
         raise Refusal(_("请填写标题。"))
-    if sum(map(len, list_article_text_lines(said.blocks))) > MAX_ARTICLE_LENGTH:
+    if sum(map(len, list_article_text_lines(content.blocks))) > MAX_ARTICLE_LENGTH:
         raise Refusal(_("正文不能超过 %(n)s 字，请分篇发布。") % {"n": MAX_ARTICLE_LENGTH})
-    if said.until and not FIRST_YEAR <= said.until.year < LAST_YEAR:
+    if content.until and not FIRST_YEAR <= content.until.year < LAST_YEAR:
         raise Refusal(_("有效期不正确，请核对。"))
-    if article.pk and (article.kind == Kind.PRAISE) != (said.kind == Kind.PRAISE):
+    if article.pk and (article.kind == Kind.PRAISE) != (content.kind == Kind.PRAISE):
         raise Refusal(_("好人好事须经本人同意才能刊登，不能与其他类别互相转换。"))
-    article.kind = said.kind
-    article.blocks = dump_article_blocks(said.blocks)
-    article.expire_at = end_of_day(said.until) if said.until else None
+
+    article.kind = content.kind
+    article.blocks = dump_article_blocks(content.blocks)
+    article.expire_at = end_of_day(content.until) if content.until else None
 
 
 def _record_article_revision(article: Article, by: Viewer, now: datetime, correction: str = "") -> None:
@@ -109,16 +111,18 @@ def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datet
     """Create a draft article with a register number that is not public yet."""
     if not by.can(WRITE, place.path):
         raise Http404
+
     article = Article(place=place, place_path=place.path, made_by=by.ref, made_at=now)
     _set_article_content(article, said)
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Article.objects.select_related("thread", "place").get(uuid=earlier)
-        codes = place.path.strip("/").split("/")
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return Article.objects.select_related("thread", "place").get(uuid=earlier_uuid)
+
+        path_codes = place.path.strip("/").split("/")
         article.thread = writer.open_thread(
             kind=THREAD,
-            place_code=codes[1] if len(codes) > 1 else codes[0],
+            place_code=path_codes[1] if len(path_codes) > 1 else path_codes[0],
             place_path=place.path,
             state=State.DRAFT,
             year=to_local_date(now).year,
@@ -128,6 +132,7 @@ def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datet
         _record_article_revision(article, by, now)
         writer.add_entry(article.thread, "article_begun", {"kind": article.kind})
         idempotency.store_form_token_result(key, str(article.uuid))
+
     return article
 
 
@@ -140,15 +145,16 @@ def _keep_article_words_hidden(article: Article, earlier_words: str) -> None:
             setattr(article, name, text[: getattr(Article._meta.get_field(name), "max_length", None)])  # noqa: SLF001 - documented
 
 
-def _apply_article_content_changes(article: Article, said: ArticleContent, based_on: int) -> bool:
+def _apply_article_content_changes(article: Article, content: ArticleContent, based_on: int) -> bool:
     """Copy new content onto an article and return whether it differs; refuse a concurrent edit."""
     before = (article.words, article.expire_at)
-    _set_article_content(article, said)
+    _set_article_content(article, content)
     _keep_article_words_hidden(article, before[0])
     if (article.words, article.expire_at) == before:
         return False
     if article.version != based_on:
         raise Changed(_("内容已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
+
     article.version += 1
     return True
 
@@ -169,6 +175,7 @@ def update_article_draft(*, uuid: UUID, said: ArticleContent, based_on: int, by:
             article.save(update_fields=CONTENT_FIELDS)
             _record_article_revision(article, by, now)
             writer.update_thread(article.thread, title=article.title)
+
     return article
 
 
@@ -179,16 +186,19 @@ def correct_article(
     correction = " ".join(correction.split())
     if not correction:
         raise Refusal(_("请填写更正说明，将显示在文章下方。"))
+
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
         if not _apply_article_content_changes(article, said, based_on):
             raise Refusal(_("文章未作修改，无需更正。"))
+
         require_referenced_photos(article)
-        said_now = {"content": article.digest, "correction": correction}
-        apply_article_transition(writer, article, "article_corrected", said_now, *CONTENT_FIELDS)
+        payload = {"content": article.digest, "correction": correction}
+        apply_article_transition(writer, article, "article_corrected", payload, *CONTENT_FIELDS)
         _record_article_revision(article, by, now, correction)
         mark_article_unreviewed(article, [by.ref], now)
         search.reindex_article(article)
+
     return article
 
 
@@ -199,13 +209,15 @@ def mark_article_unreviewed(article: Article, refs: Collection[str], now: dateti
     article.save(update_fields=["unreviewed_by", "unreviewed_at"])
 
 
-def _redact_article_json(said: str, photos: Collection[int], names: Collection[str]) -> dict[str, str]:
-    found: dict[str, str] = json.loads(said)
-    left = tuple(
-        one for one in load_article_blocks(found["blocks"]) if not (isinstance(one, Picture) and one.photo in photos)
+def _redact_article_json(article_json: str, photos: Collection[int], names: Collection[str]) -> dict[str, str]:
+    fields: dict[str, str] = json.loads(article_json)
+    remaining_blocks = tuple(
+        block
+        for block in load_article_blocks(fields["blocks"])
+        if not (isinstance(block, Picture) and block.photo in photos)
     )
-    heads = {name: mask_names(found[name], names) for name in ("title", "title_en", "deck", "byline")}
-    return found | heads | {"blocks": dump_article_blocks(mask_names(left, names))}
+    masked_headings = {name: mask_names(fields[name], names) for name in ("title", "title_en", "deck", "byline")}
+    return fields | masked_headings | {"blocks": dump_article_blocks(mask_names(remaining_blocks, names))}
 
 
 def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str], now: datetime) -> None:
@@ -216,13 +228,16 @@ def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str
             revision.words = canon.to_canonical_json(_redact_article_json(revision.words, photos, names))
             revision.correction = mask_names(revision.correction, names)
             revision.save(update_fields=["words", "correction"])
+
         for photo in article.photos.all():
             photo.alt, photo.credit = mask_names((photo.alt, photo.credit), names)
             photo.save(update_fields=["alt", "credit"])
-        before = article.words
-        for name, value in _redact_article_json(before, photos, names).items():
+
+        earlier_words = article.words
+        for name, value in _redact_article_json(earlier_words, photos, names).items():
             setattr(article, name, value)
-        if article.words != before:
+
+        if article.words != earlier_words:
             article.version += 1
             # The register holds the hash of the text, so the changed text needs a new entry.
             apply_article_transition(writer, article, "article_masked", {"content": article.digest}, *CONTENT_FIELDS)
@@ -232,7 +247,7 @@ def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str
 
 def require_referenced_photos(article: Article) -> None:
     """Refuse an article whose text refers to a photo that it does not have."""
-    there = set(article.photos.values_list("number", flat=True))
+    photo_numbers = set(article.photos.values_list("number", flat=True))
     for block in article.parts:
-        if isinstance(block, Picture) and block.photo not in there:
+        if isinstance(block, Picture) and block.photo not in photo_numbers:
             raise Refusal(_("未找到第 %(n)s 张照片，请先上传，或删除该行。") % {"n": block.photo})

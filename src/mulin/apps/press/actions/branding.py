@@ -42,27 +42,31 @@ def choose_logo(
     require_permission_at(by, PUBLISH_PERMISSION, place.path)
     try:
         face = identity.Face(" ".join(name.split()), " ".join(name_en.split()), hue % 360, motif)
-    except identity.BadFace as bad:
-        raise Refusal(f"{bad}。") from bad
-    with branding_transaction(place.path, by=by, now=now) as acts:
-        row = Identity.objects.filter(place=place).first() or Identity(place=place, place_path=place.path, version=0)
-        if based_on is not None and based_on != row.version:
+    except identity.BadFace as error:
+        raise Refusal(f"{error}。") from error
+
+    with branding_transaction(place.path, by=by, now=now) as writer:
+        logo = Identity.objects.filter(place=place).first() or Identity(place=place, place_path=place.path, version=0)
+        if based_on is not None and based_on != logo.version:
             raise Changed(_("标识已被同事更换，请查看后再启用。"))
-        if row.version and row.face == face:
-            return row
+        if logo.version and logo.face == face:
+            return logo
+
         # Residents must be able to tell communities apart, so a similar colour with the same motif is refused.
-        for other in Identity.objects.filter(motif=face.motif).exclude(place=place).order_by("pk"):
-            if identity.alike(face, other.face):
+        for other_logo in Identity.objects.filter(motif=face.motif).exclude(place=place).order_by("pk"):
+            if identity.alike(face, other_logo.face):
                 raise Refusal(
-                    _("%(name)s已使用相同的图案和相近的颜色，请更换图案或颜色以便区分。") % {"name": other.name}
+                    _("%(name)s已使用相同的图案和相近的颜色，请更换图案或颜色以便区分。") % {"name": other_logo.name}
                 )
-        row.name = face.name
-        row.name_en = face.name_en
-        row.hue = face.hue
-        row.motif = face.motif
-        row.version = row.version + 1
-        row.chosen_by = by.ref
-        row.chosen_at = now
-        row.save()
-        acts.add_entry("face_chosen", **build_logo_payload(row))
-    return row
+
+        logo.name = face.name
+        logo.name_en = face.name_en
+        logo.hue = face.hue
+        logo.motif = face.motif
+        logo.version = logo.version + 1
+        logo.chosen_by = by.ref
+        logo.chosen_at = now
+        logo.save()
+        writer.add_entry("face_chosen", **build_logo_payload(logo))
+
+    return logo

@@ -21,5 +21,5 @@ def branding_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[Pl
     """Open a register transaction for the logo, home photo and signs of the community containing a place."""
     with write_place_register_entries(
         get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True
-    ) as acts:
-        yield acts
+    ) as writer:
+        yield writer

@@ -24,11 +24,11 @@ MAX_PHOTO_SIZE = (1280, 1280)  # every visitor loads it, most of them on a phone
 def _shrink_photo(data: bytes) -> bytes:
     cleaned, content_type, _width, _height = attachments.sanitize_upload(data)
     require(content_type == "image/jpeg", _("只能上传照片。"))
-    out = io.BytesIO()
+    buffer = io.BytesIO()
     with Image.open(io.BytesIO(cleaned)) as image:
         image.thumbnail(MAX_PHOTO_SIZE, Image.Resampling.LANCZOS)
-        image.save(out, "JPEG", quality=95)
-    return out.getvalue()
+        image.save(buffer, "JPEG", quality=95)
+    return buffer.getvalue()
 
 
 def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: datetime) -> Attachment:
@@ -37,14 +37,16 @@ def set_home_photo(*, place: Place, data: bytes, caption: str, by: Viewer, now: 
     caption = " ".join(caption.split())[:200]
     require(caption, _("请填写照片描述。"))
     photo = _shrink_photo(data)
-    with branding_transaction(place.path, by=by, now=now) as acts:
-        if earlier := find_home_photo(place.path):
-            attachments.delete_attachment(earlier, by=by, now=now)
-        kept = attachments.create_attachment(
-            acts.thread, photo, role=HOME_PHOTO, audience=Attachment.PUBLIC, caption=caption, now=now
+
+    with branding_transaction(place.path, by=by, now=now) as writer:
+        if earlier_photo := find_home_photo(place.path):
+            attachments.delete_attachment(earlier_photo, by=by, now=now)
+        attachment = attachments.create_attachment(
+            writer.thread, photo, role=HOME_PHOTO, audience=Attachment.PUBLIC, caption=caption, now=now
         )
-        acts.add_entry("home_photo_set", files=[kept.sha256])
-    return kept
+        writer.add_entry("home_photo_set", files=[attachment.sha256])
+
+    return attachment
 
 
 def remove_home_photo(*, place: Place, by: Viewer, now: datetime) -> None:

@@ -23,7 +23,7 @@ from mulin.core.refusals import Changed, Refusal, require
 from mulin.engines import typeset
 from mulin.engines.typeset.newspaper import Newspaper
 
-KIND = "newspaper"  # of the thread under which all issues of a place stand
+KIND = "newspaper"  # the kind of the thread that holds all issues of a place
 
 
 def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
@@ -31,8 +31,8 @@ def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
     text = editions.build_large_print_text(
         issue.name, issue.number, issue.day, issue.pieces, phone=paper.phone, publisher=paper.publisher
     )
-    legal = [typeset.Paragraph(line) for line in f"{paper.licence}　{paper.imprint}".split("　") if line]
-    text = replace(text, title=text.title if paper.numbered else issue.name, blocks=[*legal, *text.blocks])
+    legal_lines = [typeset.Paragraph(line) for line in f"{paper.licence}　{paper.imprint}".split("　") if line]
+    text = replace(text, title=text.title if paper.numbered else issue.name, blocks=[*legal_lines, *text.blocks])
     return typeset.sheet("large_print", text, look=find_print_theme(issue.place_path)).pdf
 
 
@@ -41,13 +41,13 @@ def store_newspaper_issue_pdfs(
 ) -> dict[str, str]:
     """Store the PDF editions of an issue and return their SHA-256 hashes by kind."""
     audience = Attachment.STAFF if issue.internal else Attachment.PUBLIC
-    files = {}
-    for kind, data in made.items():
+    hashes = {}
+    for kind, pdf in made.items():
         caption = f"{issue.name}{issue.number}{kind.label}"
-        file = attachments.create_attachment(thread, data, role=KIND, audience=audience, caption=caption, now=now)
+        file = attachments.create_attachment(thread, pdf, role=KIND, audience=audience, caption=caption, now=now)
         Output.objects.create(issue=issue, kind=kind, file=file)
-        files[str(kind)] = file.sha256
-    return files
+        hashes[str(kind)] = file.sha256
+    return hashes
 
 
 def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
@@ -56,9 +56,10 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
         _("排版后出版许可有变动，请重新排版。"),
     )
     for slot in issue.slots.exclude(stands=None):
-        named = {"title": slot.heading}
-        require(not slot.stale, _("《%(title)s》改写后，相关情况已有变化。请打开核对并重新保存。") % named)
-        require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % named)
+        placeholders = {"title": slot.heading}
+        require(not slot.stale, _("《%(title)s》改写后，相关情况已有变化。请打开核对并重新保存。") % placeholders)
+        require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders)
+
     for piece in issue.pieces if issue.internal else ():
         words = " ".join((piece.title, piece.deck, *piece.text))
         require(
@@ -69,50 +70,62 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
 
 def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue:
     """Publish an issue exactly as proofread; `version` is that of the proof the editor saw."""
-    seen = Issue.objects.select_related("place").get(uuid=uuid)
-    gate.require_permission(by, PUBLISH, seen)
-    large = render_large_print_edition(seen, queries.build_masthead(seen, now))
+    unlocked_issue = Issue.objects.select_related("place").get(uuid=uuid)
+    gate.require_permission(by, PUBLISH, unlocked_issue)
+    large_print_pdf = render_large_print_edition(unlocked_issue, queries.build_masthead(unlocked_issue, now))
+
     with write_place_register_entries(
-        seen.place_path, kind=KIND, title=f"{seen.name}", by=by, now=now, public=True
-    ) as acts:
+        unlocked_issue.place_path, kind=KIND, title=f"{unlocked_issue.name}", by=by, now=now, public=True
+    ) as writer:
         issue = _lock_unprinted_issue(uuid, by)
         if issue.version != version:
             raise Changed(_("本期内容已被他人修改，请查看最新版面后再出版。"))
+
         require(issue.fresh and bytes(issue.sheet), _("版面尚未排好。"))
         _require_newspaper_ready_to_print(issue, by, now)
-        files = store_newspaper_issue_pdfs(
-            issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now
+
+        hashes = store_newspaper_issue_pdfs(
+            issue, writer.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large_print_pdf}, now
         )
         issue.state = Issue.State.PRINTED
         issue.printed_at = now
         issue.sheet = b""
         issue.save(update_fields=["state", "printed_at", "sheet"])
-        acts.add_entry("issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=files)
+        writer.add_entry(
+            "issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=hashes
+        )
+
     return issue
 
 
 def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
     """Turn a just-published issue back into a proof with the same number, and remove its files."""
-    seen = gate.get_visible_or_404(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
-    with write_place_register_entries(seen.place_path, kind=KIND, title=seen.name, by=by, now=now, public=True) as acts:
+    unlocked_issue = gate.get_visible_or_404(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
+    with write_place_register_entries(
+        unlocked_issue.place_path, kind=KIND, title=unlocked_issue.name, by=by, now=now, public=True
+    ) as writer:
         issue = lock_row_or_404(Issue, "place", uuid=uuid)
         undo_window.require_undo_window(issue.printed_at, now)
-        later = Issue.objects.filter(place=issue.place, number__gt=issue.number)
-        require(not later.exists(), _("下一期已开始编排，本期不能撤回。如有错误，请刊登更正。"))
+        later_issues = Issue.objects.filter(place=issue.place, number__gt=issue.number)
+        require(not later_issues.exists(), _("下一期已开始编排，本期不能撤回。如有错误，请刊登更正。"))
         require(not (issue.sample_on or issue.corrections.exists()), _("本期已送交样本或刊登更正，不能撤回。"))
+
         outputs = list(issue.outputs.select_related("file"))
-        papers = (storage.read_file(one.file.path) for one in outputs if one.kind == Output.Kind.PAPER)
-        issue.sheet = next(filter(None, papers), b"")
+        paper_pdfs = (storage.read_file(output.file.path) for output in outputs if output.kind == Output.Kind.PAPER)
+        issue.sheet = next(filter(None, paper_pdfs), b"")
         issue.state = Issue.State.PROOF
         issue.printed_at = None
-        issue.version = issue.laid = issue.version + 1  # a form from before must not publish it again
+        issue.version = issue.laid = issue.version + 1  # so that a form opened earlier cannot publish it again
         issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
-        acts.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
+        writer.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
+
         for output in outputs:
             output.delete()
             attachments.delete_attachment(output.file, by=by, now=now)
+
         if not issue.sheet:  # a photo was withdrawn meanwhile, and the files were not made again yet
             request_new_newspaper_layout(issue, by=by, now=now)
+
     return issue
 
 
@@ -123,14 +136,17 @@ def add_newspaper_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now
     issue = Issue.objects.select_related("place").filter(uuid=uuid).first()
     if issue is None:
         raise Refusal(_("未找到该期。"))
+
     gate.require_permission(by, PUBLISH, issue)
     require(issue.printed_at, _("本期尚未出版，可直接修改。"))
-    piece = next((one for one in issue.pieces if one.key == key), None)
+    piece = next((candidate for candidate in issue.pieces if candidate.key == key), None)
     if piece is None:
         raise Refusal(_("本期没有该稿件。"))
+
     with write_place_register_entries(
         issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True
-    ) as acts:
-        row = Correction.objects.create(issue=issue, key=key, text=text, by=by.ref, at=now)
-        acts.add_entry("issue_corrected", name=issue.name, issue=issue.number, piece=piece.heading, text=text)
-    return row
+    ) as writer:
+        correction = Correction.objects.create(issue=issue, key=key, text=text, by=by.ref, at=now)
+        writer.add_entry("issue_corrected", name=issue.name, issue=issue.number, piece=piece.heading, text=text)
+
+    return correction

@@ -47,11 +47,11 @@ from mulin.engines.typeset.newspaper import (
 
 PUBLISH = "press.publish"
 JOB = "press.layout"
-FIRST_ISSUE_PERIOD = timedelta(days=92)  # what the first issue looks back on
-# of the first issue, until an editor says otherwise
+FIRST_ISSUE_PERIOD = timedelta(days=92)  # how far back the first issue looks for news
+# The first issue's name and motto, until an editor changes them.
 DEFAULT_NAME = "睦邻之声"
 DEFAULT_MOTTO = "大家的事，大家说，大家办，大家评"
-PIECES_PER_PAGE = 10  # pieces tried for each page; the lightest beyond that are not
+PIECES_PER_PAGE = 10  # how many pieces are tried per page; those with the lowest weight are left out
 PPI = 110
 QUALITY = 82
 
@@ -78,38 +78,41 @@ def create_newspaper_issue(
     require_permission_at(by, PUBLISH, place.path)
     require(shape.pages in (0, *PAGE_COUNTS), _("版数只能为 1、2、4 或 8。"))
     with transaction.atomic():
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Issue.objects.get(uuid=earlier)
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return Issue.objects.get(uuid=earlier_uuid)
+
         # Lock the place, so that two editors cannot open an issue with the same number at once.
         place = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
         require(
             not Issue.objects.filter(place=place, printed_at=None).exists(),
             _("上一期尚未出版，请先完成再新建。"),
         )
-        last = Issue.objects.filter(place=place).aggregate(number=Max("number"), at=Max("laid_at"))
+        last_issue = Issue.objects.filter(place=place).aggregate(number=Max("number"), at=Max("laid_at"))
         issue = Issue.objects.create(
             place=place,
             place_path=place.path,
-            number=(last["number"] or 0) + 1,
-            since=since or last["at"] or now - FIRST_ISSUE_PERIOD,
+            number=(last_issue["number"] or 0) + 1,
+            since=since or last_issue["at"] or now - FIRST_ISSUE_PERIOD,
             begun_by=by.ref,
             begun_at=now,
             **asdict(shape),
         )
         idempotency.store_form_token_result(key, str(issue.uuid))
-    offered = queries.list_candidate_newspaper_pieces(issue, now)  # takes a while, and nobody waits for it
+
+    candidate_pieces = queries.list_candidate_newspaper_pieces(issue, now)  # slow, so it runs outside the transaction
     with transaction.atomic():
-        sync_newspaper_piece_slots(issue, offered)
+        sync_newspaper_piece_slots(issue, candidate_pieces)
+
     return issue
 
 
 def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
     """Create or update the record (slot) of each story offered to a newspaper issue, keeping editors' choices."""
-    known = {slot.key: slot for slot in issue.slots.all()}
-    fresh = []
+    slots_by_key = {slot.key: slot for slot in issue.slots.all()}
+    new_slots = []
     for piece in pieces:
-        facts = {
+        offered_values = {
             "section": piece.section,
             "offered": piece.title,
             "offered_deck": piece.deck,
@@ -117,16 +120,20 @@ def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
             "offered_weight": piece.weight,
             "gone": False,
         }
-        slot = known.pop(piece.key, None)
+        slot = slots_by_key.pop(piece.key, None)
         if slot is None:
-            fresh.append(Slot(issue=issue, key=piece.key, **facts))
-        elif any(getattr(slot, name) != value for name, value in facts.items()):
-            turned = (slot.offered_deck, slot.offered_text) != (piece.deck, facts["offered_text"])
+            new_slots.append(Slot(issue=issue, key=piece.key, **offered_values))
+        elif any(getattr(slot, name) != value for name, value in offered_values.items()):
+            source_changed = (slot.offered_deck, slot.offered_text) != (piece.deck, offered_values["offered_text"])
             # An editor's rewrite goes stale when its source changes; printing is refused until it is saved again.
-            stale = slot.stale or bool(turned and piece.number and (slot.title or slot.deck or slot.text))
-            Slot.objects.filter(pk=slot.pk).update(stale=stale, **facts)
-    Slot.objects.bulk_create(fresh)
-    Slot.objects.filter(pk__in=[slot.pk for slot in known.values() if not slot.gone]).update(gone=True, stands=None)
+            is_stale = slot.stale or bool(source_changed and piece.number and (slot.title or slot.deck or slot.text))
+            Slot.objects.filter(pk=slot.pk).update(stale=is_stale, **offered_values)
+
+    Slot.objects.bulk_create(new_slots)
+
+    Slot.objects.filter(pk__in=[slot.pk for slot in slots_by_key.values() if not slot.gone]).update(
+        gone=True, stands=None
+    )
 
 
 def _lock_unprinted_issue(uuid: UUID, by: Viewer) -> Issue:
@@ -157,11 +164,12 @@ def update_newspaper_piece_slot(
     """Save an editor's decision on a newspaper piece: rewrite, weight, fixed page, required or left out."""
     with transaction.atomic():
         issue = _lock_unprinted_issue(uuid, by)
-        row = lock_row(Slot, uuid=slot)
-        if row is None or row.issue_id != issue.pk:
+        locked_slot = lock_row(Slot, uuid=slot)
+        if locked_slot is None or locked_slot.issue_id != issue.pk:
             raise Http404
-        if row.version != version:
+        if locked_slot.version != version:
             raise Changed(_("该稿件已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
+
         require(edit.page is None or 1 <= edit.page <= issue.most_pages, _("本期没有该版面。"))
         require(edit.weight is None or 1 <= edit.weight <= issue_composition.LEAD_WEIGHT, _("权重应为 1 至 10。"))
         require(
@@ -172,15 +180,18 @@ def update_newspaper_piece_slot(
             len(edit.deck) <= issue_composition.MAX_DECK_LENGTH,
             _("副题不能超过 %(n)s 字。") % {"n": issue_composition.MAX_DECK_LENGTH},
         )
-        if edit.text != row.text:
-            row.written_by = by.ref if edit.text else ""
-        row.stale = False
+        if edit.text != locked_slot.text:
+            locked_slot.written_by = by.ref if edit.text else ""
+
+        locked_slot.stale = False
         for name, value in asdict(edit).items():
-            setattr(row, name, value)
-        row.version += 1
-        row.save()
+            setattr(locked_slot, name, value)
+
+        locked_slot.version += 1
+        locked_slot.save()
         request_new_newspaper_layout(issue, site=site, by=by, now=now)
-    return row
+
+    return locked_slot
 
 
 def update_newspaper_issue_settings(
@@ -195,6 +206,7 @@ def update_newspaper_issue_settings(
         issue.save(update_fields=list(asdict(shape)))
         issue.slots.filter(page__gt=issue.most_pages).update(page=None)
         request_new_newspaper_layout(issue, site=site, by=by, now=now)
+
     return issue
 
 
@@ -210,51 +222,55 @@ class LayoutResult:
 def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
     photos = queries.read_photo_files(pieces)
-    refused = {}
+    refusal_reasons = {}
     stories = []
-    pins = {key: page for key, page in issue.slots.values_list("key", "page") if page}
-    ranked = sorted(pieces, key=lambda piece: (piece.key not in pins, not piece.must, -piece.weight))
-    chosen = {piece.key for piece in ranked[: PIECES_PER_PAGE * issue.most_pages]}
+    pinned_pages = {key: page for key, page in issue.slots.values_list("key", "page") if page}
+    ranked_pieces = sorted(pieces, key=lambda piece: (piece.key not in pinned_pages, not piece.must, -piece.weight))
+    chosen_keys = {piece.key for piece in ranked_pieces[: PIECES_PER_PAGE * issue.most_pages]}
     for piece in pieces:
-        if piece.key not in chosen:
-            refused[piece.key] = "稿件过多，版面已被权重更高的稿件排满。可提高权重、指定版面或设为必登。"
+        if piece.key not in chosen_keys:
+            refusal_reasons[piece.key] = "稿件过多，版面已被权重更高的稿件排满。可提高权重、指定版面或设为必登。"
             continue
         try:
             stories.append(issue_composition.build_typesetter_story(piece, photos, issue.site))
-        except BadSheet as wrong:
-            refused[piece.key] = str(wrong)
+        except BadSheet as error:
+            refusal_reasons[piece.key] = str(error)
+
     require(stories, _("暂无可排版的稿件。"))
-    standing = {story.key for story in stories}
+    story_keys = {story.key for story in stories}
     layout = fit_to_fewest_pages(
         stories,
         (issue.pages,) if issue.pages else PAGE_COUNTS,
-        pins={key: page for key, page in pins.items() if key in standing},
+        pins={key: page for key, page in pinned_pages.items() if key in story_keys},
         seed=issue.seed,
         node_budget=issue.node_budget,
         fillers=queries.list_newspaper_filler_texts(issue, now),
     )
-    return LayoutResult(pieces, layout, refused)
+    return LayoutResult(pieces, layout, refusal_reasons)
 
 
 def _apply_printing_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
     """Set an issue's permit, licence line and permitted name, and return remarks for the editor."""
-    typed = issue.name
+    typed_name = issue.name
     permit = queries.find_permit_for_issue(issue, now)
     issue.permit = permit
     issue.licence = permit.licence if permit else f"宣传资料　{issue.place.name[:40]}情况介绍　免费取阅"
     if permit:
         issue.name = permit.name
-    elif permits.is_reserved_newspaper_name(typed):
+    elif permits.is_reserved_newspaper_name(typed_name):
         issue.name = f"{issue.place.name[:10]}情况"
-    remark = _("“%(typed)s”不是批准的名称，本期按“%(name)s”印刷。") % {"typed": typed, "name": issue.name}
-    return [remark] if issue.name != typed else []
+
+    remark = _("“%(typed)s”不是批准的名称，本期按“%(name)s”印刷。") % {"typed": typed_name, "name": issue.name}
+    return [remark] if issue.name != typed_name else []
 
 
 def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
     """Return a remark naming the pieces whose photo no editor has checked for recognisable people."""
     files = [piece.photo.file for piece in pieces if piece.photo]
-    seen = {str(name) for name in Photo.objects.filter(file__uuid__in=files).values_list("file__uuid", flat=True)}
-    titles = [f"《{piece.heading}》" for piece in pieces if piece.photo and piece.photo.file not in seen]
+    checked_files = {
+        str(file_uuid) for file_uuid in Photo.objects.filter(file__uuid__in=files).values_list("file__uuid", flat=True)
+    }
+    titles = [f"《{piece.heading}》" for piece in pieces if piece.photo and piece.photo.file not in checked_files]
     remark = _("%(titles)s的照片尚未登记人物。请打开稿件，填写可辨认的人员，或勾选“不用照片”。")
     return [remark % {"titles": "".join(titles)}] if titles else []
 
@@ -267,44 +283,55 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     issue = Issue.objects.select_related("place").get(uuid=uuid)
     if issue.version != version or issue.printed_at:
         return False
+
     pieces = queries.list_candidate_newspaper_pieces(issue, now)
     with transaction.atomic():
         sync_newspaper_piece_slots(issue, pieces)
+
     slots = list(issue.slots.all())
-    pieces, again = issue_composition.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
-    laid = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
-    laid.refused.update({key: f"与《{title}》内容重复。如需同时刊登，请设为必登。" for key, title in again.items()})
-    renamed = _apply_printing_permit_to_issue(issue, now)
+    pieces, duplicate_titles = issue_composition.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
+    fitted = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
+    fitted.refused.update(
+        {key: f"与《{title}》内容重复。如需同时刊登，请设为必登。" for key, title in duplicate_titles.items()}
+    )
+
+    permit_remarks = _apply_printing_permit_to_issue(issue, now)
     paper = queries.build_masthead(issue, now)
-    made = render_issue_pdf(paper, laid.layout)
-    pictures = [compress_page_image(png) for png in render_issue_pngs(paper, laid.layout, ppi=PPI)]
-    pages = map_pieces_to_start_pages(laid.layout)
-    missing = (
-        [_("以下字符缺少字体，将印为编码：%(signs)s") % {"signs": "，".join(made.missing)}] if made.missing else []
+    rendered = render_issue_pdf(paper, fitted.layout)
+    pictures = [compress_page_image(png) for png in render_issue_pngs(paper, fitted.layout, ppi=PPI)]
+    pages = map_pieces_to_start_pages(fitted.layout)
+
+    font_remarks = (
+        [_("以下字符缺少字体，将印为编码：%(signs)s") % {"signs": "，".join(rendered.missing)}]
+        if rendered.missing
+        else []
     )
     with transaction.atomic():
         # The layout was computed without a lock, so check again that the issue has not changed meanwhile.
-        current = lock_row(Issue, uuid=uuid)
-        if current is None or current.version != version or current.printed_at:
+        locked_issue = lock_row(Issue, uuid=uuid)
+        if locked_issue is None or locked_issue.version != version or locked_issue.printed_at:
             return False
-        standing = queries.assign_pieces_to_pages(laid.pieces, pages)
-        current.name = issue.name
-        current.permit = issue.permit
-        current.licence = issue.licence
-        current.content = issue_composition.dump_newspaper_pieces(standing)
-        current.remarks = canon.to_canonical_json(
-            [*renamed, *missing, *_warn_about_unchecked_photos(standing), *laid.layout.remarks]
+
+        placed_pieces = queries.assign_pieces_to_pages(fitted.pieces, pages)
+        locked_issue.name = issue.name
+        locked_issue.permit = issue.permit
+        locked_issue.licence = issue.licence
+        locked_issue.content = issue_composition.dump_newspaper_pieces(placed_pieces)
+        locked_issue.remarks = canon.to_canonical_json(
+            [*permit_remarks, *font_remarks, *_warn_about_unchecked_photos(placed_pieces), *fitted.layout.remarks]
         )
-        current.white = round(laid.layout.white_percent * 10)
-        current.sheet = made.pdf
-        current.laid = version
-        current.laid_at = now
-        current.state = Issue.State.PROOF
-        current.save()
+        locked_issue.white = round(fitted.layout.white_percent * 10)
+        locked_issue.sheet = rendered.pdf
+        locked_issue.laid = version
+        locked_issue.laid_at = now
+        locked_issue.state = Issue.State.PROOF
+        locked_issue.save()
+
         _record_newspaper_piece_pages(
-            current, pages, [*laid.layout.dropped, *(DroppedStory(*one) for one in laid.refused.items())]
+            locked_issue, pages, [*fitted.layout.dropped, *(DroppedStory(*one) for one in fitted.refused.items())]
         )
-        replace_page_images(current, pictures)
+        replace_page_images(locked_issue, pictures)
+
     return True
 
 
@@ -316,12 +343,14 @@ def map_pieces_to_start_pages(layout: Layout) -> dict[str, int]:
 def replace_page_images(issue: Issue, pictures: list[bytes]) -> None:
     """Replace the stored preview images of an issue's pages."""
     issue.pictures.all().delete()
-    Page.objects.bulk_create(Page(issue=issue, number=number, picture=one) for number, one in enumerate(pictures, 1))
+    Page.objects.bulk_create(
+        Page(issue=issue, number=number, picture=picture) for number, picture in enumerate(pictures, 1)
+    )
 
 
 def _record_newspaper_piece_pages(issue: Issue, pages: dict[str, int], dropped: list[DroppedStory]) -> None:
     """Store for each newspaper story the page it is on, or the reason it was left out."""
-    reasons = {one.key: one.reason for one in dropped}
+    reasons = {story.key: story.reason for story in dropped}
     slots = list(issue.slots.all())
     for slot in slots:
         slot.stands = pages.get(slot.key)
@@ -332,9 +361,9 @@ def _record_newspaper_piece_pages(issue: Issue, pages: dict[str, int], dropped: 
 def compress_page_image(png: bytes) -> bytes:
     """Convert a page's PNG to a JPEG for display on screen."""
     with Image.open(io.BytesIO(png)) as image:
-        out = io.BytesIO()
-        image.convert("RGB").save(out, "JPEG", quality=QUALITY, optimize=False)
-    return out.getvalue()
+        buffer = io.BytesIO()
+        image.convert("RGB").save(buffer, "JPEG", quality=QUALITY, optimize=False)
+    return buffer.getvalue()
 
 
 def _run_layout_job(work: JobRun) -> None:

@@ -43,6 +43,7 @@ def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: st
         permit.number = unicodedata.normalize("NFKC", permit.number).upper().replace("—", "-")
         require(rules.SERIAL.fullmatch(permit.number), _("国内统一连续出版物号的格式应为 CN 00-0000。"))
         require(permit.record, _("公开发行的报纸须填写版本记录。"))
+
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
             permit.set_by = by.ref

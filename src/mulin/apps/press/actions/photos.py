@@ -72,25 +72,28 @@ def _get_article_uuid(photo: Photo) -> UUID:
 def record_people_on_photo(
     *, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime
 ) -> Photo:
-    """Record who is on a photo that a newspaper story took from the case it reports; earlier names are kept."""
+    """Record who is on a photo that a newspaper story took from the matter it reports; earlier names are kept."""
     gate.require_permission(by, PUBLISH, issue)
     _require_pictured_people_named(people, shown)
-    taken = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
+    photo_files = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
     with transaction.atomic():
-        file = Attachment.objects.select_for_update().filter(uuid__in=taken).exclude(role="article").first()
+        file = Attachment.objects.select_for_update().filter(uuid__in=photo_files).exclude(role="article").first()
         if file is None:
             raise Refusal(_("该稿件没有照片。"))
-        first = {"number": 0, "alt": file.caption[:300], "people": people, "by": by.ref, "at": now}
-        photo, _new = Photo.objects.get_or_create(file=file, defaults=first)
-        known = list(photo.shown.order_by("pk"))
-        fresh = [person for person in dict.fromkeys(shown) if person not in known]
-        for person in fresh:
+
+        defaults = {"number": 0, "alt": file.caption[:300], "people": people, "by": by.ref, "at": now}
+        photo, _created = Photo.objects.get_or_create(file=file, defaults=defaults)
+        recorded_people = list(photo.shown.order_by("pk"))
+        new_people = [person for person in dict.fromkeys(shown) if person not in recorded_people]
+        for person in new_people:
             _record_photo_consent(person, photo, by, now)
-        if fresh:
-            photo.shown.add(*fresh)
+
+        if new_people:
+            photo.shown.add(*new_people)
             photo.people = people
-            photo.names = "、".join(person.name for person in (*known, *fresh))
+            photo.names = "、".join(person.name for person in (*recorded_people, *new_people))
             photo.save(update_fields=["people", "names"])
+
     return photo
 
 
@@ -100,6 +103,7 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
     credit = " ".join(taken.credit.split())
     if not alt or not credit:
         raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
+
     _require_pictured_people_named(taken.people, taken.shown)
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
@@ -108,13 +112,15 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
             mark_article_unreviewed(article, [by.ref], now)
         if article.state not in STATES_OPEN_TO_PHOTOS:
             raise Refusal(_("文章当前状态为“%(state)s”，不能添加照片。") % {"state": article.get_state_display()})
+
         file = attachments.create_attachment(article.thread, data, role="article", audience=Attachment.PUBLIC, now=now)
         if file.content_type != "image/jpeg":
             raise Refusal(_("只能上传照片。"))
-        last = article.photos.aggregate(last=Max("number"))["last"] or 0
+
+        last_number = article.photos.aggregate(last=Max("number"))["last"] or 0
         photo = Photo.objects.create(
             article=article,
-            number=last + 1,
+            number=last_number + 1,
             file=file,
             alt=alt[:300],
             credit=credit[:40],
@@ -127,8 +133,10 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
         )
         for person in taken.shown:
             _record_photo_consent(person, photo, by, now)
+
         photo.shown.set(taken.shown)
         writer.add_entry(article.thread, "article_photo", {"files": [file.sha256]})
+
     return photo
 
 
@@ -141,15 +149,18 @@ def update_photo_details(
     photo.focus_x, photo.focus_y = focus
     if not photo.alt or not photo.credit:
         raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
+
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(_get_article_uuid(photo), by)
         if article.state == State.PUBLISHED:
             gate.require_permission(by, PUBLISH, article)
+
         if (
             not Photo.objects.filter(pk=photo.pk, alt=photo.alt, credit=photo.credit).exists()
             and article.state != State.DRAFT
         ):
             mark_article_unreviewed(article, [by.ref], now)
+
         photo.save(update_fields=["alt", "credit", "focus_x", "focus_y"])
         writer.add_entry(article.thread, "article_photo", {"files": [photo.file.sha256]})
 
@@ -167,15 +178,21 @@ def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer,
     """Remove a person's photos, their captions and the name from those articles, in every edition."""
     if not photos:
         return
-    keys = [f"{'article' if photo.article else 'matter'}:{photo.file.thread.number}" for photo in photos]
-    # The same picture may also stand on a matter, from where the newspaper takes it. Articles have their own consents.
-    same = Attachment.objects.filter(sha256__in=[photo.file.sha256 for photo in photos], audience=Attachment.PUBLIC)
-    same = same.exclude(pk__in=[photo.file_id for photo in photos])
-    copies = list(same.exclude(role="article").select_related("thread"))
+
+    piece_keys = [f"{'article' if photo.article else 'matter'}:{photo.file.thread.number}" for photo in photos]
+
+    # The same picture may be attached to a matter, where the newspaper finds it. Articles have their own consents.
+    same_pictures = Attachment.objects.filter(
+        sha256__in=[photo.file.sha256 for photo in photos], audience=Attachment.PUBLIC
+    )
+    same_pictures = same_pictures.exclude(pk__in=[photo.file_id for photo in photos])
+    copies = list(same_pictures.exclude(role="article").select_related("thread"))
+
     files = [*copies, *(photo.file for photo in photos)]
-    redact_newspaper_issues(files=[str(file.uuid) for file in files], names=[person.name], keys=keys, now=now)
+    redact_newspaper_issues(files=[str(file.uuid) for file in files], names=[person.name], keys=piece_keys, now=now)
     for copy in copies:
         attachments.delete_attachment(copy, by=by, now=now)
+
     for photo in photos:
         if photo.article:
             redact_article(uuid=photo.article.uuid, photos=[photo.number], names=[person.name], now=now)
@@ -184,12 +201,13 @@ def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer,
 
 def remove_person_name_from_articles(person: Person, *, now: datetime, subject: str = "") -> None:
     """Remove a person's name from the thanks and articles that rested on their consent."""
-    agreed = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
-    numbers = agreed & {subject} if subject else agreed
+    consent_subjects = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
+    numbers = consent_subjects & {subject} if subject else consent_subjects
     if numbers:
         redact_newspaper_issues(
             names=[person.name], keys=[f"article:{one}" if one else news.THANKS for one in numbers], now=now
         )
+
     for article in Article.objects.filter(thread__number__in=numbers):
         redact_article(uuid=article.uuid, photos=(), names=[person.name], now=now)
 
@@ -203,7 +221,7 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
         )
         remove_person_name_from_articles(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
     elif event.purpose == Purpose.PHOTO:
-        rows = Photo.objects.filter(shown__uuid=event.person).select_related("file__thread", "article")
+        photos = Photo.objects.filter(shown__uuid=event.person).select_related("file__thread", "article")
         if event.subject:
-            rows = rows.filter(file__thread__number=event.subject)
-        remove_person_photos(Person.objects.get(uuid=event.person), list(rows), by=SYSTEM, now=event.at)
+            photos = photos.filter(file__thread__number=event.subject)
+        remove_person_photos(Person.objects.get(uuid=event.person), list(photos), by=SYSTEM, now=event.at)

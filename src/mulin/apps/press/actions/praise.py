@@ -35,7 +35,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 CLOSED_VOICE_STATES = ("withdrawn", "mistake")  # states of a voice on which nobody works any more
-DECLINED_REASON = "本人不愿意再登了"  # stands in the register, which is Chinese
+DECLINED_REASON = "本人不愿意再登了"  # written to the register, which is always in Chinese
 
 
 def get_readable_voice_thread(number: str, by: Viewer) -> Thread:
@@ -54,20 +54,26 @@ def create_praise_article(
     require(thread.state not in CLOSED_VOICE_STATES, _("该诉求已撤回，不能写成文章。"))
     require(by.person != str(person.uuid), _("您是被表扬人，请由其他同事撰写。"))
     place = Place.objects.get(path=get_community_path(thread.place_path))
+
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Article.objects.select_related("thread").get(uuid=earlier)
+        earlier_uuid = idempotency.claim_form_token(key, now=now)
+        if earlier_uuid is not None:
+            return Article.objects.select_related("thread").get(uuid=earlier_uuid)
+
         writer.lock_thread(voice)
         # A dropped draft may be started again, unless it was dropped because the person declined.
-        known = Praise.objects.filter(voice=voice, person=person).exclude(article__state=State.DROPPED, declined=False)
-        if before := known.select_related("article__thread").first():
-            facts = {"name": person.name, "number": before.article.thread.number}
-            require(not before.declined, _("已征求%(name)s的意见，本人不同意刊登。") % facts)
-            raise Refusal(_("已根据该表扬为%(name)s撰写过文章：%(number)s。") % facts)
+        existing_praise = Praise.objects.filter(voice=voice, person=person).exclude(
+            article__state=State.DROPPED, declined=False
+        )
+        if earlier_praise := existing_praise.select_related("article__thread").first():
+            placeholders = {"name": person.name, "number": earlier_praise.article.thread.number}
+            require(not earlier_praise.declined, _("已征求%(name)s的意见，本人不同意刊登。") % placeholders)
+            raise Refusal(_("已根据该表扬为%(name)s撰写过文章：%(number)s。") % placeholders)
+
         article = create_article(said=replace(said, kind=Kind.PRAISE), place=place, by=by, now=now)
         Praise.objects.create(article=article, person=person, voice=voice)
         idempotency.store_form_token_result(key, str(article.uuid))
+
     return article
 
 
@@ -119,12 +125,15 @@ def take_down_praise_articles(rows: QuerySet[Praise], *, now: datetime) -> None:
             if article.state == State.SCHEDULED:
                 article.publish_at = None
                 apply_article_transition(writer, article, "article_returned", {}, "publish_at")
+
             if article.state == State.PUBLISHED:
                 article.why = DECLINED_REASON
                 apply_article_transition(writer, article, "article_withdrawn", {"why": DECLINED_REASON}, "why")
                 search.reindex_article(article)
             elif article.state in {State.DRAFT, State.REVIEW}:
                 apply_article_transition(writer, article, "article_dropped", {})
+
             if article.state == State.WITHDRAWN:
                 redact_newspaper_issues(names=names, keys=[f"article:{article.thread.number}"], now=now)
+
             Praise.objects.filter(pk=praise.pk).update(agreed_at=None, declined=True)

@@ -44,7 +44,7 @@ from mulin.engines.typeset import BadSheet, NoFont
 from mulin.engines.typeset.newspaper import Layout, fit_to_fewest_pages, render_issue_pdf, render_issue_pngs
 
 JOB = "press.reprint"
-MAX_PAGES_REPRINTED_INLINE = 2  # pages; setting more would hold the database for seconds, so a job does it
+MAX_PAGES_REPRINTED_INLINE = 2  # typesetting more pages would hold the database for seconds, so a job does it
 SLOT_TEXTS = ("offered", "offered_deck", "offered_text", "title", "deck", "text")
 PIECE_REFERENCES = ("key", "section", "number", "link")
 REFIT_NODE_BUDGET = 300  # every piece is pinned to its page, so there is little to search
@@ -60,18 +60,24 @@ def redact_newspaper_issues(
 ) -> None:
     """Remove photos from all issues, and names from the pieces with the given keys; needs a transaction."""
     for name in names:
-        texts = {field: Replace(field, Value(name), Value(mask_names(name, names))) for field in SLOT_TEXTS}
-        Slot.objects.filter(key__in=keys).update(**texts)
-        Correction.objects.filter(key__in=keys).update(text=texts["text"])
-    touched = Q(printed_at=None) & ~Q(laid=F("version"))  # its pages may be about to show them
+        masked_texts = {field: Replace(field, Value(name), Value(mask_names(name, names))) for field in SLOT_TEXTS}
+        Slot.objects.filter(key__in=keys).update(**masked_texts)
+        Correction.objects.filter(key__in=keys).update(text=masked_texts["text"])
+
+    # An issue whose layout is pending may be about to show them.
+    affected = Q(printed_at=None) & ~Q(laid=F("version"))
     for text in (*files, *names):
-        touched |= Q(content__contains=text)
-    for uuid in list(Issue.objects.filter(touched).order_by("pk").values_list("uuid", flat=True)):
+        affected |= Q(content__contains=text)
+
+    for uuid in list(Issue.objects.filter(affected).order_by("pk").values_list("uuid", flat=True)):
         issue = lock_row(Issue, "place", uuid=uuid)
         if issue is None:
             continue
-        pieces = [replace(one, photo=None) if one.photo and one.photo.file in files else one for one in issue.pieces]
-        pieces = [mask_names(one, names) if one.key in keys else one for one in pieces]
+
+        pieces = [
+            replace(piece, photo=None) if piece.photo and piece.photo.file in files else piece for piece in issue.pieces
+        ]
+        pieces = [mask_names(piece, names) if piece.key in keys else piece for piece in pieces]
         if issue.printed_at is None:
             request_new_newspaper_layout(issue, by=SYSTEM, now=now)
         elif pieces != issue.pieces:
@@ -94,21 +100,25 @@ def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite:
         if text != getattr(row, name):
             setattr(row, name, text[: getattr(row._meta.get_field(name), "max_length", None)])  # noqa: SLF001 - documented
             changed_fields.append(name)
+
     if changed_fields:
         row.save(update_fields=changed_fields)
+
     return bool(changed_fields)
 
 
 def rewrite_newspaper_issues(change: TextChange) -> None:
     """Carry a take-down, or its way back, into the community's issues; a printed one that changes is set anew."""
     issues = Issue.objects.filter(place_path__startswith=get_community_path(change.place_path))
-    newspapers = set(Thread.objects.filter(kind=KIND, number__in=change.numbers).values_list("place_path", flat=True))
+    newspaper_paths = set(
+        Thread.objects.filter(kind=KIND, number__in=change.numbers).values_list("place_path", flat=True)
+    )
     for uuid in list(issues.order_by("pk").values_list("uuid", flat=True)):
         issue = lock_row(Issue, "place", uuid=uuid)
         if issue is None:
             continue
 
-        choose_rewrite = partial(_choose_rewrite, change, is_about_newspaper=issue.place_path in newspapers)
+        choose_rewrite = partial(_choose_rewrite, change, is_about_newspaper=issue.place_path in newspaper_paths)
         changed_slots = [
             slot for slot in issue.slots.all() if _rewrite_row_texts(slot, SLOT_TEXTS, choose_rewrite(slot.key))
         ]
@@ -116,12 +126,12 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
             _rewrite_row_texts(correction, ["text"], choose_rewrite(correction.key))
 
         written_pieces = json.loads(issue.content)
-        rewritten = [
+        rewritten_pieces = [
             rewrite_value(piece, choose_rewrite(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in written_pieces
         ]
         pieces = [
             replace(piece, photo=None) if piece.photo and piece.photo.file in change.hidden_files else piece
-            for piece in issue_composition.load_newspaper_pieces(json.dumps(rewritten))
+            for piece in issue_composition.load_newspaper_pieces(json.dumps(rewritten_pieces))
         ]
         if issue.printed_at is None:
             if changed_slots or pieces != issue.pieces:
@@ -131,7 +141,7 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
             _recall_printed_newspaper_issue(issue, change.now)
 
 
-def _redo_printed_newspaper_layout(issue: Issue, pages: int, then: datetime) -> Layout:
+def _redo_printed_newspaper_layout(issue: Issue, pages: int, laid_at: datetime) -> Layout:
     """Lay out a printed issue again with each piece on its old page, or else with one more page.
 
     Raises
@@ -140,21 +150,24 @@ def _redo_printed_newspaper_layout(issue: Issue, pages: int, then: datetime) -> 
         A piece would be lost.
     """
     pieces = issue.pieces
-    fillers = queries.list_newspaper_filler_texts(issue, then)
+    fillers = queries.list_newspaper_filler_texts(issue, laid_at)
     photos = queries.read_photo_files(pieces)
-    pins = {piece.key: piece.page for piece in pieces}
+    pinned_pages = {piece.key: piece.page for piece in pieces}
     stories = [
         replace(issue_composition.build_typesetter_story(piece, photos, issue.site), must=True) for piece in pieces
     ]
+
     layout = fit_to_fewest_pages(
-        stories, [pages], pins=pins, seed=issue.seed, node_budget=REFIT_NODE_BUDGET, fillers=fillers
+        stories, [pages], pins=pinned_pages, seed=issue.seed, node_budget=REFIT_NODE_BUDGET, fillers=fillers
     )
     if layout.dropped:
         layout = fit_to_fewest_pages(
             stories, [pages + 1], seed=issue.seed, node_budget=issue.node_budget, fillers=fillers
         )
+
     if layout.dropped:
         raise BadSheet("稿件", layout.dropped[0].reason)
+
     return layout
 
 
@@ -169,41 +182,44 @@ def _recall_printed_newspaper_issue(issue: Issue, now: datetime) -> None:
     replace_page_images(issue, [])
     with write_place_register_entries(
         issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True
-    ) as acts:
+    ) as writer:
         for output in issue.outputs.select_related("file"):
             output.delete()
             attachments.delete_attachment(output.file, by=SYSTEM, now=now)
-        acts.add_entry("issue_recalled", name=issue.name, issue=issue.number)
+        writer.add_entry("issue_recalled", name=issue.name, issue=issue.number)
+
     if pages <= MAX_PAGES_REPRINTED_INLINE:
         with suppress(BadSheet, NoFont):  # the job tries again and reports the cause
             reprint_newspaper_issue(uuid=issue.uuid, pages=pages, now=now)
             return
+
     jobs.enqueue_job(JOB, by=SYSTEM, now=now, facts={"issue": str(issue.uuid), "pages": pages})
 
 
 def reprint_newspaper_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     """Make new files for a recalled newspaper issue, unless it has files by then or was recalled again."""
     issue = Issue.objects.select_related("place").get(uuid=uuid)
-    then = issue.laid_at or now
-    content = issue.content
-    paper = queries.build_masthead(issue, then)
-    layout = _redo_printed_newspaper_layout(issue, pages, then)
+    laid_at = issue.laid_at or now
+    recalled_content = issue.content
+    paper = queries.build_masthead(issue, laid_at)
+    layout = _redo_printed_newspaper_layout(issue, pages, laid_at)
     issue.content = issue_composition.dump_newspaper_pieces(
         queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
     )
-    made = {
+    pdfs = {
         Output.Kind.PAPER: render_issue_pdf(paper, layout).pdf,
         Output.Kind.LARGE: render_large_print_edition(issue, paper),
     }
     pictures = [compress_page_image(png) for png in render_issue_pngs(paper, layout, ppi=PPI)]
+
     with write_place_register_entries(
         issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True
-    ) as acts:
-        unchanged = Issue.objects.filter(pk=issue.pk, content=content).exclude(printed_at=None)
-        if not issue.outputs.exists() and unchanged.update(content=issue.content):
+    ) as writer:
+        unchanged_issue = Issue.objects.filter(pk=issue.pk, content=recalled_content).exclude(printed_at=None)
+        if not issue.outputs.exists() and unchanged_issue.update(content=issue.content):
             replace_page_images(issue, pictures)
-            files = store_newspaper_issue_pdfs(issue, acts.thread, made, now)
-            acts.add_entry("issue_reprinted", name=issue.name, issue=issue.number, files=files)
+            hashes = store_newspaper_issue_pdfs(issue, writer.thread, pdfs, now)
+            writer.add_entry("issue_reprinted", name=issue.name, issue=issue.number, files=hashes)
 
 
 def _run_reprint_job(work: JobRun) -> None:

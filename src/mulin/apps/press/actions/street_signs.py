@@ -26,10 +26,10 @@ MAP_EDIT_PERMISSION = "map.edit"
 
 
 def _require_walking_network(now: datetime) -> WalkingMap:
-    known = load_walking_map(now)
-    if known is None:
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         raise Refusal(_("尚未导入路网，无法计算步行时间。"))
-    return known
+    return walking_map
 
 
 def plan_street_sign(
@@ -52,36 +52,40 @@ def plan_street_sign(
         raise Refusal(_("请选择观看方向。"))
     if not 0 < len(set(needs)) <= MAX_ARROWS:
         raise Refusal(_("请选择指向的设施，最多 %(n)s 项。") % {"n": MAX_ARROWS})
-    known = _require_walking_network(now)
-    found = compute_sign_arrows(known, spot, needs)
-    if not found:
+
+    walking_map = _require_walking_network(now)
+    arrows = compute_sign_arrows(walking_map, spot, needs)
+    if not arrows:
         raise Refusal(_("所选设施均不在步行二十分钟范围内，请核对安装位置。"))
-    with branding_transaction(place.path, by=by, now=now) as acts:
-        if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
-            return Sign.objects.get(uuid=earlier)
-        row = Sign.objects.create(
+
+    with branding_transaction(place.path, by=by, now=now) as writer:
+        if (earlier_uuid := idempotency.claim_form_token(key, now=now)) is not None:
+            return Sign.objects.get(uuid=earlier_uuid)
+
+        sign = Sign.objects.create(
             place=place,
             place_path=place.path,
             kind=kind,
             name=title,
             needs=" ".join(dict.fromkeys(needs)),
-            arrows=dump_sign_arrows(found),
+            arrows=dump_sign_arrows(arrows),
             computed_at=now,
-            network=known.version,
+            network=walking_map.version,
             made_by=by.ref,
             **spot._asdict(),
         )
-        acts.add_entry("sign_planned", sign=str(row.uuid), name=title, kind=kind)
-        idempotency.store_form_token_result(key, str(row.uuid))
-    return row
+        writer.add_entry("sign_planned", sign=str(sign.uuid), name=title, kind=kind)
+        idempotency.store_form_token_result(key, str(sign.uuid))
+
+    return sign
 
 
 def _lock_street_sign(uuid: UUID, by: Viewer) -> Sign:
-    row = Sign.objects.select_for_update(no_key=True).filter(uuid=uuid).first()
-    if row is None:
+    sign = Sign.objects.select_for_update(no_key=True).filter(uuid=uuid).first()
+    if sign is None:
         raise Http404
-    gate.require_permission(by, "change", row)
-    return row
+    gate.require_permission(by, "change", sign)
+    return sign
 
 
 def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
@@ -89,30 +93,40 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
 
     Also used when a new panel replaces the old one.
     """
-    known = _require_walking_network(now)
-    with branding_transaction(sign.place_path, by=by, now=now) as acts:
-        row = _lock_street_sign(sign.uuid, by)
-        if row.state == SignState.GONE:
+    walking_map = _require_walking_network(now)
+    with branding_transaction(sign.place_path, by=by, now=now) as writer:
+        locked_sign = _lock_street_sign(sign.uuid, by)
+        if locked_sign.state == SignState.GONE:
             raise Refusal(_("该标牌已拆除。如需重新安装，请新增标牌。"))
-        found = compute_current_sign_arrows(known, row)
-        if not found:
+
+        arrows = compute_current_sign_arrows(walking_map, locked_sign)
+        if not arrows:
             raise Refusal(_("标牌指向的设施均已无法步行到达，建议拆除。"))
-        again = row.state == SignState.STANDING
-        row.state = SignState.STANDING
-        row.installed_on = to_local_date(now)
-        row.arrows = dump_sign_arrows(found)
-        row.computed_at = now
-        row.network = known.version
-        row.save()
-        acts.add_entry("sign_renewed" if again else "sign_put_up", sign=str(row.uuid), name=row.name, kind=row.kind)
-    return row
+
+        is_renewal = locked_sign.state == SignState.STANDING
+        locked_sign.state = SignState.STANDING
+        locked_sign.installed_on = to_local_date(now)
+        locked_sign.arrows = dump_sign_arrows(arrows)
+        locked_sign.computed_at = now
+        locked_sign.network = walking_map.version
+        locked_sign.save()
+        writer.add_entry(
+            "sign_renewed" if is_renewal else "sign_put_up",
+            sign=str(locked_sign.uuid),
+            name=locked_sign.name,
+            kind=locked_sign.kind,
+        )
+
+    return locked_sign
 
 
 def record_sign_removed(*, sign: Sign, by: Viewer, now: datetime) -> None:
     """Record that a street sign was taken down; a second call does nothing."""
-    with branding_transaction(sign.place_path, by=by, now=now) as acts:
-        row = _lock_street_sign(sign.uuid, by)
-        if row.state != SignState.GONE:
-            row.state = SignState.GONE
-            row.save(update_fields=["state"])
-            acts.add_entry("sign_taken_down", sign=str(row.uuid), name=row.name, kind=row.kind)
+    with branding_transaction(sign.place_path, by=by, now=now) as writer:
+        locked_sign = _lock_street_sign(sign.uuid, by)
+        if locked_sign.state != SignState.GONE:
+            locked_sign.state = SignState.GONE
+            locked_sign.save(update_fields=["state"])
+            writer.add_entry(
+                "sign_taken_down", sign=str(locked_sign.uuid), name=locked_sign.name, kind=locked_sign.kind
+            )

@@ -69,14 +69,17 @@ def create_working_method(*, card: MethodCard, place: Place, by: Viewer, now: da
     """Create a working method (a write-up of a good practice) as a draft that the public cannot see yet."""
     require_permission_at(by, WRITE, place.path)
     rules.require_valid_working_method(card)
+
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return _get_working_method_by_number(earlier)
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
+            return _get_working_method_by_number(earlier_number)
+
         method = _open_working_method_thread(
             writer, Method(place=place, content=canon.to_canonical_json(card.to_dict())), "method_written", {}
         )
         idempotency.store_form_token_result(key, method.thread.number)
+
     return method
 
 
@@ -87,14 +90,16 @@ def copy_working_method(*, number: str, place: Place, by: Viewer, now: datetime)
         Method.objects.select_related("thread", "place"), by, "list", thread__number=number
     )
     require(original.home or original.place_id != place.pk, _("该工作法属于本单位，无需借鉴。"))
+
     with write_to_register(by=by, now=now) as writer:
         # Lock the original's thread, so that two simultaneous requests cannot both create a copy.
         writer.lock_thread(number)
-        earlier = original.copies.select_related("thread", "place").filter(place=place, home="").first()
-        if earlier is not None:
-            return earlier
-        taken = canon.to_canonical_json(replace(original.card, why="").to_dict())
-        method = Method(place=place, came_from=original, content=taken, copied=original.content)
+        earlier_copy = original.copies.select_related("thread", "place").filter(place=place, home="").first()
+        if earlier_copy is not None:
+            return earlier_copy
+
+        content = canon.to_canonical_json(replace(original.card, why="").to_dict())
+        method = Method(place=place, came_from=original, content=content, copied=original.content)
         return _open_working_method_thread(writer, method, "method_copied", {"from": number})
 
 
@@ -125,6 +130,7 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
             return method
         if method.revision != based_on:
             raise Changed(_("该工作法已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
+
         method.content = content
         method.revision = method.revision + 1
         if method.state == SHOWN:
@@ -135,6 +141,7 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
         else:
             method.save()
             writer.update_thread(method.thread, title=card.title)
+
     return method
 
 
@@ -174,32 +181,38 @@ def import_working_method_file(*, data: bytes, place: Place, by: Viewer, now: da
         # Oldest ancestor first, so that each card can point to the one it was copied from.
         for one in reversed(sent):
             above = _store_imported_working_method(writer, one, known.get(one.uuid), above, place)
+
     assert above is not None  # noqa: S101  a file holds at least one card
     return above
 
 
-def _lock_existing_working_methods(sent: list[ExportedMethod]) -> list[Method]:
-    rows = Method.objects.select_for_update(of=("self",)).filter(uuid__in=[one.uuid for one in sent])
-    return list(rows.select_related("thread", "place").order_by("pk"))
+def _lock_existing_working_methods(exported_methods: list[ExportedMethod]) -> list[Method]:
+    methods = Method.objects.select_for_update(of=("self",)).filter(
+        uuid__in=[exported.uuid for exported in exported_methods]
+    )
+    return list(methods.select_related("thread", "place").order_by("pk"))
 
 
 def _store_imported_working_method(
-    writer: RegisterWriter, sent: ExportedMethod, known: Method | None, above: Method | None, place: Place
+    writer: RegisterWriter, exported: ExportedMethod, stored: Method | None, ancestor: Method | None, place: Place
 ) -> Method:
     """Store an imported working method if it is new or a later revision; never overwrite a local one."""
-    if known is not None and (not known.home or known.revision >= sent.revision):
-        return known
-    method = known or Method(uuid=sent.uuid, place=place, came_from=above)
-    method.content = canon.to_canonical_json(sent.card.to_dict())
-    method.revision = sent.revision
-    method.home = sent.home
-    method.copied = canon.to_canonical_json(sent.copied.to_dict()) if sent.copied else ""
-    method.brought = canon.to_canonical_json([asdict(figure) for figure in sent.figures])
-    if known is None:
+    if stored is not None and (not stored.home or stored.revision >= exported.revision):
+        return stored
+
+    method = stored or Method(uuid=exported.uuid, place=place, came_from=ancestor)
+    method.content = canon.to_canonical_json(exported.card.to_dict())
+    method.revision = exported.revision
+    method.home = exported.home
+    method.copied = canon.to_canonical_json(exported.copied.to_dict()) if exported.copied else ""
+    method.brought = canon.to_canonical_json([asdict(figure) for figure in exported.figures])
+
+    if stored is None:
         return _open_working_method_thread(
-            writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": sent.home}
+            writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": exported.home}
         )
+
     _apply_working_method_transition(
-        writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": sent.home}
+        writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": exported.home}
     )
     return method

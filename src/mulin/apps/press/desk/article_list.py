@@ -60,22 +60,24 @@ def _attach_writer_names(rows: list[Article]) -> list[tuple[Article, str]]:
 def list_articles(request: Request) -> HttpResponse:
     """List the articles in one state, by default those waiting for the viewer's review."""
     viewer = request.viewer
-    asked = request.GET.get("state", "")
-    piles = drafts.count_articles_by_state(viewer)
-    first = State.REVIEW if piles[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
-    state = asked if asked in {*STATES, "all"} else first
-    every = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
+    requested_state = request.GET.get("state", "")
+    state_counts = drafts.count_articles_by_state(viewer)
+    default_state = State.REVIEW if state_counts[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
+    state = requested_state if requested_state in {*STATES, "all"} else default_state
+
+    all_articles = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
         "-thread__changed_at", "-pk"
     )
-    views = [
-        ListTab(label, "?" if code == state != asked else f"?state={code}", piles.get(State(code)))
+    state_tabs = [
+        ListTab(label, "?" if code == state != requested_state else f"?state={code}", state_counts.get(State(code)))
         for code, (label, _style) in STATES.items()
     ]
+
     listing = Listing(
         title=gettext_lazy("文章公告"),
-        rows=every if state == "all" else drafts.list_articles_in_state(viewer, state),
+        rows=all_articles if state == "all" else drafts.list_articles_in_state(viewer, state),
         prepare=_attach_writer_names,
-        views=[*views, ListTab(_("全部"), "?state=all")],
+        views=[*state_tabs, ListTab(_("全部"), "?state=all")],
         filters=[
             SearchFilter(_("标题或编号"), ["title", "title_en", "thread__number"], storable=True),
             ChoiceFilter("kind", _("类别"), Kind.choices),

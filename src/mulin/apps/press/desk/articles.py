@@ -28,7 +28,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.register_history import build_register_timeline
 
 LAYOUT = "press/layout.html"
-# Drafts and reviews are told from their own rows, which hold what was changed and why.
+# Revisions and reviews are not listed here: their own tables say what was changed and why.
 STEPS = {
     "article_sent": (pgettext_lazy("history", "提交审核"), "send"),
     "article_photo": (pgettext_lazy("history", "上传照片"), "camera"),
@@ -39,32 +39,39 @@ STEPS = {
 }
 
 
-def _build_article_timeline(row: Article, viewer: Viewer) -> list[TimelineItem]:
-    past = drafts.get_article_history(row, viewer)
+def _build_article_timeline(article: Article, viewer: Viewer) -> list[TimelineItem]:
+    history = drafts.get_article_history(article, viewer)
     items = []
-    for one, who in reversed(past["revisions"]):
-        title = _("更正") if one.correction else _("保存第 %(n)s 稿") % {"n": one.number}
+    for revision, actor_name in reversed(history["revisions"]):
+        title = _("更正") if revision.correction else _("保存第 %(n)s 稿") % {"n": revision.number}
         items.append(
             TimelineItem(
-                one.at,
+                revision.at,
                 title,
-                who,
-                one.correction,
-                href=reverse("press:changes", args=[row.thread.number, one.number]),
+                actor_name,
+                revision.correction,
+                href=reverse("press:changes", args=[article.thread.number, revision.number]),
                 icon="pencil-line",
             )
         )
-    for review, who in reversed(past["reviews"]):
+
+    for review, actor_name in reversed(history["reviews"]):
         if review.verdict == Review.Verdict.RETURNED:
             items.append(
                 TimelineItem(
-                    review.at, pgettext("history", "退回修改"), who, quote=review.note, icon="undo-2", tone="gold"
+                    review.at,
+                    pgettext("history", "退回修改"),
+                    actor_name,
+                    quote=review.note,
+                    icon="undo-2",
+                    tone="gold",
                 )
             )
         else:
-            items.append(TimelineItem(review.at, pgettext("history", "审核通过"), who, review.note))
+            items.append(TimelineItem(review.at, pgettext("history", "审核通过"), actor_name, review.note))
+
     items += build_register_timeline(
-        row.thread, STEPS, keep=lambda line: line.verb in STEPS, describe=lambda line: line.payload.get("why", "")
+        article.thread, STEPS, keep=lambda line: line.verb in STEPS, describe=lambda line: line.payload.get("why", "")
     )[::-1]
     return sorted(items, key=attrgetter("at"))[::-1]
 
@@ -91,44 +98,46 @@ def build_article_staff_page(request: Request, row: Article) -> Record:
     )
 
 
-def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action]:
-    praised = drafts.get_praise_consent_context(row, timezone.localdate())
+def _build_praise_actions(article: Article, action_kwargs: dict[str, Any]) -> dict[str, Action]:
+    consent_context = drafts.get_praise_consent_context(article, timezone.localdate())
     return {
         "agree": Action(
             _("登记本人同意"),
-            lambda form: praise.record_praise_consent(**form.cleaned_data, **how),
-            partial(PraiseConsentForm, guardians=praised.get("guardians", ())),
-            offered=bool(praised) and not praised["praise"].agreed_at,
+            lambda form: praise.record_praise_consent(**form.cleaned_data, **action_kwargs),
+            partial(PraiseConsentForm, guardians=consent_context.get("guardians", ())),
+            offered=bool(consent_context) and not consent_context["praise"].agreed_at,
             note=_("将记入本人的授权记录，本人可随时撤回。"),
             icon="check",
             intro="press/praised.html",
         ),
         "decline": Action(
             _("登记本人不同意"),
-            lambda _form: praise.decline_praise_article(**how),
-            offered=bool(praised),
+            lambda _form: praise.decline_praise_article(**action_kwargs),
+            offered=bool(consent_context),
             icon="circle-x",
             note=_("文章将不再刊登，姓名将从稿件和报纸中删除，不能恢复。"),
         ),
     }
 
 
-def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
+def _build_article_actions(request: Request, article: Article) -> dict[str, Action]:
     """Build the actions of an article's staff page, the most pressing first."""
     viewer = request.viewer
-    state = row.state
-    how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
-    publishes = viewer.can(PUBLISH, row.place_path)
-    reviews = publishes and state == State.REVIEW and viewer.ref not in article_review.list_article_authors(row)
+    state = article.state
+    action_kwargs: dict[str, Any] = {"uuid": article.uuid, "by": viewer, "now": timezone.now()}
+    may_publish = viewer.can(PUBLISH, article.place_path)
+    may_review = (
+        may_publish and state == State.REVIEW and viewer.ref not in article_review.list_article_authors(article)
+    )
 
     def approve_and_report(form: PublishForm) -> None:
-        published = article_review.approve_article(**form.cleaned_data, **how).state == State.PUBLISHED
-        messages.success(request, _("已发布。") if published else _("审核通过，将按设定时间自动发布。"))
+        is_published = article_review.approve_article(**form.cleaned_data, **action_kwargs).state == State.PUBLISHED
+        messages.success(request, _("已发布。") if is_published else _("审核通过，将按设定时间自动发布。"))
 
-    actions = _build_praise_actions(row, how) | {
+    actions = _build_praise_actions(article, action_kwargs) | {
         "send": Action(
             _("提交审核"),
-            lambda _form: article_review.submit_article_for_review(**how),
+            lambda _form: article_review.submit_article_for_review(**action_kwargs),
             offered=state == State.DRAFT,
             icon="send",
             success=_("已提交，等待其他同事审核。"),
@@ -137,7 +146,7 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "back": Action(
             _("退回修改"),
-            lambda form: article_review.return_article_to_writer(**form.cleaned_data, **how),
+            lambda form: article_review.return_article_to_writer(**form.cleaned_data, **action_kwargs),
             ReviewNoteForm,
             offered=state in {State.REVIEW, State.SCHEDULED},
             icon="undo-2",
@@ -145,8 +154,8 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "hang": Action(
             _("紧急发布"),
-            lambda _form: article_review.publish_urgent_notice(**how),
-            offered=state == State.REVIEW and row.kind == Kind.NOTICE and not reviews,
+            lambda _form: article_review.publish_urgent_notice(**action_kwargs),
+            offered=state == State.REVIEW and article.kind == Kind.NOTICE and not may_review,
             icon="megaphone",
             success=_("已发布。"),
             note=_("停水、停电等紧急事项可先发布，当天须由同事补审。"),
@@ -154,18 +163,19 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         ),
         "drop": Action(
             _("作废稿件"),
-            lambda _form: article_review.discard_article(**how),
+            lambda _form: article_review.discard_article(**action_kwargs),
             offered=state in {State.DRAFT, State.REVIEW},
             icon="trash-2",
             note=_("作废后不能再修改或发布。"),
         ),
     }
-    if publishes:
+
+    if may_publish:
         actions["publish"] = Action(
             _("审核发布"),
             approve_and_report,
             PublishForm,
-            offered=reviews,
+            offered=may_review,
             success="",
             icon="check",
             intro="press/preview.html",
@@ -173,67 +183,79 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
         )
         actions["confirm"] = Action(
             _("补审通过"),
-            lambda _form: article_review.confirm_published_article(**how),
+            lambda _form: article_review.confirm_published_article(**action_kwargs),
             icon="check",
             intro="press/preview.html",
             offered=state == State.PUBLISHED
-            and bool(row.unreviewed_at)
-            and viewer.ref not in row.unreviewed_by.split(),
+            and bool(article.unreviewed_at)
+            and viewer.ref not in article.unreviewed_by.split(),
             note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
         actions["withdraw"] = Action(
             _("撤稿"),
-            lambda form: article_review.withdraw_article(**form.cleaned_data, **how),
+            lambda form: article_review.withdraw_article(**form.cleaned_data, **action_kwargs),
             WithdrawalReasonForm,
             offered=state == State.PUBLISHED,
             icon="eye-off",
             note=_("公开页面仅保留编号和撤稿原因，不能恢复。"),
         )
+
     return actions
 
 
 @declare_page_access(verb=WRITE, post=True)
 def show_article_record(request: Request, number: str) -> HttpResponse:
     """Show an article's staff page; a submitted form that names no action goes to the editor."""
-    row = get_staff_article_or_404(request, number)
-    name = get_requested_action(request, "edit")
-    draft = row.state == State.DRAFT
-    publishes = request.viewer.can(PUBLISH, row.place_path)
-    if name == "edit":
-        return edit_article_draft(request, row) if draft or request.method == "POST" else redirect(request.path)
-    actions = _build_article_actions(request, row)
-    edit = Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
-    links = [edit] if draft else []
-    if draft or (publishes and row.state in {State.REVIEW, State.PUBLISHED}):
+    article = get_staff_article_or_404(request, number)
+    action_name = get_requested_action(request, "edit")
+    is_draft = article.state == State.DRAFT
+    may_publish = request.viewer.can(PUBLISH, article.place_path)
+    if action_name == "edit":
+        return edit_article_draft(request, article) if is_draft or request.method == "POST" else redirect(request.path)
+
+    actions = _build_article_actions(request, article)
+    edit_link = Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
+    links = [edit_link] if is_draft else []
+    if is_draft or (may_publish and article.state in {State.REVIEW, State.PUBLISHED}):
         links.append(Link(_("上传照片"), reverse("press:photo", args=[number]), "camera"))
-    if row.state == State.PUBLISHED:
-        links += [Link(_("更正"), reverse("press:correct", args=[number]), "pencil-line")] if publishes else []
+    if article.state == State.PUBLISHED:
+        links += [Link(_("更正"), reverse("press:correct", args=[number]), "pencil-line")] if may_publish else []
         links.append(Link(_("预览公开页面"), reverse("press:article", args=[number]), "eye"))
-    step = next((one for one in ("agree", "send", "publish", "confirm") if one in actions and actions[one].offered), "")
-    returned = draft and row.reviews.filter(revision=row.version, verdict=Review.Verdict.RETURNED).exists()
+
+    next_action = next(
+        (name for name in ("agree", "send", "publish", "confirm") if name in actions and actions[name].offered), ""
+    )
+    was_returned = (
+        is_draft and article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED).exists()
+    )
     return serve_record(
-        request, build_article_staff_page(request, row), actions, next_step=edit if returned else step, links=links
+        request,
+        build_article_staff_page(request, article),
+        actions,
+        next_step=edit_link if was_returned else next_action,
+        links=links,
     )
 
 
 @declare_page_access(verb=WRITE, post=True)
 def serve_article_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of an article's staff page at its own URL."""
-    row = get_staff_article_or_404(request, number)
-    if (action := _build_article_actions(request, row).get(what)) is None:
+    article = get_staff_article_or_404(request, number)
+    if (action := _build_article_actions(request, article).get(what)) is None:
         raise Http404
-    return serve_action(request, build_article_staff_page(request, row), action)
+    return serve_action(request, build_article_staff_page(request, article), action)
 
 
 @declare_page_access(verb=WRITE)
 def show_article_changes(request: Request, number: str, version: int) -> HttpResponse:
     """Show how one version of an article differs from the previous one."""
-    row = get_staff_article_or_404(request, number)
-    lines = drafts.diff_article_version(row, version)
+    article = get_staff_article_or_404(request, number)
+    lines = drafts.diff_article_version(article, version)
     if lines is None:
         raise Http404
+
     return render(
         request,
         "press/changes.html",
-        {"article": row, "version": version, "lines": lines, "state": build_article_state_cell(row)},
+        {"article": article, "version": version, "lines": lines, "state": build_article_state_cell(article)},
     )

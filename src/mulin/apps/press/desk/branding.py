@@ -54,13 +54,14 @@ def _get_managed_community_or_404(request: Request, code: str) -> Place:
 @declare_page_access(verb=PUBLISH_PERMISSION)
 def list_community_logos(request: Request) -> HttpResponse:
     """List the logos of the viewer's communities, or redirect to the only one."""
-    mine = list(list_permitted_communities(request.viewer, PUBLISH_PERMISSION))
-    whole = find_subdistrict()
-    if len(mine) == 1:
-        return redirect("press:face", mine[0].code)
+    communities = list(list_permitted_communities(request.viewer, PUBLISH_PERMISSION))
+    subdistrict = find_subdistrict()
+    if len(communities) == 1:
+        return redirect("press:face", communities[0].code)
+
     chosen_on = {
-        key: to_local_date(at)
-        for key, at in Identity.objects.filter(place__in=mine).values_list("place_id", "chosen_at")
+        place_id: to_local_date(chosen_at)
+        for place_id, chosen_at in Identity.objects.filter(place__in=communities).values_list("place_id", "chosen_at")
     }
 
     def draw_logo(place: Place) -> Cell:
@@ -76,12 +77,13 @@ def list_community_logos(request: Request) -> HttpResponse:
         if request.viewer.can_somewhere("map.edit")
         else []
     )
-    if whole and request.viewer.can(PUBLISH_PERMISSION, whole.path):
-        links.append(Link(_("街道首页照片"), reverse("press:home_photo", args=[whole.code]), "image"))
+    if subdistrict and request.viewer.can(PUBLISH_PERMISSION, subdistrict.path):
+        links.append(Link(_("街道首页照片"), reverse("press:home_photo", args=[subdistrict.code]), "image"))
+
     listing = Listing(
         title=gettext_lazy("社区标识"),
         subtitle=_("网页、信纸、胸牌、门牌和指路牌统一使用"),
-        rows=mine,
+        rows=communities,
         columns=[
             Column(_("社区"), lambda place: Cell(place.title, reverse("press:face", args=[place.code]))),
             Column(_("标志"), draw_logo),
@@ -105,33 +107,36 @@ def list_community_logos(request: Request) -> HttpResponse:
 def edit_community_logo(request: Request, code: str) -> HttpResponse:
     """Show, preview or save a community's logo choices; a preview stores nothing."""
     place = _get_managed_community_or_404(request, code)
-    row = find_chosen_logo(place)
+    logo = find_chosen_logo(place)
     status = 200
-    now = row.face if row else build_default_logo(place)
-    first = {name: getattr(now, name) for name in LOGO_FIELDS}
-    trying = "motif" in request.GET or "look" in request.POST
-    build_form = partial(LogoForm, initial={**first, "based_on": row.version if row else 0})
-    form = build_form(request.POST or request.GET) if trying else bind_edit_form(build_form, request)
-    if request.method == "POST" and not trying:
+    current_face = logo.face if logo else build_default_logo(place)
+    current_values = {name: getattr(current_face, name) for name in LOGO_FIELDS}
+
+    is_preview = "motif" in request.GET or "look" in request.POST
+    build_form = partial(LogoForm, initial={**current_values, "based_on": logo.version if logo else 0})
+    form = build_form(request.POST or request.GET) if is_preview else bind_edit_form(build_form, request)
+
+    if request.method == "POST" and not is_preview:
         status = INVALID_FORM_STATUS
         if form.is_valid():
             with refusal_as_form_error(form):
                 choose_logo(place=place, by=request.viewer, now=timezone.now(), **form.cleaned_data)
                 messages.success(request, _("标识已启用。网页立即更换，此后的印刷品使用新标识。"))
                 return redirect("press:face", code)
-    sent = form.is_bound and form.is_valid()
-    seen = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if sent else first
+
+    has_valid_input = form.is_bound and form.is_valid()
+    shown_values = {name: form.cleaned_data[name] for name in LOGO_FIELDS} if has_valid_input else current_values
     context = {
         "place": place,
         "form": form,
         "snapshot": get_form_snapshot(form if request.method == "POST" else build_form()),
-        "row": row,
-        "seen": seen,
-        "query": urlencode(seen),
-        "trying": sent,
+        "row": logo,
+        "seen": shown_values,
+        "query": urlencode(shown_values),
+        "trying": has_valid_input,
     }
-    part = trying and request.method == "GET" and request.headers.get("HX-Request")
-    return render(request, "press/face_seen.html" if part else "press/face.html", context, status=status)
+    is_fragment = is_preview and request.method == "GET" and request.headers.get("HX-Request")
+    return render(request, "press/face_seen.html" if is_fragment else "press/face.html", context, status=status)
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION)
@@ -139,14 +144,15 @@ def download_style_guide(request: Request, code: str) -> HttpResponse:
     """Serve the one-sheet style guide, as SVG or PDF, of the chosen logo or the one being previewed."""
     place = _get_managed_community_or_404(request, code)
     now = timezone.now()
-    asked = LogoForm(request.GET) if "motif" in request.GET else None
-    if asked is not None and not asked.is_valid():
+    preview_form = LogoForm(request.GET) if "motif" in request.GET else None
+    if preview_form is not None and not preview_form.is_valid():
         raise Http404
-    wanted = {name: asked.cleaned_data[name] for name in LOGO_FIELDS} if asked else None
-    shown = identity.Face(**wanted) if wanted else get_community_logo(place)
+
+    preview_values = {name: preview_form.cleaned_data[name] for name in LOGO_FIELDS} if preview_form else None
+    face = identity.Face(**preview_values) if preview_values else get_community_logo(place)
     try:
-        drawn = identity.guide(
-            shown,
+        style_guide = identity.guide(
+            face,
             load_logo_fonts(),
             _get_contact_details(request, place),
             get_notice_board_heading(place),
@@ -154,9 +160,13 @@ def download_style_guide(request: Request, code: str) -> HttpResponse:
         )
     except typeset.NoFont as reason:
         return build_pdf_unavailable_response(reason)
+
     if "pdf" in request.GET:
-        return render_pdf_response("drawn", build_drawing_page(drawn), file=f"face-{place.code}", discloses=NOBODY)
-    return HttpResponse(drawn.svg(), content_type="image/svg+xml")
+        return render_pdf_response(
+            "drawn", build_drawing_page(style_guide), file=f"face-{place.code}", discloses=NOBODY
+        )
+
+    return HttpResponse(style_guide.svg(), content_type="image/svg+xml")
 
 
 def _get_contact_details(request: Request, place: Place) -> identity.Contact:
@@ -168,8 +178,9 @@ def download_print_shop_kit(request: Request, code: str) -> HttpResponse:
     """Serve the ZIP of a community's logo files for the print shop."""
     place = _get_managed_community_or_404(request, code)
     try:
-        data = build_print_shop_kit(place, request.build_absolute_uri("/"), timezone.now())
+        zip_bytes = build_print_shop_kit(place, request.build_absolute_uri("/"), timezone.now())
     except (typeset.NoFont, Refusal) as reason:
         return build_pdf_unavailable_response(reason)
-    response = HttpResponse(data, content_type="application/zip")
+
+    response = HttpResponse(zip_bytes, content_type="application/zip")
     return mark_as_download(response, f"face-{place.code}.zip", discloses=NOBODY)

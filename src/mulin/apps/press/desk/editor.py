@@ -30,41 +30,46 @@ from mulin.core.workbench import Link
 
 def get_staff_article_or_404(request: Request, number: str) -> Article:
     """Return the article with a number, raising 404 unless the viewer writes for its place."""
-    rows = Article.objects.select_related("thread", "place")
-    return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
+    visible_articles = Article.objects.select_related("thread", "place")
+    return gate.get_visible_or_404(visible_articles, request.viewer, "desk", thread__number=number)
 
 
 def _build_edit_form(
-    request: Request, form_class: type[ArticleForm], row: Article, known: MarkupVocabulary
+    request: Request, form_class: type[ArticleForm], article: Article, vocabulary: MarkupVocabulary
 ) -> ArticleForm:
-    build_form = partial(form_class, names=known, initial=form_class.build_initial_data(row, known))
+    build_form = partial(form_class, names=vocabulary, initial=form_class.build_initial_data(article, vocabulary))
     return bind_edit_form(build_form, request)
 
 
-def _prepare_to_save_again(form: ArticleForm, row: Article, known: MarkupVocabulary, tried: CaughtRefusal) -> None:
+def _prepare_to_save_again(
+    form: ArticleForm, article: Article, vocabulary: MarkupVocabulary, caught: CaughtRefusal
+) -> None:
     """Base a refused form on the current version; if that is newer than the form's, show how the texts differ."""
-    row.refresh_from_db()
-    update_form_version(form, row.version)
+    article.refresh_from_db()
+    update_form_version(form, article.version)
 
-    if isinstance(tried.refusal, Changed):
-        saved_text = format_article_markup(row.parts, known)
+    if isinstance(caught.refusal, Changed):
+        saved_text = format_article_markup(article.parts, vocabulary)
         form.add_error("text", TextConflictError(saved_text, form.data["text"]))
 
 
-def _render_editor(request: Request, row: Article | None, known: MarkupVocabulary, **context: Any) -> HttpResponse:
+def _render_editor(
+    request: Request, article: Article | None, vocabulary: MarkupVocabulary, **context: Any
+) -> HttpResponse:
     context |= {
-        "examples": drafts.list_markup_examples(known, timezone.localdate()),
+        "examples": drafts.list_markup_examples(vocabulary, timezone.localdate()),
         "parent": build_article_list_link(),
     }
-    context["editor"] = {"draft": context.pop("draft")}  # the name under which the browser keeps what is typed
-    if row is not None:
+    context["editor"] = {"draft": context.pop("draft")}  # the name under which the browser keeps unsaved text
+    if article is not None:
         context |= {
             "snapshot": get_form_snapshot(context["form"]),
-            "article": row,
-            "parts": article_display.build_article_display_blocks(row),
-            "photos": row.photos.all(),
+            "article": article,
+            "parts": article_display.build_article_display_blocks(article),
+            "photos": article.photos.all(),
         }
-        context["parent"] = Link(row.title, reverse("press:write", args=[row.thread.number]))
+        context["parent"] = Link(article.title, reverse("press:write", args=[article.thread.number]))
+
     return render(request, "press/editor.html", context, status=get_form_status_code(request))
 
 
@@ -73,25 +78,30 @@ def start_article(request: Request) -> HttpResponse:
     """Show the editor for a new article and save it as a draft."""
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
-    kind = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(SELECTABLE_KINDS) else {}
-    known = article_display.build_markup_vocabulary(
+    initial = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(SELECTABLE_KINDS) else {}
+    vocabulary = article_display.build_markup_vocabulary(
         request.POST.get("place") or next(iter(places.values_list("path", flat=True)), "")
     )
-    form = NewArticleForm(request.POST or None, places=places, names=known, initial=kind)
+    form = NewArticleForm(request.POST or None, places=places, names=vocabulary, initial=initial)
     if request.method == "POST" and form.is_valid():
-        data = form.cleaned_data
+        cleaned = form.cleaned_data
         with refusal_as_form_error(form):
-            row = articles.create_article(
-                said=form.to_article_content(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
+            article = articles.create_article(
+                said=form.to_article_content(),
+                place=cleaned["place"],
+                by=viewer,
+                now=timezone.now(),
+                key=cleaned["key"],
             )
             messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
-            return redirect("press:write", number=row.thread.number)
+            return redirect("press:write", number=article.thread.number)
+
     return _render_editor(
         request,
         None,
-        known,
+        vocabulary,
         form=form,
-        title=_("写公告") if kind.get("kind") == "notice" else _("写文章"),
+        title=_("写公告") if initial.get("kind") == "notice" else _("写文章"),
         draft="article-new",
     )
 
@@ -99,49 +109,56 @@ def start_article(request: Request) -> HttpResponse:
 def edit_article_draft(request: Request, row: Article) -> HttpResponse:
     """Show or save a draft article in the editor; the `send` button also submits it for review."""
     number = row.thread.number
-    known = article_display.build_markup_vocabulary(row.place_path)
-    form = _build_edit_form(request, ArticleForm, row, known)
+    vocabulary = article_display.build_markup_vocabulary(row.place_path)
+    form = _build_edit_form(request, ArticleForm, row, vocabulary)
     if form.is_valid():
         by = request.viewer
         now = timezone.now()
         based_on = form.cleaned_data["based_on"] or 0
-        with refusal_as_form_error(form) as tried:
+        with refusal_as_form_error(form) as caught:
             articles.update_article_draft(
                 uuid=row.uuid, said=form.to_article_content(), based_on=based_on, by=by, now=now
             )
             if "send" in request.POST:
                 article_review.submit_article_for_review(uuid=row.uuid, by=by, now=now)
-            said = _("已提交，等待其他同事审核。") if "send" in request.POST else _("草稿已保存。")
-            messages.success(request, said, extra_tags=f"draft-article-{number}")
+            message = _("已提交，等待其他同事审核。") if "send" in request.POST else _("草稿已保存。")
+            messages.success(request, message, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
-        _prepare_to_save_again(form, row, known, tried)
+
+        _prepare_to_save_again(form, row, vocabulary, caught)
+
     review = row.reviews.order_by("-pk").first()
-    returned = review.note if review and review.verdict == Review.Verdict.RETURNED else ""
+    return_note = review.note if review and review.verdict == Review.Verdict.RETURNED else ""
     return _render_editor(
-        request, row, known, form=form, returned=returned, title=_("编辑稿件"), draft=f"article-{number}"
+        request, row, vocabulary, form=form, returned=return_note, title=_("编辑稿件"), draft=f"article-{number}"
     )
 
 
 @declare_page_access(verb=PUBLISH, post=True)
 def edit_published_article(request: Request, number: str) -> HttpResponse:
     """Show or save the correction of a published article, with a note of what was wrong."""
-    row = get_staff_article_or_404(request, number)
-    if row.state != State.PUBLISHED:
+    article = get_staff_article_or_404(request, number)
+    if article.state != State.PUBLISHED:
         raise Http404
-    known = article_display.build_markup_vocabulary(row.place_path)
-    form = _build_edit_form(request, ArticleCorrectionForm, row, known)
+
+    vocabulary = article_display.build_markup_vocabulary(article.place_path)
+    form = _build_edit_form(request, ArticleCorrectionForm, article, vocabulary)
     if request.method == "POST" and form.is_valid():
-        data = form.cleaned_data
-        with refusal_as_form_error(form) as tried:
+        cleaned = form.cleaned_data
+        with refusal_as_form_error(form) as caught:
             articles.correct_article(
-                uuid=row.uuid,
+                uuid=article.uuid,
                 said=form.to_article_content(),
-                correction=data["correction"],
-                based_on=data["based_on"] or 0,
+                correction=cleaned["correction"],
+                based_on=cleaned["based_on"] or 0,
                 by=request.viewer,
                 now=timezone.now(),
             )
             messages.success(request, _("已更正，更正说明显示在文章下方。"), extra_tags=f"draft-correct-{number}")
             return redirect("press:write", number=number)
-        _prepare_to_save_again(form, row, known, tried)
-    return _render_editor(request, row, known, form=form, title=_("更正"), draft=f"correct-{number}", corrects=True)
+
+        _prepare_to_save_again(form, article, vocabulary, caught)
+
+    return _render_editor(
+        request, article, vocabulary, form=form, title=_("更正"), draft=f"correct-{number}", corrects=True
+    )

@@ -38,15 +38,16 @@ class HomePhotoForm(forms.Form):
 def edit_home_photo(request: Request, code: str) -> HttpResponse:
     """Show, replace or remove the photo of a community or of the sub-district."""
     by = request.viewer
-    whole = find_subdistrict()
-    place = find_community_by_code(code) or (whole if whole and whole.code == code else None)
+    subdistrict = find_subdistrict()
+    place = find_community_by_code(code) or (subdistrict if subdistrict and subdistrict.code == code else None)
     if place is None or not by.can(PUBLISH_PERMISSION, place.path):
         raise Http404
+
     photo = find_home_photo(place.path)
 
     def save_uploaded_photo(form: HomePhotoForm) -> None:
-        sent = form.cleaned_data
-        set_home_photo(place=place, data=sent["file"].read(), caption=sent["caption"], by=by, now=timezone.now())
+        cleaned = form.cleaned_data
+        set_home_photo(place=place, data=cleaned["file"].read(), caption=cleaned["caption"], by=by, now=timezone.now())
 
     record = Record(
         title=_("%(name)s的首页照片") % {"name": place.title},
@@ -55,7 +56,7 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
         template="press/home_photo.html",
         context=lambda: {
             "photo": photo,
-            "home": reverse("home") if place == whole else reverse("community", args=[code]),
+            "home": reverse("home") if place == subdistrict else reverse("community", args=[code]),
         },
     )
     actions = {

@@ -68,16 +68,16 @@ def _get_site_url(request: Request) -> str:
 
 
 def _get_staff_issue_or_404(request: Request, uuid: UUID) -> Issue:
-    rows = Issue.objects.select_related("place", "permit").defer("sheet")
-    return gate.get_visible_or_404(rows, request.viewer, "desk", uuid=uuid)
+    issues = Issue.objects.select_related("place", "permit").defer("sheet")
+    return gate.get_visible_or_404(issues, request.viewer, "desk", uuid=uuid)
 
 
-def _format_issue_title(row: Issue) -> str:
-    return _("%(name)s第 %(n)s 期") % {"name": row.name, "n": row.number}
+def _format_issue_title(issue: Issue) -> str:
+    return _("%(name)s第 %(n)s 期") % {"name": issue.name, "n": issue.number}
 
 
-def _build_issue_state_cell(row: Issue) -> Cell:
-    label, style = STATES.get(row.state, ("", ""))
+def _build_issue_state_cell(issue: Issue) -> Cell:
+    label, style = STATES.get(issue.state, ("", ""))
     return Cell(label, style=style)
 
 
@@ -96,7 +96,7 @@ def list_staff_newspaper_issues(request: Request) -> HttpResponse:
         columns=[
             Column(
                 gettext_lazy("期次"),
-                lambda row: Cell(_format_issue_title(row), reverse("press:issue_desk", args=[row.uuid])),
+                lambda issue: Cell(_format_issue_title(issue), reverse("press:issue_desk", args=[issue.uuid])),
                 sort="number",
             ),
             Column(gettext_lazy("主办单位"), "place__title", sort="place_path"),
@@ -119,16 +119,16 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
     """Show the form for the next newspaper issue, then create the issue and queue its layout."""
     viewer = request.viewer
     now = timezone.now()
-    last = queries.list_editable_issues(viewer).first()
-    usual = {
-        "name": last.name if last else actions.DEFAULT_NAME,
-        "motto": last.motto if last else actions.DEFAULT_MOTTO,
+    last_issue = queries.list_editable_issues(viewer).first()
+    defaults = {
+        "name": last_issue.name if last_issue else actions.DEFAULT_NAME,
+        "motto": last_issue.motto if last_issue else actions.DEFAULT_MOTTO,
     }
 
     def create_and_lay_out_issue(form: NewIssueForm) -> str:
-        said = form.cleaned_data
+        cleaned = form.cleaned_data
         issue = actions.create_newspaper_issue(
-            place=said["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=said["key"]
+            place=cleaned["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=cleaned["key"]
         )
         # Creating an issue only collects its pieces; this call queues the first layout.
         actions.update_newspaper_issue_settings(
@@ -140,7 +140,7 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
         _("新建一期"),
         create_and_lay_out_issue,
         partial(
-            NewIssueForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **usual}
+            NewIssueForm, places=list_permitted_places(viewer, PUBLISH), initial={"day": to_local_date(now), **defaults}
         ),
         button=_("自动排版"),
         success="",
@@ -149,17 +149,30 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("社区报"), url=reverse("press:issues_desk")), action)
 
 
-def _build_issue_timeline(row: Issue) -> list[TimelineItem]:
-    corrections = list(row.corrections.order_by("-pk"))
-    who = actor_names.get_public_actor_names([row.begun_by, *(one.by for one in corrections)])
-    items = [TimelineItem(one.at, _("更正"), who.get(one.by, ""), one.text, icon="pencil-line") for one in corrections]
-    steps = (
-        (row.sample_on, _("送交样本"), "send"),
-        (row.printed_at, _("出版"), "newspaper"),
-        (row.laid_at, _("排版完成"), "layout-list"),
+def _build_issue_timeline(issue: Issue) -> list[TimelineItem]:
+    corrections = list(issue.corrections.order_by("-pk"))
+    actor_names_by_ref = actor_names.get_public_actor_names(
+        [issue.begun_by, *(correction.by for correction in corrections)]
     )
-    items += [TimelineItem(at, title, icon=icon) for at, title, icon in steps if at]
-    return [*items, TimelineItem(row.begun_at, pgettext("history", "新建一期"), who.get(row.begun_by, ""), icon="plus")]
+    items = [
+        TimelineItem(
+            correction.at, _("更正"), actor_names_by_ref.get(correction.by, ""), correction.text, icon="pencil-line"
+        )
+        for correction in corrections
+    ]
+
+    steps = (
+        (issue.sample_on, _("送交样本"), "send"),
+        (issue.printed_at, _("出版"), "newspaper"),
+        (issue.laid_at, _("排版完成"), "layout-list"),
+    )
+    items += [TimelineItem(moment, title, icon=icon) for moment, title, icon in steps if moment]
+    return [
+        *items,
+        TimelineItem(
+            issue.begun_at, pgettext("history", "新建一期"), actor_names_by_ref.get(issue.begun_by, ""), icon="plus"
+        ),
+    ]
 
 
 def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
@@ -167,6 +180,7 @@ def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
     job = None
     if issue.state == Issue.State.LAYOUT:
         job = Job.objects.filter(key=f"{JOB}:{issue.uuid}:{issue.version}").first()
+
     return {
         "issue": issue,
         "state": _build_issue_state_cell(issue),
@@ -181,49 +195,54 @@ def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
     }
 
 
-def _build_issue_staff_page(row: Issue) -> Record:
+def _build_issue_staff_page(issue: Issue) -> Record:
     return Record(
-        title=_format_issue_title(row),
-        url=reverse("press:issue_desk", args=[row.uuid]),
+        title=_format_issue_title(issue),
+        url=reverse("press:issue_desk", args=[issue.uuid]),
         parent=Link(_("社区报"), reverse("press:issues_desk")),
         layout=LAYOUT,
         template="press/issue_desk.html",
         facts="press/issue_side.html",
-        context=partial(_build_issue_page_context, row),
+        context=partial(_build_issue_page_context, issue),
     )
 
 
-def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
-    how: dict[str, Any] = {"uuid": row.uuid, "by": request.viewer, "now": timezone.now()}
-    printed = row.printed_at is not None
-    shape = partial(
-        IssueSettingsForm, initial={name: getattr(row, name) for name in ("name", "motto", "day", "pages", "leaflet")}
+def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
+    action_kwargs: dict[str, Any] = {"uuid": issue.uuid, "by": request.viewer, "now": timezone.now()}
+    is_printed = issue.printed_at is not None
+    settings_form = partial(
+        IssueSettingsForm, initial={name: getattr(issue, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
-    readers = _("出版后工作人员可见，并记入公开台账。") if row.internal else _("出版后所有人可见，并记入公开台账。")
-    undoing = _("十分钟内可撤回；此后只能刊登更正，或删除本人撤回同意的照片和姓名。")
-    relaid = _("将重新排版，各稿件的设置保留。")
+
+    readers = _("出版后工作人员可见，并记入公开台账。") if issue.internal else _("出版后所有人可见，并记入公开台账。")
+    undo_note = _("十分钟内可撤回；此后只能刊登更正，或删除本人撤回同意的照片和姓名。")
+    relayout_note = _("将重新排版，各稿件的设置保留。")
 
     def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:
-        actions.update_newspaper_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
+        actions.update_newspaper_issue_settings(
+            shape=form.to_issue_settings(seed), site=_get_site_url(request), **action_kwargs
+        )
 
     return {
         "print": Action(
             _("审定出版"),
-            lambda form: issue_publishing.publish_newspaper_issue(version=form.cleaned_data["version"] or 0, **how),
-            partial(PrintIssueForm, initial={"version": row.version}),
-            offered=row.state == Issue.State.PROOF,
-            note=f"{readers} {undoing}",
+            lambda form: issue_publishing.publish_newspaper_issue(
+                version=form.cleaned_data["version"] or 0, **action_kwargs
+            ),
+            partial(PrintIssueForm, initial={"version": issue.version}),
+            offered=issue.state == Issue.State.PROOF,
+            note=f"{readers} {undo_note}",
             icon="newspaper",
             success=_("已出版。本期为内部资料，仅工作人员可见。")
-            if row.internal
+            if issue.internal
             else _("已出版。PDF 可送印，网页版已公开。"),
         ),
         "shape": Action(
             _("版面设置"),
-            partial(save_issue_settings, row.seed),
-            shape,
-            offered=not printed,
-            note=relaid,
+            partial(save_issue_settings, issue.seed),
+            settings_form,
+            offered=not is_printed,
+            note=relayout_note,
             button=_("重新排版"),
             success="",
             icon="layout-list",
@@ -231,33 +250,33 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "other": Action(
             _("更换版式"),
-            partial(save_issue_settings, row.seed + 1),
-            shape,
-            offered=not printed,
-            note=relaid,
+            partial(save_issue_settings, issue.seed + 1),
+            settings_form,
+            offered=not is_printed,
+            note=relayout_note,
             success="",
             icon="rotate-ccw",
         ),
         "sample": Action(
             _("登记样本送交"),
-            lambda _form: permits.record_sample_copy_sent(**how),
-            offered=printed and row.internal and not row.sample_on,
+            lambda _form: permits.record_sample_copy_sent(**action_kwargs),
+            offered=is_printed and issue.internal and not issue.sample_on,
             icon="send",
             note=_("内部资料印刷完成后 10 天内，须向发证部门送交样本。"),
         ),
         "correct": Action(
             _("刊登更正"),
             lambda form: issue_publishing.add_newspaper_correction(
-                key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **how
+                key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **action_kwargs
             ),
-            partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in row.pieces]),
-            offered=printed,
+            partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in issue.pieces]),
+            offered=is_printed,
             icon="pencil-line",
             note=_("更正将显示在网页版该稿件下方，并在下一期刊登。"),
         ),
         "back": Action(
             _("撤回本期"),
-            lambda _form: issue_publishing.unpublish_newspaper_issue(**how),
+            lambda _form: issue_publishing.unpublish_newspaper_issue(**action_kwargs),
             in_menu=False,
             note=_("网页版和 PDF 将下线，版面和期号保留，修改后可重新出版。已下载的文件无法收回。"),
             success=_("已撤回，网页版已下线。如 PDF 已发出，请通知对方暂停印刷。"),
@@ -268,40 +287,41 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
 @declare_page_access(verb=PUBLISH, post=True)
 def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show staff a newspaper issue's pages and pieces, and answer the browser's polling during layout."""
-    row = _get_staff_issue_or_404(request, uuid)
+    issue = _get_staff_issue_or_404(request, uuid)
     if request.headers.get("HX-Request") == "true":
         # The page polls while the layout job runs; once the job is done, htmx is told to reload.
         response = HttpResponse(status=204)
-        if row.state != Issue.State.LAYOUT:
+        if issue.state != Issue.State.LAYOUT:
             response["HX-Refresh"] = "true"
         return response
-    offered = _build_issue_actions(request, row)
+
+    issue_actions = _build_issue_actions(request, issue)
     links = (
-        [Link(_("查看本期"), reverse("press:issue", args=[row.place.code, row.number]), "eye")]
-        if row.printed_at
+        [Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye")]
+        if issue.printed_at
         else []
     )
-    next_step = next((name for name in ("print", "sample") if offered[name].offered), links[0] if links else "")
+    next_step = next((name for name in ("print", "sample") if issue_actions[name].offered), links[0] if links else "")
     links.append(Link(_("出版许可"), reverse("press:permits"), "shield-check"))
-    return serve_record(request, _build_issue_staff_page(row), offered, next_step=next_step, links=links)
+    return serve_record(request, _build_issue_staff_page(issue), issue_actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=PUBLISH)
 def show_proof_page_image(request: Request, uuid: UUID, number: int) -> HttpResponse:
     """Serve one page of an issue to staff as a JPEG."""
-    found = _get_staff_issue_or_404(request, uuid).pictures.filter(number=number).first()
-    if found is None:
+    page = _get_staff_issue_or_404(request, uuid).pictures.filter(number=number).first()
+    if page is None:
         raise Http404
-    return HttpResponse(bytes(found.picture), content_type="image/jpeg")
+    return HttpResponse(bytes(page.picture), content_type="image/jpeg")
 
 
 @declare_page_access(verb=PUBLISH, post=True)
 def serve_issue_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve one action of an issue's staff page at its own URL."""
-    row = _get_staff_issue_or_404(request, uuid)
-    if (action := _build_issue_actions(request, row).get(what)) is None:
+    issue = _get_staff_issue_or_404(request, uuid)
+    if (action := _build_issue_actions(request, issue).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_issue_staff_page(row), action)
+    return serve_action(request, _build_issue_staff_page(issue), action)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
@@ -309,40 +329,40 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
     """Show or save the settings of one newspaper piece: rewrite, weight, fixed page or omission."""
     viewer = request.viewer
     now = timezone.now()
-    row = _get_staff_issue_or_404(request, uuid)
-    piece = get_object_or_404(Slot, issue=row, uuid=slot)
-    now_stands = next((one for one in row.pieces if one.key == piece.key), None)
+    issue = _get_staff_issue_or_404(request, uuid)
+    piece_slot = get_object_or_404(Slot, issue=issue, uuid=slot)
+    placed_piece = next((candidate for candidate in issue.pieces if candidate.key == piece_slot.key), None)
     # An article's photo already has its consents; only a matter's photo needs the people on it named.
-    pictured = bool(now_stands and now_stands.photo) and not piece.key.startswith("article:")
+    needs_people_named = bool(placed_piece and placed_piece.photo) and not piece_slot.key.startswith("article:")
 
     def save_piece_changes(form: SlotForm) -> None:
-        data = form.cleaned_data
+        cleaned = form.cleaned_data
         try:
-            people = data.get("people", "")
-            shown = parse_people_on_photo(data.get("shown", ""), viewer)
+            people = cleaned.get("people", "")
+            shown = parse_people_on_photo(cleaned.get("shown", ""), viewer)
             with transaction.atomic():
                 actions.update_newspaper_piece_slot(
                     uuid=uuid,
                     slot=slot,
                     edit=form.to_piece_edit(),
-                    version=data["version"],
+                    version=cleaned["version"],
                     by=viewer,
                     now=now,
                     site=_get_site_url(request),
                 )
                 if people or shown:
                     photos.record_people_on_photo(
-                        issue=row, key=piece.key, people=people, shown=shown, by=viewer, now=now
+                        issue=issue, key=piece_slot.key, people=people, shown=shown, by=viewer, now=now
                     )
         except Refusal:
-            piece.refresh_from_db()
-            update_form_version(form, piece.version, "version")
+            piece_slot.refresh_from_db()
+            update_form_version(form, piece_slot.version, "version")
             raise
 
     action = Action(
         _("编辑稿件"),
         save_piece_changes,
-        partial(SlotForm, slot=piece, pages=row.most_pages, pictured=pictured),
+        partial(SlotForm, slot=piece_slot, pages=issue.most_pages, pictured=needs_people_named),
         button=_("保存并重排"),
         success="",
         intro="press/issue_slot.html",
@@ -350,8 +370,8 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
         note=_("修改仅对本期有效。改写正文后，须由其他同事审定出版。"),
     )
     subject = replace(
-        _build_issue_staff_page(row),
+        _build_issue_staff_page(issue),
         facts="press/issue_piece.html",
-        context=lambda: {"slot": piece, "piece": now_stands},
+        context=lambda: {"slot": piece_slot, "piece": placed_piece},
     )
     return serve_action(request, subject, action)

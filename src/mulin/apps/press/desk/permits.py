@@ -44,7 +44,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
     """List the printing permits in use, with the legal provisions they rest on."""
     viewer = request.viewer
     now = timezone.now()
-    enter = Action(
+    enter_action = Action(
         _("登记许可"),
         lambda form: actions.create_printing_permit(
             permit=form.build_permit(), by=viewer, now=now, key=form.cleaned_data["key"]
@@ -53,27 +53,33 @@ def list_printing_permits(request: Request) -> HttpResponse:
         note=_("许可信息将印在报纸上。如登记有误，请停用后重新登记。"),
         icon="plus",
     )
-    rows = gate.filter_visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
+    permits = gate.filter_visible(Permit.objects.filter(retired_at=None).select_related("place"), viewer, "desk")
     listing = Listing(
         title=gettext_lazy("出版许可"),
         parent=_build_issue_list_link(),
-        rows=rows.order_by("-ends_on", "-pk"),
+        rows=permits.order_by("-ends_on", "-pk"),
         columns=[
-            Column(gettext_lazy("批准的名称"), lambda row: Cell(row.name, note=row.get_kind_display()), sort="name"),
+            Column(
+                gettext_lazy("批准的名称"),
+                lambda permit: Cell(permit.name, note=permit.get_kind_display()),
+                sort="name",
+            ),
             Column(gettext_lazy("准印证号或出版物号"), "number"),
             Column(gettext_lazy("主办单位"), "place__title"),
             Column(gettext_lazy("生效日期"), "starts_on", sort="starts_on"),
             Column(
-                gettext_lazy("有效期至"), lambda row: build_due_cell(row.ends_on, to_local_date(now)), sort="ends_on"
+                gettext_lazy("有效期至"),
+                lambda permit: build_due_cell(permit.ends_on, to_local_date(now)),
+                sort="ends_on",
             ),
             Column(
                 _("操作"),
-                lambda row: Cell(_("停用"), reverse("press:retire_permit", args=[row.uuid]), style="link"),
+                lambda permit: Cell(_("停用"), reverse("press:retire_permit", args=[permit.uuid]), style="link"),
                 exported=False,
             ),
         ],
         export=Export(NOBODY),
-        actions={"enter": enter},
+        actions={"enter": enter_action},
         primary="enter",
         default_post="enter",
         empty=_("没有许可时，按介绍本地情况的宣传资料印制，不印期号。"),
@@ -84,7 +90,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
 @declare_page_access(verb=PUBLISH, post=True)
 def confirm_permit_retirement(request: Request, uuid: UUID) -> HttpResponse:
     """Ask for confirmation, then retire a printing permit."""
-    row = gate.get_visible_or_404(Permit.objects.all(), request.viewer, "desk", uuid=uuid)
+    permit = gate.get_visible_or_404(Permit.objects.all(), request.viewer, "desk", uuid=uuid)
     action = Action(
         _("停用许可"),
         lambda _form: actions.retire_printing_permit(uuid=uuid, by=request.viewer, now=timezone.now()),
@@ -93,7 +99,7 @@ def confirm_permit_retirement(request: Request, uuid: UUID) -> HttpResponse:
     return serve_action(
         request,
         ActionSubject(
-            title=_("出版许可"), number=row.number, url=reverse("press:permits"), parent=_build_issue_list_link()
+            title=_("出版许可"), number=permit.number, url=reverse("press:permits"), parent=_build_issue_list_link()
         ),
         action,
     )

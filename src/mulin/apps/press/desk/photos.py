@@ -34,46 +34,48 @@ def parse_people_on_photo(typed: str, viewer: Viewer) -> list[Person]:
 @declare_page_access(verb=WRITE, post=True)
 def upload_article_photo(request: Request, number: str) -> HttpResponse:
     """Show the upload form for an article's photo and attach the photo."""
-    row = get_staff_article_or_404(request, number)
+    article = get_staff_article_or_404(request, number)
     viewer = request.viewer
 
     def save_uploaded_photo(form: PhotoForm) -> str:
-        data = form.cleaned_data
-        taken = PhotoDetails(data["alt"], data["credit"], data["people"], parse_people_on_photo(data["shown"], viewer))
-        made = photos.add_article_photo(
-            uuid=row.uuid, data=data["file"].read(), taken=taken, by=viewer, now=timezone.now()
+        cleaned = form.cleaned_data
+        details = PhotoDetails(
+            cleaned["alt"], cleaned["credit"], cleaned["people"], parse_people_on_photo(cleaned["shown"], viewer)
         )
-        messages.success(request, _("已上传。在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": made.number})
-        return reverse("press:cut", args=[number, made.number])
+        photo = photos.add_article_photo(
+            uuid=article.uuid, data=cleaned["file"].read(), taken=details, by=viewer, now=timezone.now()
+        )
+        messages.success(request, _("已上传。在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": photo.number})
+        return reverse("press:cut", args=[number, photo.number])
 
     note = _("照片将随文章公开。可辨认的人员均须事先同意。")
     return serve_action(
         request,
-        build_article_staff_page(request, row),
+        build_article_staff_page(request, article),
         Action(_("上传照片"), save_uploaded_photo, PhotoForm, note=note, success=""),
     )
 
 
-def _get_photo_or_404(row: Article, photo: int) -> Photo:
-    found = row.photos.select_related("article", "file__thread").filter(number=photo).first()
-    if found is None:
+def _get_photo_or_404(article: Article, photo_number: int) -> Photo:
+    photo = article.photos.select_related("article", "file__thread").filter(number=photo_number).first()
+    if photo is None:
         raise Http404
-    return found
+    return photo
 
 
 @declare_page_access(verb=WRITE, post=True)
 def edit_article_photo(request: Request, number: str, photo: int) -> HttpResponse:
     """Edit a photo's description and crop focus; a click on the photo sets the focus."""
-    row = get_staff_article_or_404(request, number)
-    one = _get_photo_or_404(row, photo)
+    article = get_staff_article_or_404(request, number)
+    article_photo = _get_photo_or_404(article, photo)
 
     def save_photo_details(form: PhotoCropForm) -> str:
-        data = form.cleaned_data
+        cleaned = form.cleaned_data
         photos.update_photo_details(
-            photo=one,
-            alt=data["alt"],
-            credit=data["credit"],
-            focus=form.get_crop_focus(one),
+            photo=article_photo,
+            alt=cleaned["alt"],
+            credit=cleaned["credit"],
+            focus=form.get_crop_focus(article_photo),
             by=request.viewer,
             now=timezone.now(),
         )
@@ -82,15 +84,19 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
     action = Action(
         _("编辑照片"),
         save_photo_details,
-        partial(PhotoCropForm, initial={"alt": one.alt, "credit": one.credit}),
+        partial(PhotoCropForm, initial={"alt": article_photo.alt, "credit": article_photo.credit}),
         button=_("保存"),
         intro="press/cut.html",
-        note=_("在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": one.number},
+        note=_("在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": article_photo.number},
         edits=True,
     )
     return serve_action(
         request,
-        replace(build_article_staff_page(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
+        replace(
+            build_article_staff_page(request, article),
+            facts="press/cuts.html",
+            context=lambda: {"photo": article_photo},
+        ),
         action,
     )
 
@@ -98,16 +104,20 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
 @declare_page_access(verb=WRITE, post=True)
 def confirm_photo_removal(request: Request, number: str, photo: int) -> HttpResponse:
     """Ask for confirmation, then remove a photo from an article, even a published one."""
-    row = get_staff_article_or_404(request, number)
-    one = _get_photo_or_404(row, photo)
+    article = get_staff_article_or_404(request, number)
+    article_photo = _get_photo_or_404(article, photo)
     action = Action(
         _("删除照片"),
-        lambda _form: photos.remove_article_photo(photo=one, by=request.viewer, now=timezone.now()),
+        lambda _form: photos.remove_article_photo(photo=article_photo, by=request.viewer, now=timezone.now()),
         success=_("已删除。"),
         note=_("照片及其文件将被删除，无法恢复。"),
     )
     return serve_action(
         request,
-        replace(build_article_staff_page(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
+        replace(
+            build_article_staff_page(request, article),
+            facts="press/cuts.html",
+            context=lambda: {"photo": article_photo},
+        ),
         action,
     )

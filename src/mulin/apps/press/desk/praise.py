@@ -24,20 +24,20 @@ def start_praise_article(request: Request, number: str) -> HttpResponse:
     voice = praise.get_readable_voice_thread(number, viewer)
 
     def save_praise_draft(form: PraiseForm) -> str:
-        data = form.cleaned_data
+        cleaned = form.cleaned_data
         blocks = article_markup.parse_article_markup(
-            data["text"], article_display.build_markup_vocabulary(voice.place_path)
+            cleaned["text"], article_display.build_markup_vocabulary(voice.place_path)
         )
-        said = ArticleContent(data["title"], blocks, section=data["section"], byline=viewer.name[:60])
-        row = praise.create_praise_article(
+        content = ArticleContent(cleaned["title"], blocks, section=cleaned["section"], byline=viewer.name[:60])
+        article = praise.create_praise_article(
             voice=number,
             person=resolve_person_field(form, "who", viewer),
-            said=said,
+            said=content,
             by=viewer,
             now=timezone.now(),
-            key=data["key"],
+            key=cleaned["key"],
         )
-        return reverse("press:write", args=[row.thread.number])
+        return reverse("press:write", args=[article.thread.number])
 
     note = _("写好后请念给被表扬人听，经本人同意才能刊登。")
     action = Action(

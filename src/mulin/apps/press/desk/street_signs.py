@@ -71,8 +71,8 @@ def _build_sign_list_link() -> Link:
     return Link(_("指路牌和导览图"), reverse("press:signs"))
 
 
-def _build_sign_state_cell(row: Sign) -> Cell:
-    label, style = STATES.get(row.state, ("", ""))
+def _build_sign_state_cell(sign: Sign) -> Cell:
+    label, style = STATES.get(sign.state, ("", ""))
     return Cell(label, style=style)
 
 
@@ -80,17 +80,17 @@ def _build_sign_state_cell(row: Sign) -> Cell:
 def list_street_signs(request: Request) -> HttpResponse:
     """List the street signs, marking the outdated ones with the reasons."""
     viewer = request.viewer
-    mine = gate.filter_visible(Sign.objects.all(), request.viewer, "desk")
-    wrongs = {one.sign.pk: one.reasons for one in list_outdated_signs(mine, timezone.now())}
-    views = {
-        "wrong": mine.filter(pk__in=wrongs),
-        "planned": mine.filter(state=SignState.PLANNED),
-        "gone": mine.filter(state=SignState.GONE),
+    signs = gate.filter_visible(Sign.objects.all(), request.viewer, "desk")
+    outdated_reasons = {outdated.sign.pk: outdated.reasons for outdated in list_outdated_signs(signs, timezone.now())}
+    signs_by_view = {
+        "wrong": signs.filter(pk__in=outdated_reasons),
+        "planned": signs.filter(state=SignState.PLANNED),
+        "gone": signs.filter(state=SignState.GONE),
     }
-    rows = views.get(request.GET.get("view", ""), mine.exclude(state=SignState.GONE))
+    listed_signs = signs_by_view.get(request.GET.get("view", ""), signs.exclude(state=SignState.GONE))
 
     def build_name_cell(row: Sign) -> Cell:
-        reasons = wrongs.get(row.pk, ())
+        reasons = outdated_reasons.get(row.pk, ())
         return Cell(
             row.name,
             reverse("press:sign", args=[row.uuid]),
@@ -100,10 +100,10 @@ def list_street_signs(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("指路牌和导览图"),
-        rows=rows.order_by("place_path", "state", "pk"),
+        rows=listed_signs.order_by("place_path", "state", "pk"),
         views=[
             ListTab(_("全部")),
-            ListTab(_("需更换"), "?view=wrong", len(wrongs)),
+            ListTab(_("需更换"), "?view=wrong", len(outdated_reasons)),
             ListTab(_("待安装"), "?view=planned"),
             ListTab(_("已拆除"), "?view=gone"),
         ],
@@ -114,8 +114,8 @@ def list_street_signs(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("位置"), build_name_cell, sort="name"),
-            Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
+            Column(_("社区"), lambda sign: get_community_title(sign.place_path), sort="place_path"),
+            Column(_("类别"), lambda sign: sign.get_kind_display(), sort="kind"),
             Column(_("状态"), _build_sign_state_cell),
             Column(_("安装日期"), "installed_on", sort="installed_on"),
         ],
@@ -134,22 +134,26 @@ def add_street_sign(request: Request) -> HttpResponse:
         (need.code, need.title)
         for need in Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order")
     ]
-    first = {"kind": "post", "needs": [code for code, _name in needs if code in DEFAULT_DESTINATIONS], "heading": 0}
+    initial = {"kind": "post", "needs": [code for code, _name in needs if code in DEFAULT_DESTINATIONS], "heading": 0}
 
     def save_planned_sign(form: SignForm) -> str:
-        data = form.cleaned_data
-        (lon, lat) = data["point"]
-        asked = {name: data[name] for name in ("kind", "name", "needs", "key")}
-        row = street_signs.plan_street_sign(
-            place=data["community"], spot=SignPosition(lon, lat, data["heading"]), by=viewer, now=now, **asked
+        cleaned = form.cleaned_data
+        (lon, lat) = cleaned["point"]
+        sign_fields = {name: cleaned[name] for name in ("kind", "name", "needs", "key")}
+        sign = street_signs.plan_street_sign(
+            place=cleaned["community"],
+            spot=SignPosition(lon, lat, cleaned["heading"]),
+            by=viewer,
+            now=now,
+            **sign_fields,
         )
-        return reverse("press:sign", args=[row.uuid])
+        return reverse("press:sign", args=[sign.uuid])
 
     action = Action(
         _("新增标牌"),
         save_planned_sign,
         partial(
-            SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=first
+            SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=initial
         ),
         button=_("生成标牌"),
         note=_("方向、步行时间和有无台阶按老年人步速自动计算。路网或设施变化时，列表中会提示更换。"),
@@ -163,50 +167,50 @@ def _get_sign_or_404(request: Request, uuid: UUID) -> Sign:
     return gate.get_visible_or_404(Sign.objects.select_related("place"), viewer, "desk", uuid=uuid)
 
 
-def _build_sign_timeline(row: Sign) -> list[TimelineItem]:
-    entries = list(Entry.objects.filter(verb__in=STEPS, payload__contains=str(row.uuid)).order_by("-seq"))
-    who = actor_names.get_public_actor_names(entry.actor for entry in entries)
-    return [TimelineItem(entry.at, STEPS[entry.verb], who.get(entry.actor, "")) for entry in entries]
+def _build_sign_timeline(sign: Sign) -> list[TimelineItem]:
+    entries = list(Entry.objects.filter(verb__in=STEPS, payload__contains=str(sign.uuid)).order_by("-seq"))
+    actor_names_by_ref = actor_names.get_public_actor_names(entry.actor for entry in entries)
+    return [TimelineItem(entry.at, STEPS[entry.verb], actor_names_by_ref.get(entry.actor, "")) for entry in entries]
 
 
-def _build_sign_record(row: Sign) -> Record:
+def _build_sign_record(sign: Sign) -> Record:
     return Record(
-        title=row.name,
-        url=reverse("press:sign", args=[row.uuid]),
+        title=sign.name,
+        url=reverse("press:sign", args=[sign.uuid]),
         parent=_build_sign_list_link(),
         layout=LAYOUT,
         template="press/sign.html",
         facts="press/sign_facts.html",
         context=lambda: {
-            "sign": row,
+            "sign": sign,
             "mapped": has_walking_network,
-            "state": _build_sign_state_cell(row),
-            "community": get_community_title(row.place_path),
+            "state": _build_sign_state_cell(sign),
+            "community": get_community_title(sign.place_path),
             "reasons": [
                 reason
-                for one in list_outdated_signs(Sign.objects.filter(pk=row.pk), timezone.now())
+                for one in list_outdated_signs(Sign.objects.filter(pk=sign.pk), timezone.now())
                 for reason in one.reasons
             ],
-            "history": partial(_build_sign_timeline, row),
+            "history": partial(_build_sign_timeline, sign),
         },
     )
 
 
-def _build_sign_actions(viewer: Viewer, row: Sign) -> dict[str, Action]:
-    how: dict[str, Any] = {"sign": row, "by": viewer, "now": timezone.now()}
-    there = row.state != SignState.GONE
+def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
+    action_kwargs: dict[str, Any] = {"sign": sign, "by": viewer, "now": timezone.now()}
+    is_in_use = sign.state != SignState.GONE
     return {
         "up": Action(
-            STEPS["sign_renewed" if row.state == SignState.STANDING else "sign_put_up"],
-            lambda _form: street_signs.record_sign_installed(**how),
-            offered=there,
+            STEPS["sign_renewed" if sign.state == SignState.STANDING else "sign_put_up"],
+            lambda _form: street_signs.record_sign_installed(**action_kwargs),
+            offered=is_in_use,
             icon="check",
             note=_("安装日期记为今天，牌面按今天的步行时间和方向存档。"),
         ),
         "down": Action(
             STEPS["sign_taken_down"],
-            lambda _form: street_signs.record_sign_removed(**how),
-            offered=there,
+            lambda _form: street_signs.record_sign_removed(**action_kwargs),
+            offered=is_in_use,
             icon="trash-2",
             note=_("该标牌将记为已拆除。如需重新安装，须重新登记。"),
         ),
@@ -216,36 +220,39 @@ def _build_sign_actions(viewer: Viewer, row: Sign) -> dict[str, Action]:
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def show_street_sign(request: Request, uuid: UUID) -> HttpResponse:
     """Show a street sign as it would be made today, and what is outdated on the installed one."""
-    row = _get_sign_or_404(request, uuid)
+    sign = _get_sign_or_404(request, uuid)
     links = [Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")]
-    next_step: str | Link = "up" if row.state == SignState.PLANNED else links[0]
-    if not has_walking_network():  # the map was taken back
+    next_step: str | Link = "up" if sign.state == SignState.PLANNED else links[0]
+    if not has_walking_network():  # the map has been withdrawn
         links = []
         next_step = ""
+
     return serve_record(
-        request, _build_sign_record(row), _build_sign_actions(request.viewer, row), next_step=next_step, links=links
+        request, _build_sign_record(sign), _build_sign_actions(request.viewer, sign), next_step=next_step, links=links
     )
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def download_sign_panel(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a sign's panel as SVG, or with `?pdf` as a PDF with bleed and crop marks."""
-    row = _get_sign_or_404(request, uuid)
+    sign = _get_sign_or_404(request, uuid)
     try:
-        panel = draw_sign_panel(row, timezone.now())
+        panel = draw_sign_panel(sign, timezone.now())
     except (typeset.NoFont, Refusal) as reason:
         return build_pdf_unavailable_response(reason)
+
     if "pdf" in request.GET:
         return render_pdf_response(
-            "drawn", build_drawing_page(panel, cut=True), file=f"sign-{row.kind}-{row.pk}", discloses=NOBODY
+            "drawn", build_drawing_page(panel, cut=True), file=f"sign-{sign.kind}-{sign.pk}", discloses=NOBODY
         )
+
     return HttpResponse(panel.svg(), content_type="image/svg+xml")
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def serve_sign_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve one action of a street sign's staff page at its own URL."""
-    row = _get_sign_or_404(request, uuid)
-    if (action := _build_sign_actions(request.viewer, row).get(what)) is None:
+    sign = _get_sign_or_404(request, uuid)
+    if (action := _build_sign_actions(request.viewer, sign).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_sign_record(row), action)
+    return serve_action(request, _build_sign_record(sign), action)

@@ -65,8 +65,8 @@ STEPS = {
 }
 
 
-def _build_working_method_state_cell(row: Method) -> Cell:
-    label, style = STATES.get(row.state, ("", ""))
+def _build_working_method_state_cell(method: Method) -> Cell:
+    label, style = STATES.get(method.state, ("", ""))
     return Cell(label, style=style)
 
 
@@ -76,12 +76,12 @@ def list_staff_working_methods(request: Request) -> HttpResponse:
     viewer = request.viewer
 
     def import_uploaded_working_method(form: MethodImportForm) -> str:
-        row = actions.import_working_method_file(
+        method = actions.import_working_method_file(
             data=form.cleaned_data["file"], place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
-        return reverse("press:method", args=[row.thread.number])
+        return reverse("press:method", args=[method.thread.number])
 
-    importing = Action(
+    import_action = Action(
         _("导入工作法"),
         import_uploaded_working_method,
         partial(MethodImportForm, places=list_permitted_places(viewer, PUBLISH)),
@@ -100,7 +100,8 @@ def list_staff_working_methods(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(
-                gettext_lazy("名称"), lambda row: Cell(str(row), reverse("press:method_desk", args=[row.thread.number]))
+                gettext_lazy("名称"),
+                lambda method: Cell(str(method), reverse("press:method_desk", args=[method.thread.number])),
             ),
             Column(gettext_lazy("编号"), "thread__number", sort="thread__number"),
             Column(gettext_lazy("来源"), "whose", sort="place_path"),
@@ -108,7 +109,7 @@ def list_staff_working_methods(request: Request) -> HttpResponse:
             Column(gettext_lazy("最近更新"), "thread__changed_at", sort="thread__changed_at"),
         ],
         export=Export(NOBODY),
-        actions={"bring": importing} if viewer.can_somewhere(PUBLISH) else {},
+        actions={"bring": import_action} if viewer.can_somewhere(PUBLISH) else {},
         default_post="bring",
         links=[Link(_("借鉴其他做法"), reverse("press:methods"), "book-open")],
         primary=Link(_("新建工作法"), reverse("press:method_new"), "plus"),
@@ -122,11 +123,15 @@ def start_working_method(request: Request) -> HttpResponse:
     """Show the form for a new working method and save it as a draft."""
 
     def save_new_working_method(form: NewMethodForm) -> str:
-        said = form.cleaned_data
-        row = actions.create_working_method(
-            card=form.to_method_card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
+        cleaned = form.cleaned_data
+        method = actions.create_working_method(
+            card=form.to_method_card(),
+            place=cleaned["place"],
+            by=request.viewer,
+            now=timezone.now(),
+            key=cleaned["key"],
         )
-        return reverse("press:method_desk", args=[row.thread.number])
+        return reverse("press:method_desk", args=[method.thread.number])
 
     action = Action(
         _("新建工作法"),
@@ -138,89 +143,97 @@ def start_working_method(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
 
 
-def _build_working_method_staff_page(row: Method) -> Record:
+def _build_working_method_staff_page(method: Method) -> Record:
     return Record(
-        title=str(row),
-        number=row.thread.number,
-        url=reverse("press:method_desk", args=[row.thread.number]),
+        title=str(method),
+        number=method.thread.number,
+        url=reverse("press:method_desk", args=[method.thread.number]),
         parent=Link(_("工作法"), reverse("press:methods_desk")),
         template="press/method_desk.html",
         facts="press/method_facts.html",
         default_post="edit",
         context=lambda: {
-            "method": row,
-            "state": _build_working_method_state_cell(row),
+            "method": method,
+            "state": _build_working_method_state_cell(method),
             "texts": [
                 (label, text)
-                for name, (label, _most) in rules.PARTS.items()
-                if name != "title" and (text := getattr(row.card, name))
+                for name, (label, _max_length) in rules.PARTS.items()
+                if name != "title" and (text := getattr(method.card, name))
             ],
-            "history": partial(build_register_timeline, row.thread, STEPS),
+            "history": partial(build_register_timeline, method.thread, STEPS),
         },
     )
 
 
-def _build_working_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
-    how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
-    publishes = gate.has_permission(viewer, PUBLISH, row)
-    shown = row.state == rules.SHOWN
+def _build_working_method_actions(viewer: Viewer, method: Method) -> dict[str, Action]:
+    action_kwargs: dict[str, Any] = {"number": method.thread.number, "by": viewer, "now": timezone.now()}
+    may_publish = gate.has_permission(viewer, PUBLISH, method)
+    is_public = method.state == rules.SHOWN
 
     def save_working_method_changes(form: MethodForm) -> None:
-        actions.update_working_method(card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **how)
+        actions.update_working_method(
+            card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **action_kwargs
+        )
         if form.cleaned_data.get("show"):
-            actions.publish_working_method(**how)
+            actions.publish_working_method(**action_kwargs)
 
-    form = partial(
-        PublishableMethodForm if publishes and not shown else MethodForm,
-        initial=MethodForm.build_initial_data(row.card, row.revision),
-        copied=bool(row.copied),
+    build_form = partial(
+        PublishableMethodForm if may_publish and not is_public else MethodForm,
+        initial=MethodForm.build_initial_data(method.card, method.revision),
+        copied=bool(method.copied),
     )
-    note = _("该工作法已公开，修改后立即可见。") if shown else _("草稿不公开。")
-    offered = {
+    note = _("该工作法已公开，修改后立即可见。") if is_public else _("草稿不公开。")
+    method_actions = {
         "edit": Action(
             _("编辑"),
             save_working_method_changes,
-            form,
-            offered=not row.home,
+            build_form,
+            offered=not method.home,
             note=note,
             button=_("保存"),
             icon="pencil-line",
             edits=True,
         )
     }
-    if publishes:
-        offered["show"] = Action(
+    if may_publish:
+        method_actions["show"] = Action(
             _("公开"),
-            lambda _form: actions.publish_working_method(**how),
-            offered=not shown,
+            lambda _form: actions.publish_working_method(**action_kwargs),
+            offered=not is_public,
             success=_("已公开。"),
             icon="megaphone",
             note=_("公开后所有人可见，其他社区可以借鉴。"),
         )
-        offered["withdraw"] = Action(
+        method_actions["withdraw"] = Action(
             _("撤回"),
-            lambda _form: actions.withdraw_working_method(**how),
-            offered=shown,
+            lambda _form: actions.withdraw_working_method(**action_kwargs),
+            offered=is_public,
             icon="eye-off",
             note=_("撤回后不再公开，已被借鉴的不受影响。"),
         )
-    return offered
+
+    return method_actions
 
 
 @declare_page_access(verb=WRITE, post=True)
 def show_working_method_record(request: Request, number: str) -> HttpResponse:
     """Show the staff page of a working method."""
-    row = get_working_method_or_404(request, number, "desk")
-    offered = _build_working_method_actions(request.viewer, row)
+    method = get_working_method_or_404(request, number, "desk")
+    method_actions = _build_working_method_actions(request.viewer, method)
     links = [
         Link(_("预览公开页面"), reverse("press:method", args=[number]), "eye"),
         Link(_("打印"), reverse("press:method_pdf", args=[number]), "printer"),
     ]
+
     # A copied method should say why it was changed before it is published.
     next_step = (
-        "show" if "show" in offered and offered["show"].offered and not (row.copied and not row.card.why) else "edit"
+        "show"
+        if "show" in method_actions and method_actions["show"].offered and not (method.copied and not method.card.why)
+        else "edit"
     )
-    return serve_record(request, _build_working_method_staff_page(row), offered, next_step=next_step, links=links)
+    return serve_record(
+        request, _build_working_method_staff_page(method), method_actions, next_step=next_step, links=links
+    )
 
 
 @declare_page_access(verb=WRITE, get=False, post=True)
@@ -231,19 +244,21 @@ def adopt_working_method(request: Request, number: str) -> HttpResponse:
     if not form.is_valid():
         messages.error(request, _("请选择借鉴单位。"))
         return redirect("press:method", number)
+
     with refusal_as_message(request):
-        row = actions.copy_working_method(
+        method = actions.copy_working_method(
             number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
         messages.success(request, _("已借鉴。请按本地情况调整，填写调整原因后再公开。"))
-        return redirect("press:method_desk", row.thread.number)
+        return redirect("press:method_desk", method.thread.number)
+
     return redirect("press:method", number)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
 def serve_working_method_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of a working method's staff page at its own URL."""
-    row = get_working_method_or_404(request, number, "desk")
-    if (action := _build_working_method_actions(request.viewer, row).get(what)) is None:
+    method = get_working_method_or_404(request, number, "desk")
+    if (action := _build_working_method_actions(request.viewer, method).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_working_method_staff_page(row), action)
+    return serve_action(request, _build_working_method_staff_page(method), action)

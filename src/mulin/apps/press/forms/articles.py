@@ -19,7 +19,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
-SELECTABLE_KINDS = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]  # praise begins at a voice
+# A praise article can only be started from a resident's voice.
+SELECTABLE_KINDS = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]
 
 
 class ArticleForm(forms.Form):
@@ -62,9 +63,16 @@ class ArticleForm(forms.Form):
     @staticmethod
     def build_initial_data(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
         """Return the form's initial data for an existing article."""
-        same = {name: getattr(article, name) for name in ("kind", "title", "title_en", "deck", "byline", "section")}
-        last = to_local_date(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
-        return {**same, "text": format_article_markup(article.parts, names), "until": last, "based_on": article.version}
+        copied_values = {
+            name: getattr(article, name) for name in ("kind", "title", "title_en", "deck", "byline", "section")
+        }
+        last_day = to_local_date(article.expire_at - timedelta(minutes=1)) if article.expire_at else None
+        return {
+            **copied_values,
+            "text": format_article_markup(article.parts, names),
+            "until": last_day,
+            "based_on": article.version,
+        }
 
 
 class NewArticleForm(PlaceChoicesMixin, ArticleForm):
@@ -88,9 +96,14 @@ class ArticleCorrectionForm(ArticleForm):
     @staticmethod
     def build_initial_data(article: Article, names: MarkupVocabulary) -> dict[str, Any]:
         """Return an article's initial form data, without the lines of photos removed since."""
-        there = set(article.photos.values_list("number", flat=True))
-        left = [block for block in article.parts if not isinstance(block, Picture) or block.photo in there]
-        return {**ArticleForm.build_initial_data(article, names), "text": format_article_markup(left, names)}
+        photo_numbers = set(article.photos.values_list("number", flat=True))
+        remaining_blocks = [
+            block for block in article.parts if not isinstance(block, Picture) or block.photo in photo_numbers
+        ]
+        return {
+            **ArticleForm.build_initial_data(article, names),
+            "text": format_article_markup(remaining_blocks, names),
+        }
 
 
 class PraiseForm(forms.Form):
@@ -120,10 +133,14 @@ class PraiseConsentForm(forms.Form):
 
     def __init__(self, *args: Any, guardians: Sequence[Person] = ()) -> None:
         super().__init__(*args)
-        # Only the offer is narrowed: the action says in words why somebody else may not consent for her.
-        proxies = [(one.uuid, _("%(name)s代为同意刊登") % {"name": one.name}) for one in guardians]
+        # Only the choices shown are narrowed; the action explains why anybody else may not consent.
+        guardian_choices = [
+            (guardian.uuid, _("%(name)s代为同意刊登") % {"name": guardian.name}) for guardian in guardians
+        ]
         self.fields["given_by"].widget = (
-            forms.RadioSelect(choices=[("", _("本人同意刊登")), *proxies]) if proxies else forms.HiddenInput()
+            forms.RadioSelect(choices=[("", _("本人同意刊登")), *guardian_choices])
+            if guardian_choices
+            else forms.HiddenInput()
         )
 
 
@@ -145,7 +162,7 @@ class PublishForm(forms.Form):
     on = MomentField(label=_("发布时间"), required=False, help_text=_("留空则立即发布"))
 
 
-FOCUS_PICKER_WIDTHS = (216, 432)  # as wide as a photo is shown to be pressed on, on a phone and on a desk
+FOCUS_PICKER_WIDTHS = (216, 432)  # the width of the clickable photo on a phone and on a desktop
 FOCUS_CHOICES = {
     "": _("保持不变"),
     "50-40": _("居中"),

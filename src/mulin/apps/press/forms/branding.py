@@ -53,19 +53,24 @@ class LogoForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        asked = str(self.data.get("hue") or self.initial.get("hue", ""))
+        current_hue = str(self.data.get("hue") or self.initial.get("hue", ""))
         hues = dict(HUES)
         # A valid hue that is not among the presets stays selectable, as the current colour.
-        if asked.isdecimal() and 0 <= int(asked) < 360 and int(asked) not in hues:
-            hues[int(asked)] = _("当前颜色")
-        chips = [
+        if current_hue.isdecimal() and 0 <= int(current_hue) < 360 and int(current_hue) not in hues:
+            hues[int(current_hue)] = _("当前颜色")
+
+        hue_choices = [
             (hue, format_html(HUE_SWATCH_HTML, format_hex_colour(identity.palette(hue).main), name))
             for hue, name in hues.items()
         ]
-        self.fields["hue"].choices = chips  # type: ignore[attr-defined]
+        self.fields["hue"].choices = hue_choices  # type: ignore[attr-defined]
+
         sprite = reverse("press:motifs")
-        motifs = [
-            (one.code, format_html(MOTIF_SWATCH_HTML, sprite, one.code, choose_localized_name(one.name, one.name_en)))
-            for one in identity.MOTIFS.values()
+        motif_choices = [
+            (
+                motif.code,
+                format_html(MOTIF_SWATCH_HTML, sprite, motif.code, choose_localized_name(motif.name, motif.name_en)),
+            )
+            for motif in identity.MOTIFS.values()
         ]
-        self.fields["motif"].choices = motifs  # type: ignore[attr-defined]
+        self.fields["motif"].choices = motif_choices  # type: ignore[attr-defined]

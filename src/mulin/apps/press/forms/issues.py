@@ -90,27 +90,33 @@ class SlotForm(forms.Form):
     def __init__(self, *args: Any, slot: Slot, pages: int, pictured: bool = False, **kwargs: Any) -> None:
         """Set up a newspaper piece's fields; `pictured` means it has a matter's photo whose people must be named."""
         initial = {name: getattr(slot, name) for name in ("version", *PieceEdit.__dataclass_fields__)}
-        shown = {"title": slot.offered, "deck": slot.offered_deck, "text": slot.offered_text}
-        initial |= {name: initial[name] or offered for name, offered in shown.items()}
+        offered_texts = {"title": slot.offered, "deck": slot.offered_deck, "text": slot.offered_text}
+        initial |= {name: initial[name] or offered_text for name, offered_text in offered_texts.items()}
+
         super().__init__(*args, **kwargs | {"initial": initial})
         self._slot = slot
         if not pictured:
             del self.fields["people"], self.fields["shown"]
-        chosen = [
+
+        page_choices = [
             ("", _("自动安排")),
             *((page, _("第 %(n)s 版") % {"n": page}) for page in range(1, pages + 1)),
         ]
-        self.fields["page"].choices = chosen  # type: ignore[attr-defined]
-        usual = _("默认：%(n)s") % {"n": slot.offered_weight}
-        self.fields["weight"].choices = [("", usual), *((n, n) for n in range(LEAD_WEIGHT, 0, -1))]  # type: ignore[attr-defined]
+        self.fields["page"].choices = page_choices  # type: ignore[attr-defined]
+
+        default_label = _("默认：%(n)s") % {"n": slot.offered_weight}
+        self.fields["weight"].choices = [
+            ("", default_label),
+            *((weight, weight) for weight in range(LEAD_WEIGHT, 0, -1)),
+        ]  # type: ignore[attr-defined]
 
     def to_piece_edit(self) -> PieceEdit:
         """Return the editor's changes to a newspaper piece; unedited text still follows the original story."""
-        said = {name: self.cleaned_data[name] for name in PieceEdit.__dataclass_fields__}
+        values = {name: self.cleaned_data[name] for name in PieceEdit.__dataclass_fields__}
         for name in ("title", "deck", "text"):
             if name not in self.changed_data:
-                said[name] = getattr(self._slot, name)
-        return PieceEdit(**said)
+                values[name] = getattr(self._slot, name)
+        return PieceEdit(**values)
 
 
 class IssueCorrectionForm(forms.Form):

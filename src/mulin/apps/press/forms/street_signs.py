@@ -54,17 +54,17 @@ class SignForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         """Resolve the typed building number or coordinates to a point."""
-        data: dict[str, Any] = super().clean() or {}
-        home = data.get("community")
-        at = data.get("at", "")
-        if home and at:
+        cleaned_data: dict[str, Any] = super().clean() or {}
+        community = cleaned_data.get("community")
+        position = cleaned_data.get("at", "")
+        if community and position:
             with refusal_as_form_error(self, "at"):
-                data["point"] = _parse_sign_position(home, at)
-        return data
+                cleaned_data["point"] = _parse_sign_position(community, position)
+        return cleaned_data
 
 
-def _parse_sign_position(home: Place, at: str) -> tuple[int, int]:
-    parts = at.replace("，", ",").split(",")
+def _parse_sign_position(community: Place, position: str) -> tuple[int, int]:
+    parts = position.replace("，", ",").split(",")
     if len(parts) == 2:
         return parse_degrees(parts[0], 180), parse_degrees(parts[1], 90)
-    return geocode_address(home.path, at)
+    return geocode_address(community.path, position)

@@ -24,9 +24,9 @@ HINTS = {
 
 
 def _build_textarea_field(name: str, rows: int) -> forms.CharField:
-    title, longest = PARTS[name]
-    box = forms.Textarea(attrs={"rows": rows})
-    return forms.CharField(label=cast("str", title), max_length=longest, help_text=HINTS[name], widget=box)
+    title, max_length = PARTS[name]
+    widget = forms.Textarea(attrs={"rows": rows})
+    return forms.CharField(label=cast("str", title), max_length=max_length, help_text=HINTS[name], widget=widget)
 
 
 class MethodForm(forms.Form):
@@ -55,8 +55,8 @@ class MethodForm(forms.Form):
 
     def __init__(self, *args: Any, copied: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        counted = [(one.key, one.title) for one in figures.list_quotable_figures()]
-        self.fields["figures"].choices = counted  # type: ignore[attr-defined]
+        figure_choices = [(figure.key, figure.title) for figure in figures.list_quotable_figures()]
+        self.fields["figures"].choices = figure_choices  # type: ignore[attr-defined]
         self.fields["why"].required = copied
         if not copied:
             del self.fields["why"]
@@ -68,10 +68,10 @@ class MethodForm(forms.Form):
 
     def to_method_card(self) -> MethodCard:
         """Return the cleaned data as a working method's content (card)."""
-        said = self.cleaned_data
-        steps = tuple(line.strip() for line in said["steps"].splitlines() if line.strip())
-        parts = {name: " ".join(said.get(name, "").split()) for name in PARTS}
-        return MethodCard(**parts, steps=steps, figures=tuple(said["figures"]))
+        cleaned = self.cleaned_data
+        steps = tuple(line.strip() for line in cleaned["steps"].splitlines() if line.strip())
+        parts = {name: " ".join(cleaned.get(name, "").split()) for name in PARTS}
+        return MethodCard(**parts, steps=steps, figures=tuple(cleaned["figures"]))
 
 
 class NewMethodForm(PlaceChoicesMixin, MethodForm):

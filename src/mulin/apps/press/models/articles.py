@@ -51,7 +51,7 @@ class Article(models.Model):
     section = models.CharField(max_length=12, blank=True)
     title = models.CharField(max_length=120)
     title_en = models.CharField(max_length=200, blank=True)
-    deck = models.CharField(max_length=120, blank=True)
+    deck = models.CharField(max_length=120, blank=True)  # the subheading
     byline = models.CharField(max_length=60, blank=True)
     blocks = models.TextField(default="[]")
     version = models.PositiveIntegerField(default=1)
@@ -60,7 +60,7 @@ class Article(models.Model):
     made_at = models.DateTimeField()
     publish_at = models.DateTimeField(null=True, blank=True)
     expire_at = models.DateTimeField(null=True, blank=True)
-    why = models.CharField(max_length=300, blank=True)
+    why = models.CharField(max_length=300, blank=True)  # the public reason for a withdrawal
     unreviewed_at = models.DateTimeField(null=True)
     unreviewed_by = models.TextField(blank=True, default="")
 
@@ -101,7 +101,7 @@ class Praise(models.Model):
 
     article = models.OneToOneField(Article, on_delete=models.CASCADE, related_name="praise")
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
-    voice = models.CharField(max_length=24, db_index=True)
+    voice = models.CharField(max_length=24, db_index=True)  # the voice's register number
     agreed_at = models.DateTimeField(null=True)
     declined = models.BooleanField(default=False)
 
@@ -111,7 +111,7 @@ class Revision(models.Model):
 
     article = models.ForeignKey(Article, on_delete=models.CASCADE, related_name="revisions")
     number = models.PositiveIntegerField()
-    words = models.TextField()
+    words = models.TextField()  # the article's content, as `Article.words`
     by = models.CharField(max_length=60)
     at = models.DateTimeField()
     correction = models.CharField(max_length=300, blank=True)

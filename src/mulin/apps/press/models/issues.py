@@ -46,8 +46,8 @@ class Issue(models.Model):
     laid = models.PositiveIntegerField(default=0)
     laid_at = models.DateTimeField(null=True, blank=True)
     content = models.TextField(default="[]")
-    remarks = models.TextField(default="[]")
-    white = models.PositiveSmallIntegerField(default=0)  # lines in a thousand that stay empty
+    remarks = models.TextField(default="[]")  # JSON list of the layout's remarks for the editor
+    white = models.PositiveSmallIntegerField(default=0)  # empty lines per thousand
     sheet = models.BinaryField(default=b"")
     site = models.CharField(max_length=120, blank=True)
     begun_by = models.CharField(max_length=60)
@@ -112,9 +112,9 @@ class Slot(models.Model):
     deck = models.CharField(max_length=120, blank=True)
     text = models.TextField(blank=True)
     weight = models.PositiveSmallIntegerField(null=True, blank=True)
-    must = models.BooleanField(default=False)
-    page = models.PositiveSmallIntegerField(null=True, blank=True)
-    out = models.BooleanField(default=False)
+    must = models.BooleanField(default=False)  # the piece may not be dropped
+    page = models.PositiveSmallIntegerField(null=True, blank=True)  # the page an editor pinned it to
+    out = models.BooleanField(default=False)  # an editor left it out
     no_photo = models.BooleanField(default=False)
     written_by = models.CharField(max_length=60, blank=True, default="")
     stale = models.BooleanField(default=False)
@@ -169,7 +169,7 @@ class Correction(models.Model):
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     issue = models.ForeignKey(Issue, on_delete=models.CASCADE, related_name="corrections")
-    key = models.CharField(max_length=60)
+    key = models.CharField(max_length=60)  # the key of the corrected piece
     text = models.CharField(max_length=300)
     by = models.CharField(max_length=60)
     at = models.DateTimeField()

@@ -25,9 +25,9 @@ class Permit(models.Model):
     starts_on = models.DateField()
     ends_on = models.DateField()
     printer = models.CharField(max_length=40)
-    readers = models.CharField(max_length=30, blank=True)
+    readers = models.CharField(max_length=30, blank=True)  # to whom internal material may be sent
     copies = models.PositiveIntegerField(null=True)
-    record = models.CharField(max_length=120, blank=True)
+    record = models.CharField(max_length=120, blank=True)  # a newspaper's imprint (版本记录)
     set_by = models.CharField(max_length=60)
     set_at = models.DateTimeField()
     retired_at = models.DateTimeField(null=True)

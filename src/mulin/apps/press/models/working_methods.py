@@ -49,7 +49,7 @@ class Method(models.Model):
     @property
     def figures(self) -> tuple[working_method_file.ExportedFigure, ...]:
         """Return the statistics that came with a working method imported from another installation."""
-        return tuple(working_method_file.ExportedFigure(**one) for one in json.loads(self.brought or "[]"))
+        return tuple(working_method_file.ExportedFigure(**values) for values in json.loads(self.brought or "[]"))
 
     @property
     def whose(self) -> str:

@@ -9,7 +9,7 @@ from mulin.engines import identity, typeset
 from mulin.engines.identity import lockups
 from mulin.engines.identity.colour import format_hex_colour
 
-GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # a PDF each, since a print shop cuts them alike
+GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # one PDF each; a print shop cuts a group alike
 
 
 @cache
@@ -32,9 +32,9 @@ def build_pdf_style(face: identity.Face) -> typeset.Look:
 
 def build_drawing_page(drawing: identity.Drawing, *, cut: bool = False) -> typeset.Drawn:
     """Build a PDF page the size of a drawing; `cut` adds bleed and crop marks for a print shop."""
-    more = 2 * identity.MARGIN if cut else 0
+    margins = 2 * identity.MARGIN if cut else 0
     svg = drawing.for_print() if cut else drawing.svg()
-    return typeset.Drawn(svg=svg, wide_mm=drawing.wide + more, high_mm=drawing.high + more, title=drawing.title)
+    return typeset.Drawn(svg=svg, wide_mm=drawing.wide + margins, high_mm=drawing.high + margins, title=drawing.title)
 
 
 def pack_drawings_as_zip(face: identity.Face, drawn: Mapping[str, identity.Drawing]) -> bytes:
@@ -45,6 +45,7 @@ def pack_drawings_as_zip(face: identity.Face, drawn: Mapping[str, identity.Drawi
             build_drawing_page(drawing, cut=True) for name, drawing in drawn.items() if name.startswith(f"{group}/")
         ]:
             files[f"{group}.pdf"] = typeset.sheet("drawn", pages).pdf
+
     files |= {f"{name}.svg": drawing.svg().encode() for name, drawing in drawn.items()}
     files |= {"web/theme.css": identity.theme(face).encode(), "web/favicon.svg": identity.favicon(face).encode()}
     return identity.parcel(files)

@@ -21,17 +21,19 @@ from mulin.engines import identity
 def build_print_shop_kit(place: Place, link: str, now: datetime) -> bytes:
     """Build a community's ZIP for the print shop; `link` is the URL shown on its notice board."""
     face = get_community_logo(place)
-    reached = build_contact_details(place, link)
+    contact = build_contact_details(place, link)
     drawings = identity.kit(
         face,
         load_logo_fonts(),
-        reached,
+        contact,
         board=get_notice_board_heading(place),
         rooms=list_door_plates(place, now),
         houses=list_building_plates(place),
-        floors=list_floor_plates(place, reached.phone),
+        floors=list_floor_plates(place, contact.phone),
     )
+
     signs = Sign.objects.filter(place=place).exclude(state=SignState.GONE).select_related("place").order_by("pk")
     for number, sign in enumerate(signs, 1):
         drawings[f"street/{sign.kind}-{number:02}"] = draw_sign_panel(sign, now)
+
     return pack_drawings_as_zip(face, drawings)

@@ -24,24 +24,30 @@ def _format_walking_pace_note(day: str, credit: str = "") -> str:
 
 def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     """Draw a street sign's panel with today's walking times."""
-    known = load_walking_map(now)
-    if known is None:
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         raise Refusal(_("尚未导入路网，无法计算步行时间。"))
+
     face = get_community_logo(sign.place)
-    arrows = compute_current_sign_arrows(known, sign)
+    arrows = compute_current_sign_arrows(walking_map, sign)
     day = to_local_date(now)
-    said = f"{day.year}年{day.month}月{day.day}日"
+    date_text = f"{day.year}年{day.month}月{day.day}日"
     if sign.kind == SignKind.MAP:
-        around = build_sign_surroundings(known, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), arrows)
+        surroundings = build_sign_surroundings(
+            walking_map, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), arrows
+        )
         return identity.heads_up(
             face,
             load_logo_fonts(),
-            around,
+            surroundings,
             sign.heading,
-            _format_walking_pace_note(f"{said}。浅色：步行五分钟可达", known.credit),
+            _format_walking_pace_note(f"{date_text}。浅色：步行五分钟可达", walking_map.credit),
         )
+
     pointers = [
-        identity.Pointer(one.turn, one.need, one.name, one.name_en, one.minutes, STEP_FREE_VALUES[one.step_free])
-        for one in arrows
+        identity.Pointer(
+            arrow.turn, arrow.need, arrow.name, arrow.name_en, arrow.minutes, STEP_FREE_VALUES[arrow.step_free]
+        )
+        for arrow in arrows
     ]
-    return identity.post(face, load_logo_fonts(), identity.in_order(pointers), _format_walking_pace_note(said))
+    return identity.post(face, load_logo_fonts(), identity.in_order(pointers), _format_walking_pace_note(date_text))

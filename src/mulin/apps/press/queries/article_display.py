@@ -53,17 +53,19 @@ def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
     """Compute the current value of a statistic embedded in an article, cached for a minute."""
     figure = figures.find_quotable_figure(block.figure)
     (since, until) = block.days
-    key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
+    cache_key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
+
     number = None
-    counted = None
+    caveat_counts = None
     if figure:
-        asked = block.place, since, until
-        number = cache.get_or_set(key, lambda: figure.ask(*asked), FIGURE_CACHE_SECONDS)
+        scope = block.place, since, until
+        number = cache.get_or_set(cache_key, lambda: figure.ask(*scope), FIGURE_CACHE_SECONDS)
         # Only numbers are cached, because the titles depend on the reader's language.
-        counted = cache.get_or_set(
-            f"{key}.caveats", lambda: [one.ask(*asked) for one in figure.caveats], FIGURE_CACHE_SECONDS
+        caveat_counts = cache.get_or_set(
+            f"{cache_key}.caveats", lambda: [caveat.ask(*scope) for caveat in figure.caveats], FIGURE_CACHE_SECONDS
         )
-    beside = zip(figure.caveats if figure else (), counted or (), strict=False)
+
+    caveats_with_counts = zip(figure.caveats if figure else (), caveat_counts or (), strict=False)
     return ComputedFigure(
         key=block.figure,
         title=str(figure.title) if figure else block.figure,
@@ -72,7 +74,7 @@ def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
         path=block.place,
         since=since,
         until=until,
-        caveats=[(one.title, n) for one, n in beside if n is not None],
+        caveats=[(caveat.title, count) for caveat, count in caveats_with_counts if count is not None],
     )
 
 
@@ -81,14 +83,16 @@ def build_article_display_blocks(article: Article) -> list[DisplayBlock]:
     photos = {
         photo.number: photo for photo in article.photos.filter(file__audience=Attachment.PUBLIC).select_related("file")
     }
-    found = []
+
+    display_blocks = []
     for block in article.parts:
         if isinstance(block, Picture):
-            found += [DisplayBlock("photo", block, photo=photos[block.photo])] if block.photo in photos else []
+            display_blocks += [DisplayBlock("photo", block, photo=photos[block.photo])] if block.photo in photos else []
         else:
-            counted = compute_article_live_statistic(block) if isinstance(block, LiveFigure) else None
-            found.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, counted=counted))
-    return found
+            figure = compute_article_live_statistic(block) if isinstance(block, LiveFigure) else None
+            display_blocks.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, counted=figure))
+
+    return display_blocks
 
 
 def list_article_corrections(article: Article) -> QuerySet[Revision]:
@@ -98,24 +102,26 @@ def list_article_corrections(article: Article) -> QuerySet[Revision]:
 
 def build_markup_vocabulary(here: str) -> MarkupVocabulary:
     """Return the Chinese names of the figures and places that article markup may refer to."""
-    rows: Sequence[tuple[str, str]] = Place.objects.filter(kind__in=[PlaceKind.STREET, *COMMUNITIES]).values_list(
+    place_rows: Sequence[tuple[str, str]] = Place.objects.filter(kind__in=[PlaceKind.STREET, *COMMUNITIES]).values_list(
         "name", "path"
     )  # type: ignore[assignment]
     with translation.override("zh-hans"):
-        named = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
-    return MarkupVocabulary(named, dict(rows), here)
+        figure_keys = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
+    return MarkupVocabulary(figure_keys, dict(place_rows), here)
 
 
 def list_largest_article_sections(rows: QuerySet[Article]) -> list[str]:
     """Return the newspaper sections of the given articles, those with the most articles first."""
-    named = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
-    return sorted(named, key=lambda section: (-named[section], section))[:MAX_SECTIONS]
+    section_counts = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
+    return sorted(section_counts, key=lambda section: (-section_counts[section], section))[:MAX_SECTIONS]
 
 
 def list_related_articles(article: Article, now: datetime) -> QuerySet[Article]:
     """Return the latest other articles of the same place as an article."""
-    rows = list_published_articles(article.place_path, now, kinds=[Kind.STORY, Kind.LETTER, Kind.PRAISE], above=True)
-    return rows.exclude(pk=article.pk)[:MAX_RELATED_ARTICLES]
+    articles = list_published_articles(
+        article.place_path, now, kinds=[Kind.STORY, Kind.LETTER, Kind.PRAISE], above=True
+    )
+    return articles.exclude(pk=article.pk)[:MAX_RELATED_ARTICLES]
 
 
 def build_text_only_blocks(article: Article) -> list[DisplayBlock]:

@@ -39,13 +39,15 @@ def list_published_articles(
         `article.photos` by its `number`; that has `file` (a `records.Attachment`), `alt`, `credit`, `focus_x`,
         `focus_y`. A `LiveFigure` names a figure of `core.records.figures`.
     """
-    rows = gate.filter_visible(Article.objects.select_related("thread", "place"), ANONYMOUS, "list")
-    rows = rows.filter(Q(expire_at=None) | Q(expire_at__gt=now))
+    articles = gate.filter_visible(Article.objects.select_related("thread", "place"), ANONYMOUS, "list")
+    articles = articles.filter(Q(expire_at=None) | Q(expire_at__gt=now))
+
     if place:
-        here = Q(place_path__below=place)
-        rows = rows.filter(here | Q(place_path=place.split("/", 1)[0] + "/") if above else here)
+        in_place = Q(place_path__below=place)
+        articles = articles.filter(in_place | Q(place_path=place.split("/", 1)[0] + "/") if above else in_place)
     if kinds:
-        rows = rows.filter(kind__in=kinds)
+        articles = articles.filter(kind__in=kinds)
     if since:
-        rows = rows.filter(publish_at__gte=since)
-    return rows.order_by("-publish_at", "-pk")
+        articles = articles.filter(publish_at__gte=since)
+
+    return articles.order_by("-publish_at", "-pk")

@@ -14,8 +14,8 @@ from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records.models import Attachment
 from mulin.engines import identity
 
-DEFAULT_HUE_AND_MOTIF = (178, "roofs")  # the green and the roofs of Mulin itself, until a community has chosen
-INDOOR_NEEDS = ("service", "library", "activity", "canteen", "clinic")  # places of the community that have a door
+DEFAULT_HUE_AND_MOTIF = (178, "roofs")  # Mulin's own, until a community has chosen
+INDOOR_NEEDS = ("service", "library", "activity", "canteen", "clinic")  # the facilities that get a door plate
 MAX_DOOR_PLATES = 8
 HOME_PHOTO = "home_photo"  # the role of its attachment
 
@@ -42,14 +42,14 @@ def build_default_logo(place: Place) -> identity.Face:
 
 def get_community_logo(place: Place) -> identity.Face:
     """Return a community's chosen logo, or the default one."""
-    row = find_chosen_logo(place)
-    return row.face if row else build_default_logo(place)
+    logo = find_chosen_logo(place)
+    return logo.face if logo else build_default_logo(place)
 
 
 def build_contact_details(place: Place, link: str = "") -> identity.Contact:
     """Build a community's contact details for print: duty phone, sub-district and link."""
-    whole = find_subdistrict()
-    return identity.Contact(choose_duty_phone(place, whole), whole.name if whole else "", link)
+    subdistrict = find_subdistrict()
+    return identity.Contact(choose_duty_phone(place, subdistrict), subdistrict.name if subdistrict else "", link)
 
 
 def get_notice_board_heading(place: Place) -> str:
@@ -59,17 +59,19 @@ def get_notice_board_heading(place: Place) -> str:
 
 def list_door_plates(place: Place, now: datetime) -> list[identity.Room]:
     """Return the door plate data of a community's indoor facilities."""
-    rows = Facility.objects.filter(
+    facilities = Facility.objects.filter(
         build_in_force_filter(to_local_date(now)), place_path=place.path, need__in=INDOOR_NEEDS
     )
-    found = sorted(rows, key=lambda row: (INDOOR_NEEDS.index(row.need), row.pk))[:MAX_DOOR_PLATES]
+    plated_facilities = sorted(facilities, key=lambda facility: (INDOOR_NEEDS.index(facility.need), facility.pk))[
+        :MAX_DOOR_PLATES
+    ]
     return [
         identity.Room(
-            row.name,
-            row.name_en,
-            row.need,
-            describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
-            row.phone,
+            facility.name,
+            facility.name_en,
+            facility.need,
+            describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else "",
+            facility.phone,
         )
-        for row in found
+        for facility in plated_facilities
     ]

@@ -28,25 +28,25 @@ HEADER_LABELS = {"title": "标题", "deck": "副题", "byline": "署名", "secti
 
 def count_articles_by_state(viewer: Viewer) -> dict[State, int]:
     """Count the viewer's articles in each active state."""
-    rows = gate.filter_visible(Article.objects.order_by(), viewer, "desk")
-    found = dict(rows.values_list("state").annotate(n=Count("pk")))
-    return {state: found.get(state, 0) for state in ACTIVE_STATES}
+    articles = gate.filter_visible(Article.objects.order_by(), viewer, "desk")
+    counts = dict(articles.values_list("state").annotate(n=Count("pk")))
+    return {state: counts.get(state, 0) for state in ACTIVE_STATES}
 
 
 def list_articles_in_state(viewer: Viewer, state: str) -> QuerySet[Article]:
     """Return the viewer's articles in one state, most recently changed first."""
-    rows = gate.filter_visible(Article.objects.filter(state=state), viewer, "desk")
-    return rows.select_related("thread", "place").order_by("-thread__changed_at", "-pk")
+    articles = gate.filter_visible(Article.objects.filter(state=state), viewer, "desk")
+    return articles.select_related("thread", "place").order_by("-thread__changed_at", "-pk")
 
 
 def get_article_history(article: Article, viewer: Viewer) -> dict[str, Any]:
     """Return an article's revisions and reviews with their authors' names, newest first."""
     revisions = list(article.revisions.order_by("-number"))
     reviews = list(article.reviews.order_by("-pk"))
-    who = get_public_actor_names({row.by for row in revisions} | {row.by for row in reviews})
+    names = get_public_actor_names({row.by for row in revisions} | {row.by for row in reviews})
     return {
-        "revisions": [(row, who.get(row.by, "")) for row in revisions],
-        "reviews": [(row, who.get(row.by, "")) for row in reviews],
+        "revisions": [(row, names.get(row.by, "")) for row in revisions],
+        "reviews": [(row, names.get(row.by, "")) for row in reviews],
         "wrote": any(row.by == viewer.ref for row in revisions),
     }
 
@@ -56,41 +56,47 @@ def get_praise_consent_context(article: Article, today: date) -> dict[str, Any]:
     if article.kind != Kind.PRAISE or article.state not in ACTIVE_STATES:
         return {}
     praise = Praise.objects.select_related("person").get(article=article)
-    asked = [] if praise.agreed_at else list_delegates(praise.person, Purpose.NEWS, on=today)
-    return {"praise": praise, "guardians": asked}
+    guardians = [] if praise.agreed_at else list_delegates(praise.person, Purpose.NEWS, on=today)
+    return {"praise": praise, "guardians": guardians}
 
 
-def _format_revision_text(words: str, known: MarkupVocabulary) -> str:
+def _format_revision_text(words: str, vocabulary: MarkupVocabulary) -> str:
     """Format a stored revision as text: its header fields, then its blocks in editor markup."""
-    said = json.loads(words)
-    heads = [f"【{name}】{said[key]}" for key, name in HEADER_LABELS.items() if said[key]]
-    return "\n".join([*heads, article_markup.format_article_markup(load_article_blocks(said["blocks"]), known)])
+    fields = json.loads(words)
+    header_lines = [f"【{label}】{fields[field]}" for field, label in HEADER_LABELS.items() if fields[field]]
+    return "\n".join(
+        [*header_lines, article_markup.format_article_markup(load_article_blocks(fields["blocks"]), vocabulary)]
+    )
 
 
 def diff_article_version(article: Article, version: int) -> list[DiffLine] | None:
     """Compare a version of an article with the previous one; return None if there is no such version."""
-    rows = dict(article.revisions.filter(number__in=[version, version - 1]).values_list("number", "words"))
-    if version not in rows:
+    words_by_version = dict(article.revisions.filter(number__in=[version, version - 1]).values_list("number", "words"))
+    if version not in words_by_version:
         return None
-    known = article_display.build_markup_vocabulary(article.place_path)
-    before = _format_revision_text(rows[version - 1], known) if version - 1 in rows else ""
-    return diff_texts(before, _format_revision_text(rows[version], known))
+
+    vocabulary = article_display.build_markup_vocabulary(article.place_path)
+    previous_text = (
+        _format_revision_text(words_by_version[version - 1], vocabulary) if version - 1 in words_by_version else ""
+    )
+    return diff_texts(previous_text, _format_revision_text(words_by_version[version], vocabulary))
 
 
 def list_markup_examples(known: MarkupVocabulary, today: date) -> list[tuple[str, str]]:
     """Return sample markup with explanations, including a line for each live figure of last month."""
-    last = today.replace(day=1) - timedelta(days=1)
+    last_month_end = today.replace(day=1) - timedelta(days=1)
     # The markup names figures by their Chinese titles, whatever the interface language.
     with translation.override("zh-hans"):
-        months = (last.replace(day=1).isoformat(), last.isoformat())
-        figures = [
-            article_markup.format_article_markup([LiveFigure(key, known.here, *months)], known)
+        last_month = (last_month_end.replace(day=1).isoformat(), last_month_end.isoformat())
+        figure_lines = [
+            article_markup.format_article_markup([LiveFigure(key, known.here, *last_month)], known)
             for key in known.figures.values()
         ]
-    marks = [
+
+    examples = [
         ("【小标题】", _("小标题")),
         ("【引语】……——王奶奶", _("引语")),
         ("· ", _("列表")),
         ("【时间】", _("公告中的时间、地点、电话、所需材料等均用此格式")),
     ]
-    return [*marks, *((line, _("自动统计，实时更新")) for line in figures)]
+    return [*examples, *((line, _("自动统计，实时更新")) for line in figure_lines)]

@@ -39,10 +39,10 @@ UPCOMING_MEETING_WINDOW = timedelta(days=45)
 
 def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
-    past = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
-    told = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, past))
+    is_backdated = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
+    stories = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, is_backdated))
     return [
-        *issue_composition.boost_top_stories_per_section(told),
+        *issue_composition.boost_top_stories_per_section(stories),
         *_build_check_code_news_story(now),
         *_build_corrections_news_story(issue),
     ]
@@ -55,29 +55,32 @@ def _find_last_sealed_register_day(now: datetime) -> Day | None:
 
 def _build_check_code_news_story(now: datetime) -> Iterable[Story]:
     """Yield the newspaper story with the register's check code, which proves that no record was rewritten."""
-    sealed = _find_last_sealed_register_day(now)
-    if sealed:
+    sealed_day = _find_last_sealed_register_day(now)
+    if sealed_day:
         yield Story(
             key=CHECK_CODE_KEY,
             section=HELP,
             title="请留存本期校验码",
             text=(
-                f"公开台账和爱心储蓄卡账目每天生成校验码。{format_chinese_date(sealed.date)}的是：{sealed.code}。",
+                f"公开台账和爱心储蓄卡账目每天生成校验码。{format_chinese_date(sealed_day.date)}的是：{sealed_day.code}。",
                 "以往记录如被改动，校验码就会不符。您可以扫码核对，也可以到社区窗口当面核对。",
             ),
             weight=5,
             must=True,
-            link=reverse("register-check") + f"?code={sealed.code}",
+            link=reverse("register-check") + f"?code={sealed_day.code}",
         )
 
 
 def _build_corrections_news_story(issue: Issue) -> Iterable[Story]:
     """Yield the newspaper story that prints the corrections made since the last issue."""
-    rows = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related("issue")
+    corrections = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related(
+        "issue"
+    )
     lines = []
-    for row in rows.order_by("pk"):
-        title = next((piece.heading for piece in row.issue.pieces if piece.key == row.key), "")
-        lines.append(f"第{row.issue.number}期《{title}》：{ensure_full_stop(row.text)}")
+    for correction in corrections.order_by("pk"):
+        title = next((piece.heading for piece in correction.issue.pieces if piece.key == correction.key), "")
+        lines.append(f"第{correction.issue.number}期《{title}》：{ensure_full_stop(correction.text)}")
+
     if lines:
         text = ("此前刊登的内容有误，现更正如下，并致歉意：", *lines)
         yield Story(key="corrections", section=HELP, title="更正", text=text, weight=6, must=True)
@@ -85,20 +88,28 @@ def _build_corrections_news_story(issue: Issue) -> Iterable[Story]:
 
 def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
     """Return the publicly visible photos of newspaper pieces, keyed by file UUID."""
-    wanted = [piece.photo for piece in pieces if piece.photo]
-    rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted, content_type="image/jpeg"), ANONYMOUS, "read")
-    found = {str(row.uuid): PiecePhoto(str(row.uuid), row.caption, row.caption[:120]) for row in rows if row.caption}
-    for photo in Photo.objects.filter(file__uuid__in=wanted).select_related("file"):
+    file_uuids = [piece.photo for piece in pieces if piece.photo]
+    visible_files = gate.filter_visible(
+        Attachment.objects.filter(uuid__in=file_uuids, content_type="image/jpeg"), ANONYMOUS, "read"
+    )
+    photos_by_file = {
+        str(file.uuid): PiecePhoto(str(file.uuid), file.caption, file.caption[:120])
+        for file in visible_files
+        if file.caption
+    }
+
+    for photo in Photo.objects.filter(file__uuid__in=file_uuids).select_related("file"):
         focus = (photo.focus_x, photo.focus_y)
-        name = str(photo.file.uuid)
-        found[name] = PiecePhoto(
-            name,
+        file_uuid = str(photo.file.uuid)
+        photos_by_file[file_uuid] = PiecePhoto(
+            file_uuid,
             photo.alt,
             issue_composition.format_photo_caption(photo.file.caption or photo.alt, photo.names),
             photo.credit,
             focus,
         )
-    return found
+
+    return photos_by_file
 
 
 def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[ComposedPiece]:
@@ -119,28 +130,34 @@ def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[S
             found.append(
                 issue_composition.apply_piece_edit(piece, edit, byline=byline, photo=pictures.get(piece.photo))
             )
+
     return issue_composition.choose_lead_story(found)
 
 
 def read_photo_files(pieces: Iterable[ComposedPiece]) -> dict[str, bytes]:
     """Return the bytes of the pieces' photos by file UUID, omitting files that are gone."""
-    rows = Attachment.objects.filter(uuid__in=[piece.photo.file for piece in pieces if piece.photo])
-    return {str(row.uuid): data for row in rows if (data := storage.read_file(row.path)) is not None}
+    files = Attachment.objects.filter(uuid__in=[piece.photo.file for piece in pieces if piece.photo])
+    return {str(file.uuid): data for file in files if (data := storage.read_file(file.path)) is not None}
 
 
 def strip_hidden_photos(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     """Return printed pieces without the photos that the public may no longer see."""
-    wanted = [piece.photo.file for piece in pieces if piece.photo]
-    rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted), ANONYMOUS, "read")
-    there = {str(name) for name in rows.values_list("uuid", flat=True)}
-    return [replace(one, photo=None) if one.photo and one.photo.file not in there else one for one in pieces]
+    file_uuids = [piece.photo.file for piece in pieces if piece.photo]
+    visible_files = gate.filter_visible(Attachment.objects.filter(uuid__in=file_uuids), ANONYMOUS, "read")
+    visible_uuids = {str(file_uuid) for file_uuid in visible_files.values_list("uuid", flat=True)}
+    return [
+        replace(piece, photo=None) if piece.photo and piece.photo.file not in visible_uuids else piece
+        for piece in pieces
+    ]
 
 
 def find_permit_for_issue(issue: Issue, now: datetime) -> Permit | None:
     """Return the newest printing permit valid today and on the issue's date; without one it is a leaflet."""
-    first, last = sorted((issue.day, to_local_date(now)))
-    rows = Permit.objects.filter(place=issue.place, retired_at=None, starts_on__lte=first, ends_on__gte=last)
-    return None if issue.leaflet else rows.order_by("pk").last()
+    first_day, last_day = sorted((issue.day, to_local_date(now)))
+    valid_permits = Permit.objects.filter(
+        place=issue.place, retired_at=None, starts_on__lte=first_day, ends_on__gte=last_day
+    )
+    return None if issue.leaflet else valid_permits.order_by("pk").last()
 
 
 def _format_imprint(issue: Issue, publisher: str) -> str:
@@ -149,6 +166,7 @@ def _format_imprint(issue: Issue, publisher: str) -> str:
         return ""
     if not permit.internal:
         return f"主办单位：{publisher}　{permit.record}　印刷单位：{permit.printer}"
+
     return (
         f"编印单位：{publisher}　发送对象：{permit.readers}　印刷单位：{permit.printer}　"
         f"印刷日期：{issue.day.year}年{format_chinese_date(issue.day)}　印数：{permit.copies}份"
@@ -157,13 +175,13 @@ def _format_imprint(issue: Issue, publisher: str) -> str:
 
 def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     """Build an issue's masthead and footer for the typesetter."""
-    own = issue.place.kind == Kind.STREET
-    publisher = get_subdistrict_office() if own else get_community_committee(issue.place_path)
-    sealed = _find_last_sealed_register_day(now)
-    look = find_print_theme(issue.place_path)
+    is_subdistrict = issue.place.kind == Kind.STREET
+    publisher = get_subdistrict_office() if is_subdistrict else get_community_committee(issue.place_path)
+    sealed_day = _find_last_sealed_register_day(now)
+    theme = find_print_theme(issue.place_path)
     return Newspaper(
-        colour=look.main if look else Newspaper.colour,
-        mark=look.mark if look else "",
+        colour=theme.main if theme else Newspaper.colour,
+        mark=theme.mark if theme else "",
         licence=issue.licence,
         imprint=_format_imprint(issue, publisher.name[:26]),
         numbered=issue.permit is not None or not issue.licence,
@@ -174,28 +192,35 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
         phone=choose_duty_phone(issue.place, find_subdistrict()),
         motto=issue.motto,
         link=issue.site + reverse("press:issue", args=[issue.place.code, issue.number]) if issue.site else "",
-        proof=f"{format_chinese_date(sealed.date)}校验码 {sealed.code}，应与公告栏和网页上的一致" if sealed else "",
+        proof=f"{format_chinese_date(sealed_day.date)}校验码 {sealed_day.code}，应与公告栏和网页上的一致"
+        if sealed_day
+        else "",
     )
 
 
 def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ...]:
     """Return short texts, true on the given day, that fill the space at the foot of columns."""
     phone = choose_duty_phone(issue.place, find_subdistrict())
-    found = [Filler("有话想说？", f"请拨打 {phone} 或到社区窗口，件件有回音。")]
+    fillers = [Filler("有话想说？", f"请拨打 {phone} 或到社区窗口，件件有回音。")]
+
     meetings = Meeting.objects.filter(
         place_path__below=issue.place_path,
         state=Meeting.State.NOTICED,
         starts_at__range=(now, now + UPCOMING_MEETING_WINDOW),
     )
-    found += [
-        Filler("欢迎参加", f"{format_chinese_datetime(row.starts_at.astimezone(ZONE))}，{row.room}：{row.title}"[:60])
-        for row in meetings.order_by("starts_at", "pk")[:3]
-        if row.starts_at
+    fillers += [
+        Filler(
+            "欢迎参加",
+            f"{format_chinese_datetime(meeting.starts_at.astimezone(ZONE))}，{meeting.room}：{meeting.title}"[:60],
+        )
+        for meeting in meetings.order_by("starts_at", "pk")[:3]
+        if meeting.starts_at
     ]
-    found.append(Filler("眼睛不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
-    found.append(Filler("急事不要等", "报警打 110，火警打 119，急救打 120。"))
-    found.append(Filler("回执请收好", "凭编号和查询码可查询办理进度，办好后请您评价。"))
-    return tuple(found)
+
+    fillers.append(Filler("眼睛不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
+    fillers.append(Filler("急事不要等", "报警打 110，火警打 119，急救打 120。"))
+    fillers.append(Filler("回执请收好", "凭编号和查询码可查询办理进度，办好后请您评价。"))
+    return tuple(fillers)
 
 
 def list_printed_issues(place: str = "") -> QuerySet[Issue]:
@@ -208,31 +233,33 @@ def list_printed_issues(place: str = "") -> QuerySet[Issue]:
 
 def list_editable_issues(viewer: Viewer) -> QuerySet[Issue]:
     """Return the issues of the places where the viewer publishes, newest first."""
-    rows = Issue.objects.select_related("place").defer("content", "sheet", "remarks")
-    return gate.filter_visible(rows, viewer, "desk").order_by("-day", "-pk")
+    issues = Issue.objects.select_related("place").defer("content", "sheet", "remarks")
+    return gate.filter_visible(issues, viewer, "desk").order_by("-day", "-pk")
 
 
 def get_corrections_by_piece(issue: Issue) -> dict[str, list[str]]:
     """Return the notes added to each piece since printing: corrections and withdrawn articles."""
-    found: dict[str, list[str]] = {}
+    notes_by_piece: dict[str, list[str]] = {}
     for key, text in issue.corrections.order_by("pk").values_list("key", "text"):
-        found.setdefault(key, []).append(text)
+        notes_by_piece.setdefault(key, []).append(text)
+
     numbers = [piece.number for piece in issue.pieces if piece.key.startswith("article:")]
-    rows = Article.objects.filter(thread__number__in=numbers).select_related("thread").prefetch_related("revisions")
-    for row in rows if numbers else ():
-        notes = found.setdefault(f"article:{row.thread.number}", [])
+    articles = Article.objects.filter(thread__number__in=numbers).select_related("thread").prefetch_related("revisions")
+    for article in articles if numbers else ():
+        notes = notes_by_piece.setdefault(f"article:{article.thread.number}", [])
         notes += [
-            one.correction
-            for one in row.revisions.all()
-            if one.correction and issue.printed_at and one.at > issue.printed_at
+            revision.correction
+            for revision in article.revisions.all()
+            if revision.correction and issue.printed_at and revision.at > issue.printed_at
         ]
-        if row.state == "withdrawn":
-            notes.append(_("该文章已撤稿。%(why)s") % {"why": row.why})
-    return {key: notes for key, notes in found.items() if notes}
+        if article.state == "withdrawn":
+            notes.append(_("该文章已撤稿。%(why)s") % {"why": article.why})
+
+    return {key: notes for key, notes in notes_by_piece.items() if notes}
 
 
 def assign_pieces_to_pages(pieces: Iterable[ComposedPiece], pages: Mapping[str, int]) -> list[ComposedPiece]:
     """Return an issue's laid-out pieces with their page numbers, in reading order, omitting those left out."""
-    order = {key: place for place, key in enumerate(pages)}
-    there = [replace(piece, page=pages[piece.key]) for piece in pieces if piece.key in pages]
-    return sorted(there, key=lambda piece: order[piece.key])
+    positions = {key: position for position, key in enumerate(pages)}
+    placed_pieces = [replace(piece, page=pages[piece.key]) for piece in pieces if piece.key in pages]
+    return sorted(placed_pieces, key=lambda piece: positions[piece.key])

@@ -9,7 +9,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.engines import identity
 
 NUMBERED = re.compile(r"(\d{1,4}[A-Za-z]?) ?(\D{1,3})")
-DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey stands before the last two digits
+DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey is what precedes the last two digits
 
 
 def list_building_plates(place: Place) -> list[identity.House]:
@@ -22,6 +22,7 @@ def list_building_plates(place: Place) -> list[identity.House]:
             estate, estate_en = ("", place.name_en) if row.parent == place else (row.parent.name, row.parent.name_en)
             plate = identity.House(number, kind, estate, estate_en, address.translate_address_name(f"{number}{kind}"))
             found.append((estate, int(re.sub(r"\D", "", number)), plate))
+
     return [plate for *_order, plate in sorted(found)]
 
 

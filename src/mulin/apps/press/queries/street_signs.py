@@ -44,60 +44,69 @@ class OutdatedSign(NamedTuple):
     reasons: list[str]
 
 
-def _compute_nearest_facilities(known: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
+def _compute_nearest_facilities(walking_map: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
     """Compute the nearest facility for every daily need at one walking pace, cached for each map version."""
 
     def search_walking_network() -> tuple[reach.Reach, dict[str, list[int]]]:
         walker = reach.walkers()[pace]
-        numbers: dict[str, list[int]] = {need.code: [] for need in known.needs}
-        for number, facility in enumerate(known.facilities):
+        numbers: dict[str, list[int]] = {need.code: [] for need in walking_map.needs}
+        for number, facility in enumerate(walking_map.facilities):
             if facility.need in numbers and not (walker.wheels and facility.step_free == StepFree.NO):
                 numbers[facility.need].append(number)
-        places = {code: known.places.take(np.array(those, np.int64)) for code, those in numbers.items()}
-        return reach.nearest(reach.costs(known.net, walker), places, MAX_WALK_MINUTES * 60), numbers
 
-    return known.memoize(("sign", pace), search_walking_network)
+        places = {
+            code: walking_map.places.take(np.array(need_numbers, np.int64)) for code, need_numbers in numbers.items()
+        }
+        return reach.nearest(reach.costs(walking_map.net, walker), places, MAX_WALK_MINUTES * 60), numbers
+
+    return walking_map.memoize(("sign", pace), search_walking_network)
 
 
-def _compute_arrow_direction(known: WalkingMap, route: reach.Route, heading: int) -> int | None:
+def _compute_arrow_direction(walking_map: WalkingMap, route: reach.Route, heading: int) -> int | None:
     lon7, lat7 = (np.array(axis, np.int64) for axis in zip(*route.points, strict=True))
-    towards = identity.bearing([(float(x), float(y)) for x, y in known.net.project(lon7, lat7).tolist()])
-    return None if towards is None else identity.turn(towards, heading)
+    bearing = identity.bearing([(float(x), float(y)) for x, y in walking_map.net.project(lon7, lat7).tolist()])
+    return None if bearing is None else identity.turn(bearing, heading)
 
 
-def _assess_step_free_route(known: WalkingMap, door: reach.Snap, need: str, number: int, turn: int) -> str:
+def _assess_step_free_route(walking_map: WalkingMap, door: reach.Snap, need: str, number: int, turn: int) -> str:
     """Return "yes" if a wheelchair can follow the arrow to the facility, "no" if not, "" if unknown."""
-    rolling, numbers = _compute_nearest_facilities(known, WHEELS)
-    route = reach.explain(rolling, door, need)
+    wheelchair_reach, numbers = _compute_nearest_facilities(walking_map, WHEELS)
+    route = reach.explain(wheelchair_reach, door, need)
+
     same = route.facility >= 0 and numbers[need][route.facility] == number
     if (
         same
-        and known.facilities[number].step_free == StepFree.YES
-        and _compute_arrow_direction(known, route, 0) == turn
+        and walking_map.facilities[number].step_free == StepFree.YES
+        and _compute_arrow_direction(walking_map, route, 0) == turn
     ):
         return "yes"
-    return "no" if known.facilities[number].step_free == StepFree.NO else ""
+
+    return "no" if walking_map.facilities[number].step_free == StepFree.NO else ""
 
 
 def compute_sign_arrows(known: WalkingMap, spot: SignPosition, needs: Sequence[str]) -> tuple[Arrow, ...]:
     """Compute arrows to the nearest facility of each need within twenty minutes at an older person's pace."""
     door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
-    walking, numbers = _compute_nearest_facilities(known, OLD)
-    found = []
+    walking_reach, numbers = _compute_nearest_facilities(known, OLD)
+
+    arrows = []
     for need in needs:
-        route = reach.explain(walking, door, need) if need in numbers else None
+        route = reach.explain(walking_reach, door, need) if need in numbers else None
         if route is None or route.facility < 0:
             continue
+
         number = numbers[need][route.facility]
         facility = known.facilities[number]
-        straight = _compute_arrow_direction(known, route, 0)
-        if straight is None:
-            continue  # it is here
-        free = "no" if route.stairs_m else _assess_step_free_route(known, door, need, number, straight)
-        towards = _compute_arrow_direction(known, route, spot.heading)
+        turn_from_north = _compute_arrow_direction(known, route, 0)
+        if turn_from_north is None:
+            continue  # the sign stands at the facility
+
+        step_free = "no" if route.stairs_m else _assess_step_free_route(known, door, need, number, turn_from_north)
+        turn = _compute_arrow_direction(known, route, spot.heading)
         minutes = max(1, -(-route.seconds // 60))
-        found.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, towards or 0, minutes, free))
-    return tuple(found[:MAX_ARROWS])
+        arrows.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, turn or 0, minutes, step_free))
+
+    return tuple(arrows[:MAX_ARROWS])
 
 
 def compute_current_sign_arrows(known: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
@@ -110,16 +119,18 @@ def list_outdated_signs(rows: QuerySet[Sign], now: datetime) -> list[OutdatedSig
 
     Only signs made on an older map version are recomputed, each once per version.
     """
-    known = load_walking_map(now)
-    if known is None:
+    walking_map = load_walking_map(now)
+    if walking_map is None:
         return []
-    old = rows.filter(state=SignState.STANDING).exclude(network=known.version).order_by("place_path", "pk")
-    found: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = known.memoize("signs", dict)
+
+    old = rows.filter(state=SignState.STANDING).exclude(network=walking_map.version).order_by("place_path", "pk")
+    found: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = walking_map.memoize("signs", dict)
     wrongs = []
     for sign in old:
         asked = f"{sign.heading} {sign.needs}"
         if sign.uuid not in found or found[sign.uuid][0] != asked:
-            found[sign.uuid] = asked, compute_current_sign_arrows(known, sign)
+            found[sign.uuid] = asked, compute_current_sign_arrows(walking_map, sign)
         if reasons := describe_outdated_arrows(sign.printed, found[sign.uuid][1]):
             wrongs.append(OutdatedSign(sign, reasons))
+
     return wrongs

@@ -32,30 +32,31 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
     """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
     net = known.net
     raw = known.net.raw
-    here: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
+    sign_point: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
 
     def to_metres_from_sign(points: NDArray[np.float64]) -> list[Metres]:
-        return [(float(x), float(y)) for x, y in (points - here).tolist()]
+        return [(float(x), float(y)) for x, y in (points - sign_point).tolist()]
 
-    near: NDArray[np.bool_] = np.all(np.abs(net.xy - here) <= FAR_M, axis=1)
-    steps = np.flatnonzero(near[raw.refs])
+    is_node_near: NDArray[np.bool_] = np.all(np.abs(net.xy - sign_point) <= FAR_M, axis=1)
+    near_refs = np.flatnonzero(is_node_near[raw.refs])
     lines = []
-    for way in np.unique(np.searchsorted(raw.start, steps, side="right") - 1).tolist():
+    for way in np.unique(np.searchsorted(raw.start, near_refs, side="right") - 1).tolist():
         points = net.xy[raw.refs[raw.start[way] : raw.start[way + 1]]]
         lines.append(
             identity.Line(
                 _classify_map_line(int(raw.flags[way])), to_metres_from_sign(points), raw.names[int(raw.name[way])]
             )
         )
+
     houses = to_metres_from_sign(net.project(known.doors.lon7, known.doors.lat7))
-    places = {str(facility.uuid): number for number, facility in enumerate(known.facilities)}
+    facility_numbers = {str(facility.uuid): number for number, facility in enumerate(known.facilities)}
     goals = []
     for arrow in arrows:
-        if (number := places.get(arrow.facility)) is not None:
-            at = net.project(known.places.lon7[[number]], known.places.lat7[[number]])
+        if (number := facility_numbers.get(arrow.facility)) is not None:
+            facility_point = net.project(known.places.lon7[[number]], known.places.lat7[[number]])
             goals.append(
                 identity.Goal(
-                    to_metres_from_sign(at)[0],
+                    to_metres_from_sign(facility_point)[0],
                     arrow.need,
                     arrow.name,
                     arrow.minutes,
@@ -63,9 +64,10 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
                     STEP_FREE_VALUES[arrow.step_free],
                 )
             )
+
     return identity.Surroundings(
         lines,
-        [each for each in houses if max(map(abs, each)) <= FAR_M],
+        [house for house in houses if max(map(abs, house)) <= FAR_M],
         goals,
         _compute_walking_area(known, spot, to_metres_from_sign),
         MINUTES,
@@ -73,15 +75,17 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
 
 
 def _compute_walking_area(
-    known: WalkingMap, spot: SignPosition, metres: Callable[[NDArray[np.float64]], list[Metres]]
+    walking_map: WalkingMap, spot: SignPosition, to_metres: Callable[[NDArray[np.float64]], list[Metres]]
 ) -> list[list[Metres]]:
-    door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
+    door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
     if door.edge[0] < 0:
         return []
-    cost = reach.costs(known.net, reach.walkers()[OLD])
+
+    cost = reach.costs(walking_map.net, reach.walkers()[OLD])
     shape = reach.isochrone(cost, door, [MINUTES * 60])[0].shape
     rings = []
-    for part in [shape] if shape.geom_type == "Polygon" else list(getattr(shape, "geoms", [])):
-        degrees: NDArray[np.int64] = np.rint(np.array(part.exterior.coords)[:, :2] * 1e7).astype(np.int64)
-        rings.append(metres(known.net.project(degrees[:, 0], degrees[:, 1])))
+    for polygon in [shape] if shape.geom_type == "Polygon" else list(getattr(shape, "geoms", [])):
+        degrees: NDArray[np.int64] = np.rint(np.array(polygon.exterior.coords)[:, :2] * 1e7).astype(np.int64)
+        rings.append(to_metres(walking_map.net.project(degrees[:, 0], degrees[:, 1])))
+
     return rings

@@ -45,12 +45,12 @@ def order_working_methods_as_tree(methods: Iterable[Method]) -> list[tuple[int, 
 
 def group_working_methods_by_original(methods: Iterable[Method]) -> list[list[tuple[int, Method]]]:
     """Return one tree for each original working method and its copies."""
-    found: list[list[tuple[int, Method]]] = []
-    for depth, row in order_working_methods_as_tree(methods):
+    trees: list[list[tuple[int, Method]]] = []
+    for depth, method in order_working_methods_as_tree(methods):
         if not depth:
-            found.append([])
-        found[-1].append((depth, row))
-    return found
+            trees.append([])
+        trees[-1].append((depth, method))
+    return trees
 
 
 def list_related_working_methods(method: Method) -> list[tuple[int, Method]]:
@@ -58,12 +58,15 @@ def list_related_working_methods(method: Method) -> list[tuple[int, Method]]:
     tree = order_working_methods_as_tree(list_published_working_methods())
     if all(row.pk != method.pk for _depth, row in tree):
         return []
+
     start = end = next(place for place, (_depth, row) in enumerate(tree) if row.pk == method.pk)
     while tree[start][0]:
         start -= 1
+
     end += 1
     while end < len(tree) and tree[end][0]:
         end += 1
+
     return tree[start:end]
 
 
@@ -80,13 +83,13 @@ class MethodFigure:
 def _compute_cached_yearly_statistic(figure: figures.QuotableFigure, place: str, today: date) -> int | None:
     """Compute a figure for a place over the last year, cached for an hour."""
     since, until = get_past_year_date_range(today)
-    key = f"mulin.method.{figure.key}.{place}.{until}"
-    known: tuple[int | None] | None = cache.get(key)
-    if known is None:
+    cache_key = f"mulin.method.{figure.key}.{place}.{until}"
+    cached: tuple[int | None] | None = cache.get(cache_key)
+    if cached is None:
         # Wrapped in a tuple, so that a cached None is not mistaken for a cache miss.
-        known = (figure.ask(place, since, until),)
-        cache.set(key, known, FIGURE_CACHE_SECONDS)
-    return known[0]
+        cached = (figure.ask(place, since, until),)
+        cache.set(cache_key, cached, FIGURE_CACHE_SECONDS)
+    return cached[0]
 
 
 def list_working_method_statistics(
@@ -94,24 +97,29 @@ def list_working_method_statistics(
 ) -> list[MethodFigure]:
     """Return a working method's statistics: computed now if it is local, as imported if it is from outside."""
     if method.home:
-        return [MethodFigure(one.key, one.name, one.value, date.fromisoformat(one.day)) for one in method.figures]
-    found = []
+        return [
+            MethodFigure(imported.key, imported.name, imported.value, date.fromisoformat(imported.day))
+            for imported in method.figures
+        ]
+
+    statistics = []
     for key in method.card.figures if keys is None else keys:
         figure = figures.find_quotable_figure(key)
         if figure is not None:
             number = _compute_cached_yearly_statistic(figure, method.place_path, today)
-            found.append(
+            statistics.append(
                 MethodFigure(
                     key, figure.title, "" if number is None else str(number), get_past_year_date_range(today)[1]
                 )
             )
-    return found
+
+    return statistics
 
 
 def list_statistics_with_caveats(method: Method, today: date) -> list[MethodFigure]:
     """Return the statistics for a working method's page and PDF, with the further ones that qualify them."""
-    chosen = filter(None, map(figures.find_quotable_figure, method.card.figures))
-    keys = [*method.card.figures, *(one.key for figure in chosen for one in figure.caveats)]
+    chosen_figures = filter(None, map(figures.find_quotable_figure, method.card.figures))
+    keys = [*method.card.figures, *(caveat.key for figure in chosen_figures for caveat in figure.caveats)]
     return list_working_method_statistics(method, today, list(dict.fromkeys(keys)))
 
 
@@ -143,34 +151,36 @@ def list_changes_from_original(method: Method) -> list[ComparisonRow]:
 
 def export_working_method_file(method: Method, today: date) -> bytes:
     """Export a working method and its published ancestors as a file for another installation."""
-    line = [method]
-    known = {row.pk: row for row in list_published_working_methods()}
-    while (above := known.get(line[-1].came_from_id or 0)) and len(line) < MAX_CARDS:
-        line.append(above)
+    lineage = [method]
+    published_by_id = {published.pk: published for published in list_published_working_methods()}
+    while (original := published_by_id.get(lineage[-1].came_from_id or 0)) and len(lineage) < MAX_CARDS:
+        lineage.append(original)
+
     with translation.override("zh-hans"):
-        sent = [
-            _build_exported_working_method(row, after, today)
-            for row, after in zip(line, [*line[1:], None], strict=True)
+        exported_methods = [
+            _build_exported_working_method(member, its_original, today)
+            for member, its_original in zip(lineage, [*lineage[1:], None], strict=True)
         ]
-    return working_method_file.dump_working_method_file(sent, made=today)
+
+    return working_method_file.dump_working_method_file(exported_methods, made=today)
 
 
-def _build_exported_working_method(row: Method, above: Method | None, today: date) -> ExportedMethod:
+def _build_exported_working_method(method: Method, original: Method | None, today: date) -> ExportedMethod:
     return ExportedMethod(
-        uuid=str(row.uuid),
-        revision=row.revision,
-        came_from=str(above.uuid) if above else "",
-        home=row.address,
-        card=row.card,
-        copied=row.original,
+        uuid=str(method.uuid),
+        revision=method.revision,
+        came_from=str(original.uuid) if original else "",
+        home=method.address,
+        card=method.card,
+        copied=method.original,
         figures=tuple(
-            working_method_file.ExportedFigure(one.key, str(one.title), one.value, one.until.isoformat())
-            for one in list_working_method_statistics(row, today)
+            working_method_file.ExportedFigure(figure.key, str(figure.title), figure.value, figure.until.isoformat())
+            for figure in list_working_method_statistics(method, today)
         ),
     )
 
 
 def list_editable_working_methods(viewer: Viewer) -> QuerySet[Method]:
     """Return the working methods of the places the viewer writes for, most recently changed first."""
-    rows = gate.filter_visible(Method.objects.select_related(*RELATED_FIELDS), viewer, "desk")
-    return rows.order_by("-thread__changed_at")
+    methods = gate.filter_visible(Method.objects.select_related(*RELATED_FIELDS), viewer, "desk")
+    return methods.order_by("-thread__changed_at")

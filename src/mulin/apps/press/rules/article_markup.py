@@ -51,7 +51,7 @@ FIGURE = "数字"
 SAID_BY = "——"
 FIRST_YEAR = 2000
 LAST_YEAR = 2100
-MAX_FACT_LENGTH = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so
+MAX_FACT_LENGTH = 80  # after a tag of the writer's own; a longer line is a paragraph that starts with that tag
 
 
 @dataclass(frozen=True)
@@ -65,12 +65,12 @@ class MarkupVocabulary:
 
 def _parse_dates(text: str) -> list[date]:
     try:
-        return [parsing.parse_typed_date(written) for written in DAY.findall(text)]
+        return [parsing.parse_typed_date(date_text) for date_text in DAY.findall(text)]
     except Refusal:
         return []
 
 
-def _parse_live_statistic_markup(text: str, known: MarkupVocabulary) -> LiveFigure:
+def _parse_live_statistic_markup(text: str, vocabulary: MarkupVocabulary) -> LiveFigure:
     """Read a figure's title, place and days; a title of an earlier release still counts.
 
     >>> vocabulary = MarkupVocabulary({"单位办结的次数": "delivered"}, {}, "BG/")
@@ -80,54 +80,61 @@ def _parse_live_statistic_markup(text: str, known: MarkupVocabulary) -> LiveFigu
     True
     """
     days = _parse_dates(text)
-    figures = {**FORMER_FIGURE_TITLES, **known.figures}
-    named = max((title for title in figures if title in text), key=len, default="")
-    if not named:
+    figures = {**FORMER_FIGURE_TITLES, **vocabulary.figures}
+    figure_title = max((title for title in figures if title in text), key=len, default="")
+    if not figure_title:
         raise Refusal(
-            _("无法识别数据项“%(text)s”，可填写：%(all)s。") % {"text": text[:40], "all": "、".join(known.figures)}
+            _("无法识别数据项“%(text)s”，可填写：%(all)s。") % {"text": text[:40], "all": "、".join(vocabulary.figures)}
         )
+
     if len(days) != 2 or not FIRST_YEAR <= days[0].year <= days[1].year < LAST_YEAR or days[0] > days[1]:
         raise Refusal(_("“%(text)s”须注明起止日期，如 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
-    where = max((name for name in known.places if name in text.replace(named, "")), key=len, default="")
+
+    place_name = max(
+        (name for name in vocabulary.places if name in text.replace(figure_title, "")), key=len, default=""
+    )
     since, until = (day.isoformat() for day in days)
-    return LiveFigure(figures[named], known.places.get(where, known.here), since, until)
+    return LiveFigure(figures[figure_title], vocabulary.places.get(place_name, vocabulary.here), since, until)
 
 
-def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
-    marked = MARKED.fullmatch(line)
-    if marked is None:
+def _parse_markup_line(line: str, vocabulary: MarkupVocabulary) -> Block:
+    tagged = MARKED.fullmatch(line)
+    if tagged is None:
         point = POINT.fullmatch(line)
         return Points((point[1],)) if point else Paragraph(line)
-    mark = marked[1]
-    text = marked[2]
-    photo = PHOTO.fullmatch(mark)
+
+    tag = tagged[1]
+    text = tagged[2]
+    photo = PHOTO.fullmatch(tag)
     if photo:
         return Picture(int(photo[1]), text)
-    if mark == FIGURE:
-        return _parse_live_statistic_markup(text, known)
-    if mark == HEADING or not text:
-        return Heading(text or mark)
-    if mark == QUOTE:
+    if tag == FIGURE:
+        return _parse_live_statistic_markup(text, vocabulary)
+    if tag == HEADING or not text:
+        return Heading(text or tag)
+    if tag == QUOTE:
         said, _dash, by = text.rpartition(SAID_BY)
         return Quote(said.strip(), by.strip()) if said.strip() and by.strip() else Quote(text)
-    return Facts(((mark, text),)) if len(text) <= MAX_FACT_LENGTH else Paragraph(line)
+
+    return Facts(((tag, text),)) if len(text) <= MAX_FACT_LENGTH else Paragraph(line)
 
 
 def _merge_adjacent_lists(blocks: Iterable[Block]) -> Iterator[Block]:
     """Merge an article's consecutive bullet points, and consecutive label-value lines, into one block each."""
-    last: Block | None = None
+    pending: Block | None = None
     for block in blocks:
-        match last, block:
-            case Points(before), Points(items):
-                last = Points((*before, *items))
-            case Facts(above), Facts(rows):
-                last = Facts((*above, *rows))
+        match pending, block:
+            case Points(earlier_items), Points(items):
+                pending = Points((*earlier_items, *items))
+            case Facts(earlier_rows), Facts(rows):
+                pending = Facts((*earlier_rows, *rows))
             case _:
-                if last is not None:
-                    yield last
-                last = block
-    if last is not None:
-        yield last
+                if pending is not None:
+                    yield pending
+                pending = block
+
+    if pending is not None:
+        yield pending
 
 
 def parse_article_markup(text: str, known: MarkupVocabulary) -> tuple[Block, ...]:
@@ -140,7 +147,7 @@ def parse_article_markup(text: str, known: MarkupVocabulary) -> tuple[Block, ...
     return tuple(_merge_adjacent_lists(_parse_markup_line(line, known) for line in lines if line))
 
 
-def _format_block_markup(block: Block, known: MarkupVocabulary) -> Iterator[str]:
+def _format_block_markup(block: Block, vocabulary: MarkupVocabulary) -> Iterator[str]:
     match block:
         case Paragraph(text):
             yield text
@@ -155,9 +162,9 @@ def _format_block_markup(block: Block, known: MarkupVocabulary) -> Iterator[str]
         case Facts(rows):
             yield from (f"【{name}】{value}" for name, value in rows)
         case LiveFigure(key, place, since, until):
-            figure = next((title for title, one in known.figures.items() if one == key), key)
-            where = next((name for name, path in known.places.items() if path == place), "")
-            yield f"【{FIGURE}】{figure}，{where + '，' if where else ''}{since} 到 {until}"
+            figure = next((title for title, figure_key in vocabulary.figures.items() if figure_key == key), key)
+            place_name = next((name for name, path in vocabulary.places.items() if path == place), "")
+            yield f"【{FIGURE}】{figure}，{place_name + '，' if place_name else ''}{since} 到 {until}"
 
 
 def format_article_markup(blocks: Iterable[Block], known: MarkupVocabulary) -> str:

@@ -97,7 +97,7 @@ def _convert_lists_to_tuples(value: Any) -> Any:
     return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
 
 
-@lru_cache(128)  # a list asks for the summary and for the photo of each
+@lru_cache(128)  # a list page parses each article twice: for its summary and for its photo
 def load_article_blocks(text: str) -> tuple[Block, ...]:
     """Parse stored JSON into article blocks.
 
@@ -114,15 +114,16 @@ def load_article_blocks(text: str) -> tuple[Block, ...]:
 
 def list_article_text_lines(blocks: Iterable[Block]) -> list[str]:
     """Return the plain text of article blocks line by line, for search, feeds and reading aloud."""
-    found: list[str] = []
+    lines: list[str] = []
     for block in blocks:
         match block:
             case Paragraph(text) | Heading(text) | Quote(text):
-                found.append(text)
+                lines.append(text)
             case Points(items):
-                found += items
+                lines += items
             case Picture(_photo, caption):
-                found += [caption] if caption else []
+                lines += [caption] if caption else []
             case Facts(rows):
-                found += [f"{name}：{value}" for name, value in rows]
-    return found
+                lines += [f"{name}：{value}" for name, value in rows]
+
+    return lines

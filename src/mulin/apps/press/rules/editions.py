@@ -40,15 +40,17 @@ def spell_chinese_number(number: int) -> str:
     """
     if number >= 10_000:
         high, low = divmod(number, 10_000)
-        between = "零" if 0 < low < 1_000 else ""
-        return f"{spell_chinese_number(high)}万{between}{spell_chinese_number(low) if low else ''}"
+        zero = "零" if 0 < low < 1_000 else ""
+        return f"{spell_chinese_number(high)}万{zero}{spell_chinese_number(low) if low else ''}"
+
     words = ""
-    gap = False
-    for place in range(3, -1, -1):
-        digit = number // 10**place % 10
+    skipped_zero = False
+    for power in range(3, -1, -1):
+        digit = number // 10**power % 10
         if digit:
-            words += ("零" if gap and words else "") + DIGITS[digit] + UNITS[place]
-        gap = not digit
+            words += ("零" if skipped_zero and words else "") + DIGITS[digit] + UNITS[power]
+        skipped_zero = not digit
+
     return (words.removeprefix("一") if words.startswith("一十") else words) or "零"
 
 
@@ -73,6 +75,7 @@ def format_for_speech(text: str) -> str:
             return "点" + "".join(DIGITS[int(digit)] for digit in found["fraction"])
         if found["year"]:
             return "".join(DIGITS[int(digit)] for digit in said)
+
         return spell_chinese_number(int(said)) if len(said) < 9 else "".join(DIGITS[int(digit)] for digit in said)
 
     for written, said in SPEECH_REPLACEMENTS:
@@ -83,7 +86,7 @@ def format_for_speech(text: str) -> str:
 def format_table_sentences(piece: ComposedPiece) -> list[str]:
     """Return the rows of a table in a newspaper piece as sentences."""
     table = piece.table
-    return [f"{name}：{'，'.join(rest)}。" for name, *rest in table.rows] if table else []
+    return [f"{name}：{'，'.join(values)}。" for name, *values in table.rows] if table else []
 
 
 def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece]) -> str:
@@ -102,14 +105,15 @@ def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[
         )
         seconds = max(10, 10 * round(6 * len(told) / PACE))
         parts.append(f"【{order}，约{seconds}秒】\n{told}\n（停顿）")
+
     parts.append(f"本期内容播报完毕。如需再听一遍或有意见建议，请到社区窗口。{name}，下期再见。")
     return "\n\n".join(parts) + "\n"
 
 
 def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, link: str) -> str:
     """Format an issue as plain text for e-mail, with a table of contents first."""
-    head = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页版：{link}"]
-    listed = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
+    header = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页版：{link}"]
+    contents = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
     told = [
         "\n".join(
             part
@@ -125,7 +129,7 @@ def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[Comp
         )
         for order, piece in enumerate(pieces, 1)
     ]
-    return "\n\n".join(["\n".join(head), listed, *told]) + "\n"
+    return "\n\n".join(["\n".join(header), contents, *told]) + "\n"
 
 
 def build_large_print_text(
@@ -136,8 +140,9 @@ def build_large_print_text(
     blocks += [Paragraph(f"{order}. {piece.heading}") for order, piece in enumerate(pieces, 1)]
     for order, piece in enumerate(pieces, 1):
         blocks.append(Heading(f"{order}. {piece.heading}"[:120]))
-        blocks += [Heading(text[:120]) if head else Paragraph(text) for head, text in piece.blocks]
-        blocks += [Paragraph(row) for row in format_table_sentences(piece)]
+        blocks += [Heading(text[:120]) if is_heading else Paragraph(text) for is_heading, text in piece.blocks]
+        blocks += [Paragraph(sentence) for sentence in format_table_sentences(piece)]
+
     return typeset.LargePrint(
         title=f"{name}第 {issue} 期", blocks=blocks, community=publisher, phone=phone, printed=day
     )

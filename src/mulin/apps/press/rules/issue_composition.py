@@ -19,7 +19,7 @@ from mulin.engines.typeset.newspaper import Story
 
 HEADING = "# "  # begins a line that is a heading
 SECTION_MIN_WEIGHT = 7
-QR_CODE_WEIGHT = 8  # from this weight on, and where it must be, a QR code
+QR_CODE_WEIGHT = 8  # a piece of this weight or more, or a required one, gets a QR code
 LEAD_WEIGHT = 10  # the first piece of the paper
 CHECK_CODE_KEY = "heads"  # key of the piece that carries the check code
 MAX_CAPTION_LENGTH = 120
@@ -136,9 +136,10 @@ def boost_top_stories_per_section(pieces: Sequence[news.Story]) -> list[news.Sto
     sections: dict[str, list[news.Story]] = {}
     for piece in sorted(pieces, key=lambda piece: -piece.weight):
         sections.setdefault(piece.section, []).append(piece)
-    first = {piece.key for rows in sections.values() for piece in rows[:2]}
+
+    top_keys = {piece.key for stories in sections.values() for piece in stories[:2]}
     return [
-        replace(piece, weight=max(piece.weight, SECTION_MIN_WEIGHT)) if piece.key in first else piece
+        replace(piece, weight=max(piece.weight, SECTION_MIN_WEIGHT)) if piece.key in top_keys else piece
         for piece in pieces
     ]
 
@@ -163,43 +164,51 @@ def drop_duplicate_stories(
     >>> [(piece.key, piece.weight) for piece in kept], again
     ([('article:9', 8)], {'matter:7': '灯亮了'})
     """
-    edit = {piece.key: edits.get(piece.key, PieceEdit()) for piece in pieces}
-    there = [piece for piece in pieces if not edit[piece.key].out]
-    words = {piece.key: edit[piece.key].text or "".join(piece.text) for piece in there}
-    articles = [piece for piece in there if piece.key.startswith("article:")]
-    stories = [piece for piece in there if piece.key.startswith(("matter:", "meeting:"))]
+    edit_by_key = {piece.key: edits.get(piece.key, PieceEdit()) for piece in pieces}
+    included = [piece for piece in pieces if not edit_by_key[piece.key].out]
+    text_by_key = {piece.key: edit_by_key[piece.key].text or "".join(piece.text) for piece in included}
+
+    articles = [piece for piece in included if piece.key.startswith("article:")]
+    stories = [piece for piece in included if piece.key.startswith(("matter:", "meeting:"))]
     stories.sort(
         key=lambda piece: (
-            not _is_story_prioritized_by_editor(edit[piece.key]),
+            not _is_story_prioritized_by_editor(edit_by_key[piece.key]),
             -max(len(piece.about), 1),
             -piece.weight,
         )
     )
-    tellers: dict[str, news.Story] = {}
-    again = {}
+
+    story_by_number: dict[str, news.Story] = {}
+    duplicate_titles = {}
     weights = {piece.key: piece.weight for piece in pieces}
     for piece in stories:
-        long_enough = [one for one in articles if 2 * len(words[one.key]) >= len(words[piece.key])]
+        long_enough = [one for one in articles if 2 * len(text_by_key[one.key]) >= len(text_by_key[piece.key])]
         numbers = piece.about or (piece.number,)
         found = [
-            tellers.get(number)
-            or next((one for one in long_enough if number in words[one.key] or piece.number in words[one.key]), None)
+            story_by_number.get(number)
+            or next(
+                (one for one in long_enough if number in text_by_key[one.key] or piece.number in text_by_key[one.key]),
+                None,
+            )
             for number in numbers
         ]
-        if (first := found[0]) and all(found) and not _is_story_prioritized_by_editor(edit[piece.key]):
-            again[piece.key] = (edit[first.key].title or first.title).replace("\n", "")
+        if (first := found[0]) and all(found) and not _is_story_prioritized_by_editor(edit_by_key[piece.key]):
+            duplicate_titles[piece.key] = (edit_by_key[first.key].title or first.title).replace("\n", "")
             weights[first.key] = max(weights[first.key], piece.weight)
         else:
-            tellers = dict.fromkeys(numbers, piece) | tellers
-    return [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in again], again
+            story_by_number = dict.fromkeys(numbers, piece) | story_by_number
+
+    return [
+        replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in duplicate_titles
+    ], duplicate_titles
 
 
 def choose_lead_story(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     """Choose the lead story, unless an editor did: the highest-weighted piece, favouring one with a photo."""
     if not pieces or any(piece.weight >= LEAD_WEIGHT for piece in pieces):
         return list(pieces)
-    first = max(pieces, key=lambda piece: (not piece.table, piece.weight + 2 * bool(piece.photo), len(piece.text)))
-    return [replace(piece, weight=LEAD_WEIGHT) if piece is first else piece for piece in pieces]
+    lead = max(pieces, key=lambda piece: (not piece.table, piece.weight + 2 * bool(piece.photo), len(piece.text)))
+    return [replace(piece, weight=LEAD_WEIGHT) if piece is lead else piece for piece in pieces]
 
 
 def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], site: str) -> Story:
@@ -249,11 +258,16 @@ def _convert_lists_to_tuples(value: Any) -> Any:
 
 def load_newspaper_pieces(text: str) -> list[ComposedPiece]:
     """Parse stored JSON into an issue's pieces."""
-    found = []
-    for said in json.loads(text or "[]"):
-        plain = {name: _convert_lists_to_tuples(value) for name, value in said.items() if not isinstance(value, dict)}
-        for name, kind in (("photo", PiecePhoto), ("table", news.StoryTable)):
-            if isinstance(said[name], dict):
-                plain[name] = kind(**{field: _convert_lists_to_tuples(value) for field, value in said[name].items()})
-        found.append(ComposedPiece(**plain))
-    return found
+    pieces = []
+    for stored in json.loads(text or "[]"):
+        values = {
+            name: _convert_lists_to_tuples(value) for name, value in stored.items() if not isinstance(value, dict)
+        }
+        for name, field_type in (("photo", PiecePhoto), ("table", news.StoryTable)):
+            if isinstance(stored[name], dict):
+                values[name] = field_type(
+                    **{field: _convert_lists_to_tuples(value) for field, value in stored[name].items()}
+                )
+        pieces.append(ComposedPiece(**values))
+
+    return pieces

@@ -17,14 +17,15 @@ def mask_names(value: Value, names: Collection[str]) -> Value:
     >>> mask_names(("王桂芳说好。", "灯亮了。"), ["王桂芳"])
     ('某某说好。', '灯亮了。')
     """
-    found: Any = value
+    masked: Any = value
     if isinstance(value, str):
         # Longest first, so that a name contained in another does not leave part of the longer one behind.
         for name in sorted(names, key=len, reverse=True):
-            found = found.replace(name, NAME_PLACEHOLDER) if len(name) >= len(NAME_PLACEHOLDER) else found
+            masked = masked.replace(name, NAME_PLACEHOLDER) if len(name) >= len(NAME_PLACEHOLDER) else masked
     elif isinstance(value, tuple):
-        found = tuple(mask_names(one, names) for one in value)
+        masked = tuple(mask_names(element, names) for element in value)
     elif is_dataclass(value):
-        worded = [field.name for field in fields(value) if field.name in TEXT_FIELDS]
-        found = replace(found, **{name: mask_names(getattr(value, name), names) for name in worded})
-    return cast("Value", found)
+        text_fields = [field.name for field in fields(value) if field.name in TEXT_FIELDS]
+        masked = replace(masked, **{name: mask_names(getattr(value, name), names) for name in text_fields})
+
+    return cast("Value", masked)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 
 HEADINGS = (0, 45, 90, 135, 180, 225, 270, 315)
-MAX_ARROWS = 7  # lines of a post
+MAX_ARROWS = 7  # the lines that fit on a signpost
 MAX_WALK_MINUTES = 20  # nobody is sent farther on foot
 
 
@@ -42,7 +42,7 @@ def dump_sign_arrows(arrows: Sequence[Arrow]) -> str:
 
 def load_sign_arrows(text: str) -> tuple[Arrow, ...]:
     """Parse stored JSON into a sign's arrows."""
-    return tuple(Arrow(**raw) for raw in json.loads(text))
+    return tuple(Arrow(**values) for values in json.loads(text))
 
 
 def describe_outdated_arrows(printed: Sequence[Arrow], now: Sequence[Arrow]) -> list[str]:
@@ -55,30 +55,34 @@ def describe_outdated_arrows(printed: Sequence[Arrow], now: Sequence[Arrow]) -> 
     now
         What it would say today.
     """
-    today = {arrow.need: arrow for arrow in now}
-    said = []
+    current_by_need = {arrow.need: arrow for arrow in now}
+    reasons = []
     for old in printed:
-        new = today.pop(old.need, None)
-        names = {"name": old.name}
+        new = current_by_need.pop(old.need, None)
+        placeholders = {"name": old.name}
         if new is None:
-            said.append(_("%(name)s已无法步行到达或已停用") % names)
+            reasons.append(_("%(name)s已无法步行到达或已停用") % placeholders)
         elif new.facility != old.facility:
-            said.append(_("最近的设施已由%(name)s变为%(new)s") % {**names, "new": new.name})
+            reasons.append(_("最近的设施已由%(name)s变为%(new)s") % {**placeholders, "new": new.name})
         elif new.name != old.name:
-            said.append(_("%(name)s已更名为%(new)s") % {**names, "new": new.name})
+            reasons.append(_("%(name)s已更名为%(new)s") % {**placeholders, "new": new.name})
         else:
-            said += _describe_arrow_changes(old, new)
-    return said + [_("新增可步行到达的%(name)s") % {"name": new.name} for new in today.values()]
+            reasons += _describe_arrow_changes(old, new)
+
+    return reasons + [_("新增可步行到达的%(name)s") % {"name": new.name} for new in current_by_need.values()]
 
 
 def _describe_arrow_changes(old: Arrow, new: Arrow) -> list[str]:
-    names = {"name": old.name, "old": old.minutes, "new": new.minutes}
-    said = []
+    placeholders = {"name": old.name, "old": old.minutes, "new": new.minutes}
+    reasons = []
     if new.minutes != old.minutes:
-        said.append(_("到%(name)s现需 %(new)s 分钟，牌面为 %(old)s 分钟") % names)
+        reasons.append(_("到%(name)s现需 %(new)s 分钟，牌面为 %(old)s 分钟") % placeholders)
     if new.turn != old.turn:
-        said.append(_("指向%(name)s的箭头方向已不正确") % names)
+        reasons.append(_("指向%(name)s的箭头方向已不正确") % placeholders)
     if new.step_free != old.step_free:
         now_free = new.step_free == "yes"
-        said.append((_("通往%(name)s的路线已无台阶") if now_free else _("通往%(name)s的路线有台阶或情况不明")) % names)
-    return said
+        reasons.append(
+            (_("通往%(name)s的路线已无台阶") if now_free else _("通往%(name)s的路线有台阶或情况不明")) % placeholders
+        )
+
+    return reasons

@@ -67,82 +67,95 @@ class ExportedMethod:
 
 def dump_working_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
     """Serialise a working method, then its ancestors, as readable JSON with a check code."""
-    body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.to_dict() for one in cards]}
-    whole = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
-    return (json.dumps(whole, ensure_ascii=False, indent=1) + "\n").encode()
+    body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [card.to_dict() for card in cards]}
+    document = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
+    return (json.dumps(document, ensure_ascii=False, indent=1) + "\n").encode()
 
 
 def parse_working_method_file(data: bytes) -> list[ExportedMethod]:
     """Validate an exchange file and return its working methods, the exported one first."""
-    whole = _load_json_verifying_check_code(data)
-    found = list(_list_import_file_errors(whole["cards"]))
-    if found:
+    document = _load_json_verifying_check_code(data)
+    errors = list(_list_import_file_errors(document["cards"]))
+    if errors:
         more = (
-            _("另有 %(n)s 处错误。") % {"n": len(found) - MAX_REPORTED_ERRORS}
-            if len(found) > MAX_REPORTED_ERRORS
+            _("另有 %(n)s 处错误。") % {"n": len(errors) - MAX_REPORTED_ERRORS}
+            if len(errors) > MAX_REPORTED_ERRORS
             else ""
         )
-        raise Refusal(" ".join([_("文件无效，未导入任何内容。"), *found[:MAX_REPORTED_ERRORS], more]).strip())
-    return [_parse_exported_working_method(row) for row in whole["cards"]]
+        raise Refusal(" ".join([_("文件无效，未导入任何内容。"), *errors[:MAX_REPORTED_ERRORS], more]).strip())
+
+    return [_parse_exported_working_method(stored) for stored in document["cards"]]
 
 
 def _load_json_verifying_check_code(data: bytes) -> dict[str, Any]:
     require(len(data) <= MAX_FILE_BYTES, _("文件过大，不是有效的工作法文件。"))
     try:
-        whole = json.loads(data.decode("utf-8-sig"))
+        document = json.loads(data.decode("utf-8-sig"))
     except (ValueError, RecursionError) as error:
         raise Refusal(_("这不是工作法文件，请选择从工作法页面导出的文件。")) from error
+
     require(
-        isinstance(whole, dict) and whole.get("format") == FORMAT and isinstance(whole.get("version"), int),
+        isinstance(document, dict) and document.get("format") == FORMAT and isinstance(document.get("version"), int),
         _("这不是工作法文件，请选择从工作法页面导出的文件。"),
     )
-    require(whole["version"] <= VERSION, _("该文件由更高版本的睦邻生成，请先升级再导入。"))
-    code = whole.pop("code", "")
+    require(document["version"] <= VERSION, _("该文件由更高版本的睦邻生成，请先升级再导入。"))
+
+    code = document.pop("code", "")
     try:
-        fits = canon.compute_check_code(canon.to_canonical_json(whole)) == code
+        code_matches = canon.compute_check_code(canon.to_canonical_json(document)) == code
     except (canon.NotCanonical, RecursionError):
-        fits = False
-    require(fits, _("文件已损坏或被修改，请对方重新发送。"))
-    require(isinstance(whole.get("cards"), list) and 1 <= len(whole["cards"]) <= MAX_CARDS, _("文件中没有工作法。"))
-    return dict(whole)
+        code_matches = False
+
+    require(code_matches, _("文件已损坏或被修改，请对方重新发送。"))
+    require(
+        isinstance(document.get("cards"), list) and 1 <= len(document["cards"]) <= MAX_CARDS, _("文件中没有工作法。")
+    )
+    return dict(document)
 
 
-def _list_import_file_errors(rows: Sequence[Any]) -> Iterator[str]:
+def _list_import_file_errors(methods: Sequence[Any]) -> Iterator[str]:
     """Yield the errors in an imported file's working methods, each with the method's position in the file."""
-    for number, row in enumerate(rows, 1):
-        said = list(_list_imported_working_method_errors(row))
-        yield from (_("第 %(n)s 项：%(what)s") % {"n": number, "what": what} for what in said)
-        if said and not _has_uuid_fields(row):
+    for number, method in enumerate(methods, 1):
+        errors = list(_list_imported_working_method_errors(method))
+        yield from (_("第 %(n)s 项：%(what)s") % {"n": number, "what": error} for error in errors)
+        if errors and not _has_uuid_fields(method):
             return
-    names = [row["uuid"] for row in rows]
-    if len(set(names)) < len(names):
+
+    uuids = [method["uuid"] for method in methods]
+    if len(set(uuids)) < len(uuids):
         yield _("同一工作法重复出现。")
-    if any(row["came_from"] != below["uuid"] for row, below in pairwise(rows)) or rows[-1]["came_from"]:
+    if (
+        any(method["came_from"] != original["uuid"] for method, original in pairwise(methods))
+        or methods[-1]["came_from"]
+    ):
         yield _("借鉴来源不一致。")
 
 
-def _has_uuid_fields(row: Any) -> bool:
-    return isinstance(row, dict) and isinstance(row.get("uuid"), str) and isinstance(row.get("came_from"), str)
+def _has_uuid_fields(method: Any) -> bool:
+    return isinstance(method, dict) and isinstance(method.get("uuid"), str) and isinstance(method.get("came_from"), str)
 
 
-def _list_imported_working_method_errors(row: Any) -> Iterator[str]:
-    if not _has_uuid_fields(row) or not _is_uuid(row["uuid"]):
+def _list_imported_working_method_errors(method: Any) -> Iterator[str]:
+    if not _has_uuid_fields(method) or not _is_uuid(method["uuid"]):
         yield _("缺少编号。")
         return
-    revision = row.get("revision")
-    home = row.get("home")
+
+    revision = method.get("revision")
+    home = method.get("home")
     if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision < 2**15:
         yield _("缺少版本号。")
     if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:
         yield _("缺少所属单位。")
-    copied = row.get("copied")
-    for card in [row.get("card")] + ([copied] if copied is not None else []):
+
+    copied = method.get("copied")
+    for card in [method.get("card")] + ([copied] if copied is not None else []):
         yield from (
             list_working_method_errors(parse_working_method_card(card))
             if _is_working_method_card(card)
             else [_("部分字段缺失。")]
         )
-    if not _is_valid_statistics_list(row.get("figures")):
+
+    if not _is_valid_statistics_list(method.get("figures")):
         yield _("数据格式有误。")
 
 
@@ -183,13 +196,13 @@ def _is_iso_date(text: str) -> bool:
         return False
 
 
-def _parse_exported_working_method(row: Mapping[str, Any]) -> ExportedMethod:
+def _parse_exported_working_method(stored: Mapping[str, Any]) -> ExportedMethod:
     return ExportedMethod(
-        uuid=row["uuid"],
-        revision=row["revision"],
-        came_from=row["came_from"],
-        home=row["home"],
-        card=parse_working_method_card(row["card"]),
-        copied=parse_working_method_card(row["copied"]) if row["copied"] else None,
-        figures=tuple(ExportedFigure(**one) for one in row["figures"]),
+        uuid=stored["uuid"],
+        revision=stored["revision"],
+        came_from=stored["came_from"],
+        home=stored["home"],
+        card=parse_working_method_card(stored["card"]),
+        copied=parse_working_method_card(stored["copied"]) if stored["copied"] else None,
+        figures=tuple(ExportedFigure(**figure) for figure in stored["figures"]),
     )

@@ -22,7 +22,7 @@ STATES: dict[str, str | Promise] = {
     SHOWN: gettext_lazy("大家看得到"),
     WITHDRAWN: gettext_lazy("已撤回"),
 }
-PARTS: dict[str, tuple[str | Promise, int]] = {  # what it is called, and its longest text
+PARTS: dict[str, tuple[str | Promise, int]] = {  # each part's label and greatest length
     "title": (gettext_lazy("名称"), 40),
     "problem": (gettext_lazy("解决的问题"), 600),
     "people": (gettext_lazy("所需人员"), 300),
@@ -62,34 +62,37 @@ def parse_working_method_card(plain: Mapping[str, Any]) -> MethodCard:
     True
     """
     names = {field.name for field in fields(MethodCard)}
-    found: dict[str, Any] = {
+    values: dict[str, Any] = {
         name: tuple(value) if isinstance(value, list) else value for name, value in plain.items() if name in names
     }
-    return MethodCard(**found)
+    return MethodCard(**values)
 
 
 def list_working_method_errors(card: MethodCard) -> Iterator[str]:
     """Yield a sentence for each validation error in a working method's content."""
-    for name, (title, longest) in PARTS.items():
+    for name, (title, max_length) in PARTS.items():
         text = getattr(card, name)
         if name in REQUIRED_PARTS and not text.strip():
             yield _("请填写“%(part)s”。") % {"part": title}
-        if len(text) > longest:
-            yield _("“%(part)s”不能超过 %(most)s 字。") % {"part": title, "most": longest}
+        if len(text) > max_length:
+            yield _("“%(part)s”不能超过 %(most)s 字。") % {"part": title, "most": max_length}
+
     if not 1 <= len(card.steps) <= MAX_STEPS:
         yield _("步骤应为 1 至 %(most)s 步。") % {"most": MAX_STEPS}
-    for number, step_ in enumerate(card.steps, 1):
-        if not step_.strip():
+
+    for number, step in enumerate(card.steps, 1):
+        if not step.strip():
             yield _("第 %(n)s 步为空，请填写或删除。") % {"n": number}
-        if len(step_) > MAX_STEP_LENGTH:
+        if len(step) > MAX_STEP_LENGTH:
             yield _("第 %(n)s 步不能超过 %(most)s 字。") % {"n": number, "most": MAX_STEP_LENGTH}
+
     if len(card.figures) > MAX_FIGURES or len(set(card.figures)) < len(card.figures):
         yield _("数据最多选择 %(most)s 项，且不能重复。") % {"most": MAX_FIGURES}
 
 
 def require_valid_working_method(card: MethodCard) -> None:
-    found = list(list_working_method_errors(card))
-    require(not found, " ".join(found))
+    errors = list(list_working_method_errors(card))
+    require(not errors, " ".join(errors))
 
 
 _TRANSITIONS = {
@@ -156,13 +159,13 @@ def flatten_working_method_tree(came_from: Mapping[str, str]) -> list[tuple[int,
     >>> flatten_working_method_tree({"a": "", "b": "", "c": "a", "d": "c"})
     [(0, 'a'), (1, 'c'), (2, 'd'), (0, 'b')]
     """
-    below: dict[str, list[str]] = {}
-    for name, above in came_from.items():
-        below.setdefault(above if above in came_from else "", []).append(name)
+    copies_by_original: dict[str, list[str]] = {}
+    for key, original in came_from.items():
+        copies_by_original.setdefault(original if original in came_from else "", []).append(key)
 
     def walk_working_method_copies(above: str, depth: int) -> Iterator[tuple[int, str]]:
-        for name in below.get(above, ()):
-            yield depth, name
-            yield from walk_working_method_copies(name, depth + 1)
+        for key in copies_by_original.get(above, ()):
+            yield depth, key
+            yield from walk_working_method_copies(key, depth + 1)
 
     return list(walk_working_method_copies("", 0))

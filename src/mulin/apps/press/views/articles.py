@@ -30,13 +30,13 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import describe_character
 
-ROWS = 10  # one in large, and rows of three
+ROWS = 10  # one lead article, then three rows of three
 FEED_LENGTH = 30
 GONE = 410
 NOTICES = 5
 STORY_KINDS = (Kind.STORY, Kind.LETTER, Kind.PRAISE)
 SENTENCE = re.compile(r".{1,60}?[。！？]")
-FIRST_RARE_CODE_POINT = 0x20000  # from here on many telephones have no picture of a character
+FIRST_RARE_CODE_POINT = 0x20000  # many phones have no glyphs from this code point on
 
 
 def _parse_list_filters(request: Request) -> dict[str, Any]:
@@ -55,9 +55,9 @@ def _require_known_place(place: str) -> bool:
 
 def summarize_article(article: Article) -> str:
     """Return an article's teaser for lists: its subtitle, or else the start of its text."""
-    said = " ".join(list_article_text_lines(article.parts))
-    first = SENTENCE.match(said)
-    return article.deck or (first[0] if first else Truncator(said).chars(60))
+    text = " ".join(list_article_text_lines(article.parts))
+    first_sentence = SENTENCE.match(text)
+    return article.deck or (first_sentence[0] if first_sentence else Truncator(text).chars(60))
 
 
 def list_rare_characters(said: Iterable[str]) -> list[tuple[str, str]]:
@@ -72,30 +72,32 @@ def list_rare_characters(said: Iterable[str]) -> list[tuple[str, str]]:
 @declare_page_access(everybody=True)
 def list_public_articles(request: Request) -> HttpResponse:
     """List a place's published articles, newest first, beside its current notices."""
-    asked = _parse_list_filters(request)
+    filters = _parse_list_filters(request)
     now = timezone.now()
     section = request.GET.get("section", "")[:12]
-    rows = list_published_articles(
-        asked["place"], now, kinds=[asked["kind"]] if asked["kind"] else STORY_KINDS, above=True
+    articles = list_published_articles(
+        filters["place"], now, kinds=[filters["kind"]] if filters["kind"] else STORY_KINDS, above=True
     )
-    sections = article_display.list_largest_article_sections(rows)
-    shown = Paginator(rows.filter(section=section) if section else rows, ROWS).get_page(request.GET.get("page"))
-    photos = article_display.get_first_photo_per_article(list(shown))
-    told = [(row, summarize_article(row), photos.get(row.pk)) for row in shown]
-    pinned = (
-        list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
-        if shown.number == 1 and not section
+    sections = article_display.list_largest_article_sections(articles)
+    page = Paginator(articles.filter(section=section) if section else articles, ROWS).get_page(request.GET.get("page"))
+    photos = article_display.get_first_photo_per_article(list(page))
+    teasers = [(article, summarize_article(article), photos.get(article.pk)) for article in page]
+
+    notices = (
+        list_published_articles(filters["place"], now, kinds=[Kind.NOTICE], above=True)
+        if page.number == 1 and not section
         else ()
     )
+
     context = {
-        **asked,
+        **filters,
         "now": now,
-        "page": shown,
-        "lead": told[:1],
-        "rows": told[1:],
+        "page": page,
+        "lead": teasers[:1],
+        "rows": teasers[1:],
         "section": section,
         "sections": sections,
-        "pinned": pinned[:NOTICES],
+        "pinned": notices[:NOTICES],
         "communities": list_communities(),
     }
     return render(request, "press/articles.html", context)
@@ -104,16 +106,17 @@ def list_public_articles(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_notice_board(request: Request) -> HttpResponse:
     """Show the notice board (公告栏): today's valid notices in full, for reading and printing."""
-    asked = _parse_list_filters(request)
+    filters = _parse_list_filters(request)
     now = timezone.now()
-    rows = list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
-    shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
+    notices = list_published_articles(filters["place"], now, kinds=[Kind.NOTICE], above=True)
+    page = Paginator(notices, ROWS).get_page(request.GET.get("page"))
+
     context = {
-        **asked,
-        "page": shown,
+        **filters,
+        "page": page,
         "rows": [
-            (row, [part for part in article_display.build_text_only_blocks(row) if part.kind != "figure"])
-            for row in shown
+            (notice, [part for part in article_display.build_text_only_blocks(notice) if part.kind != "figure"])
+            for notice in page
         ],
         "communities": list_communities(),
         "day": find_latest_day_with_checksum(),
@@ -123,27 +126,30 @@ def show_notice_board(request: Request) -> HttpResponse:
 
 
 def _get_public_article_or_404(request: Request, number: str) -> Article:
-    rows = Article.objects.select_related("thread", "place")
-    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+    articles = Article.objects.select_related("thread", "place")
+    return gate.get_visible_or_404(articles, request.viewer, "read", thread__number=number)
 
 
 @declare_page_access(everybody=True)
 def show_article(request: Request, number: str) -> HttpResponse:
     """Show a published article, or only the reason if it was withdrawn."""
-    row = _get_public_article_or_404(request, number)
+    article = _get_public_article_or_404(request, number)
     now = timezone.now()
-    if row.state == State.WITHDRAWN:
-        return render(request, "press/withdrawn.html", {"article": row}, status=GONE)
-    shown = article_display.build_article_display_blocks(row)
+    if article.state == State.WITHDRAWN:
+        return render(request, "press/withdrawn.html", {"article": article}, status=GONE)
+
+    parts = article_display.build_article_display_blocks(article)
     context = {
-        "article": row,
-        "parts": shown,
-        "corrections": article_display.list_article_corrections(row),
-        "expired": row.expire_at and row.expire_at <= now,
-        "rare": list_rare_characters([row.title, row.deck, row.byline, *list_article_text_lines(row.parts)]),
-        "more": article_display.list_related_articles(row, now),
-        "summary": summarize_article(row),
-        "photo": next((part.photo for part in shown if part.photo), None),
+        "article": article,
+        "parts": parts,
+        "corrections": article_display.list_article_corrections(article),
+        "expired": article.expire_at and article.expire_at <= now,
+        "rare": list_rare_characters(
+            [article.title, article.deck, article.byline, *list_article_text_lines(article.parts)]
+        ),
+        "more": article_display.list_related_articles(article, now),
+        "summary": summarize_article(article),
+        "photo": next((part.photo for part in parts if part.photo), None),
     }
     return render(request, "press/article.html", context)
 
@@ -151,54 +157,59 @@ def show_article(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_article_poster(request: Request, number: str) -> HttpResponse:
     """Serve an article as a PDF to post on a wall, with the register's latest check code."""
-    row = _get_public_article_or_404(request, number)
-    if row.state == State.WITHDRAWN or row.publish_at is None:
+    article = _get_public_article_or_404(request, number)
+    if article.state == State.WITHDRAWN or article.publish_at is None:
         raise Http404
-    day = find_latest_day_with_checksum()
-    said = [text for block in row.parts if not isinstance(block, Picture) for text in list_article_text_lines([block])]
-    piece = typeset.Notice(
-        community=row.place.title,
-        title=row.title,
-        paragraphs=said or [row.title],
-        day=to_local_date(row.publish_at),
-        phone=get_duty_phone(row.place),
+
+    sealed_day = find_latest_day_with_checksum()
+    paragraphs = [
+        text for block in article.parts if not isinstance(block, Picture) for text in list_article_text_lines([block])
+    ]
+    notice = typeset.Notice(
+        community=article.place.title,
+        title=article.title,
+        paragraphs=paragraphs or [article.title],
+        day=to_local_date(article.publish_at),
+        phone=get_duty_phone(article.place),
         link=request.build_absolute_uri(reverse("press:article", args=[number])),
-        signed=row.byline,
-        day_code=day.code if day else "",
+        signed=article.byline,
+        day_code=sealed_day.code if sealed_day else "",
         number=number,
-        kind=str(row.get_kind_display()),
+        kind=str(article.get_kind_display()),
     )
-    return render_pdf_response("notice", piece, file=number, place_path=row.place_path, discloses=NOBODY)
+    return render_pdf_response("notice", notice, file=number, place_path=article.place_path, discloses=NOBODY)
 
 
 @declare_page_access(everybody=True)
 def serve_article_feed(request: Request) -> HttpResponse:
     """Serve the latest articles of the sub-district or one community as an Atom feed."""
-    asked = _parse_list_filters(request)
-    kinds = [asked["kind"]] if asked["kind"] else ()
-    rows = list(list_published_articles(asked["place"], timezone.now(), kinds=kinds, above=True)[:FEED_LENGTH])
-    site = request.build_absolute_uri
-    made = Atom1Feed(
-        title=_("%(place)s的文章和公告") % {"place": asked["where"] or get_community_title(rows[0].place_path)}
-        if rows or asked["where"]
+    filters = _parse_list_filters(request)
+    kinds = [filters["kind"]] if filters["kind"] else ()
+    articles = list(list_published_articles(filters["place"], timezone.now(), kinds=kinds, above=True)[:FEED_LENGTH])
+
+    absolute_url = request.build_absolute_uri
+    feed = Atom1Feed(
+        title=_("%(place)s的文章和公告") % {"place": filters["where"] or get_community_title(articles[0].place_path)}
+        if articles or filters["where"]
         else _("文章和公告"),
-        link=site(reverse("press:articles")),
+        link=absolute_url(reverse("press:articles")),
         description="",
         language="zh-Hans",
-        feed_url=site(request.get_full_path()),
+        feed_url=absolute_url(request.get_full_path()),
     )
-    for row in rows:
-        link = site(reverse("press:article", args=[row.thread.number]))
-        made.add_item(
-            title=row.title,
+    for article in articles:
+        link = absolute_url(reverse("press:article", args=[article.thread.number]))
+        feed.add_item(
+            title=article.title,
             link=link,
-            description="\n".join(list_article_text_lines(row.parts)),
-            unique_id=f"urn:uuid:{row.uuid}",
-            pubdate=row.publish_at,
-            updateddate=row.thread.changed_at,
-            author_name=row.byline or row.place.name,
-            categories=[str(row.get_kind_display())],
+            description="\n".join(list_article_text_lines(article.parts)),
+            unique_id=f"urn:uuid:{article.uuid}",
+            pubdate=article.publish_at,
+            updateddate=article.thread.changed_at,
+            author_name=article.byline or article.place.name,
+            categories=[str(article.get_kind_display())],
         )
-    answer = HttpResponse(made.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
-    answer["Cache-Control"] = "public, max-age=300"
-    return answer
+
+    response = HttpResponse(feed.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
+    response["Cache-Control"] = "public, max-age=300"
+    return response

@@ -34,9 +34,9 @@ LOGO_VARIANTS: dict[str, Callable[[identity.Face], str]] = {
 }
 
 
-def _build_cacheable_response(request: Request, text: str, kind: str) -> HttpResponse:
+def _build_cacheable_response(request: Request, text: str, content_type: str) -> HttpResponse:
     """Build a response that may be cached publicly for an hour and then revalidated by ETag."""
-    response = HttpResponse(text, content_type=kind)
+    response = HttpResponse(text, content_type=content_type)
     response["ETag"] = quote_etag(hashlib.sha256(text.encode()).hexdigest()[:20])
     patch_cache_control(response, public=True, max_age=HOUR)
     return get_conditional_response(request, etag=response["ETag"], response=response) or response
@@ -46,8 +46,8 @@ def _get_logo_or_404(code: str) -> identity.Face:
     place = find_community_by_code(code)
     if place is None:
         raise Http404
-    row = find_chosen_logo(place)
-    return row.face if row else build_default_logo(place)
+    logo = find_chosen_logo(place)
+    return logo.face if logo else build_default_logo(place)
 
 
 @declare_page_access(everybody=True)

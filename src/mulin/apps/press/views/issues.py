@@ -30,31 +30,34 @@ HOUR = 3600
 
 
 def _get_printed_issue_or_404(request: Request, code: str, number: int) -> Issue:
-    rows = Issue.objects.select_related("place").defer("sheet").filter(place__code=code)
-    return gate.get_visible_or_404(rows, request.viewer, "read", number=number)
+    issues = Issue.objects.select_related("place").defer("sheet").filter(place__code=code)
+    return gate.get_visible_or_404(issues, request.viewer, "read", number=number)
 
 
 @declare_page_access(everybody=True)
 def show_newspaper_archive(request: Request) -> HttpResponse:
     """List the printed newspaper issues, newest first."""
-    shown = Paginator(queries.list_printed_issues(), ROWS).get_page(request.GET.get("page"))
-    return render(request, "press/issues.html", {"page": shown})
+    page = Paginator(queries.list_printed_issues(), ROWS).get_page(request.GET.get("page"))
+    return render(request, "press/issues.html", {"page": page})
 
 
 @declare_page_access(everybody=True)
 def show_newspaper_issue(request: Request, code: str, number: int) -> HttpResponse:
     """Show the web edition of a newspaper issue, with the corrections made since printing."""
-    row = _get_printed_issue_or_404(request, code, number)
-    notes = queries.get_corrections_by_piece(row)
-    pieces = [(piece, notes.get(piece.key, ())) for piece in queries.strip_hidden_photos(row.pieces)]
-    files = {output.kind: output.file for output in row.outputs.select_related("file")}
-    signs = list_rare_characters(text for piece, _notes in pieces for text in (piece.title, piece.deck, *piece.text))
+    issue = _get_printed_issue_or_404(request, code, number)
+    notes = queries.get_corrections_by_piece(issue)
+    pieces = [(piece, notes.get(piece.key, ())) for piece in queries.strip_hidden_photos(issue.pieces)]
+    files = {output.kind: output.file for output in issue.outputs.select_related("file")}
+    rare_characters = list_rare_characters(
+        text for piece, _notes in pieces for text in (piece.title, piece.deck, *piece.text)
+    )
+
     context = {
-        "issue": row,
+        "issue": issue,
         "pieces": pieces,
         "files": files,
-        "rare": signs,
-        "takedown_threads": Thread.objects.filter(kind=KIND, place_path=row.place_path),
+        "rare": rare_characters,
+        "takedown_threads": Thread.objects.filter(kind=KIND, place_path=issue.place_path),
     }
     return render(request, "press/issue.html", context)
 
@@ -62,36 +65,39 @@ def show_newspaper_issue(request: Request, code: str, number: int) -> HttpRespon
 @declare_page_access(everybody=True)
 def serve_issue_page_image(request: Request, code: str, number: int, sheet: int) -> HttpResponse:
     """Serve one page of a printed issue as a JPEG."""
-    found = _get_printed_issue_or_404(request, code, number).pictures.filter(number=sheet).first()
-    if found is None:
+    page = _get_printed_issue_or_404(request, code, number).pictures.filter(number=sheet).first()
+    if page is None:
         raise Http404
-    response = HttpResponse(bytes(found.picture), content_type="image/jpeg")
-    response["Cache-Control"] = "private, no-cache"  # it may be internal, and a photo on it may be taken back
+
+    response = HttpResponse(bytes(page.picture), content_type="image/jpeg")
+    response["Cache-Control"] = "private, no-cache"  # the issue may be internal, or a photo may be withdrawn
     return response
 
 
 @declare_page_access(everybody=True)
 def serve_issue_as_text(request: Request, code: str, number: int, kind: str) -> HttpResponse:
     """Serve a newspaper issue as plain text, either as a read-aloud script or as a letter."""
-    row = _get_printed_issue_or_404(request, code, number)
+    issue = _get_printed_issue_or_404(request, code, number)
     if kind == "aloud":
-        told = editions.format_read_aloud_script(row.name, row.number, row.day, row.pieces)
+        text = editions.format_read_aloud_script(issue.name, issue.number, issue.day, issue.pieces)
     else:
         link = request.build_absolute_uri(reverse("press:issue", args=[code, number]))
-        told = editions.format_email_edition(row.name, row.number, row.day, row.pieces, link=link)
-    return HttpResponse(told, content_type="text/plain; charset=utf-8")
+        text = editions.format_email_edition(issue.name, issue.number, issue.day, issue.pieces, link=link)
+    return HttpResponse(text, content_type="text/plain; charset=utf-8")
 
 
 @declare_page_access(everybody=True)
 def download_issue_email(request: Request, code: str, number: int) -> HttpResponse:
     """Serve an issue as an .eml file that opens as a draft, for anybody with a mailing list to send on."""
-    row = _get_printed_issue_or_404(request, code, number)
+    issue = _get_printed_issue_or_404(request, code, number)
     link = request.build_absolute_uri(reverse("press:issue", args=[code, number]))
+
     draft = EmailMessage()
-    draft["Subject"] = f"{row.name}第{row.number}期"
+    draft["Subject"] = f"{issue.name}第{issue.number}期"
     draft["X-Unsent"] = "1"
-    draft.set_content(editions.format_email_edition(row.name, row.number, row.day, row.pieces, link=link))
-    draft.add_alternative(render_to_string("press/letter.html", {"issue": row, "link": link}), subtype="html")
+    draft.set_content(editions.format_email_edition(issue.name, issue.number, issue.day, issue.pieces, link=link))
+    draft.add_alternative(render_to_string("press/letter.html", {"issue": issue, "link": link}), subtype="html")
+
     response = HttpResponse(draft.as_bytes(), content_type="message/rfc822")
     return mark_as_download(response, f"{code}-{number}.eml", discloses=NOBODY)
 
@@ -99,18 +105,19 @@ def download_issue_email(request: Request, code: str, number: int) -> HttpRespon
 @declare_page_access(everybody=True)
 def serve_newspaper_feed(request: Request) -> HttpResponse:
     """Serve the latest newspaper issues in full as an Atom feed."""
-    home = request.build_absolute_uri(reverse("press:issues"))
-    made = Atom1Feed(title=_("社区报"), link=home, description="", feed_url=request.build_absolute_uri())
+    archive_url = request.build_absolute_uri(reverse("press:issues"))
+    feed = Atom1Feed(title=_("社区报"), link=archive_url, description="", feed_url=request.build_absolute_uri())
     # The query defers `content`, which the feed needs: clear the deferral and defer only the rest.
-    for row in queries.list_printed_issues().defer(None).defer("sheet", "remarks")[:LATEST]:
-        link = request.build_absolute_uri(reverse("press:issue", args=[row.place.code, row.number]))
-        made.add_item(
-            title=f"{row.name} {row.number}",
+    for issue in queries.list_printed_issues().defer(None).defer("sheet", "remarks")[:LATEST]:
+        link = request.build_absolute_uri(reverse("press:issue", args=[issue.place.code, issue.number]))
+        feed.add_item(
+            title=f"{issue.name} {issue.number}",
             link=link,
-            description=editions.format_email_edition(row.name, row.number, row.day, row.pieces, link=link),
-            pubdate=row.printed_at or datetime.combine(row.day, time(), ZONE),
-            unique_id=f"urn:uuid:{row.uuid}",
+            description=editions.format_email_edition(issue.name, issue.number, issue.day, issue.pieces, link=link),
+            pubdate=issue.printed_at or datetime.combine(issue.day, time(), ZONE),
+            unique_id=f"urn:uuid:{issue.uuid}",
         )
-    response = HttpResponse(made.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
+
+    response = HttpResponse(feed.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
     response["Cache-Control"] = f"public, max-age={HOUR}"
     return response

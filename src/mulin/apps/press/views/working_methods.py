@@ -20,8 +20,8 @@ from mulin.core.web.pages import Request, declare_page_access
 
 def get_working_method_or_404(request: Request, number: str, purpose: str = "read") -> Method:
     """Return the working method with a number, raising 404 unless the viewer may see it."""
-    rows = Method.objects.select_related("thread", "place", "came_from__thread", "came_from__place")
-    return gate.get_visible_or_404(rows, request.viewer, purpose, thread__number=number)
+    methods = Method.objects.select_related("thread", "place", "came_from__thread", "came_from__place")
+    return gate.get_visible_or_404(methods, request.viewer, purpose, thread__number=number)
 
 
 @declare_page_access(everybody=True)
@@ -39,21 +39,22 @@ def list_public_working_methods(request: Request) -> HttpResponse:
 def show_working_method(request: Request, number: str) -> HttpResponse:
     """Show a working method with its figures, its original and its copies."""
     viewer = request.viewer
-    row = get_working_method_or_404(request, number)
+    method = get_working_method_or_404(request, number)
     today = to_local_date(timezone.now())
-    tree = queries.list_related_working_methods(row)
+    tree = queries.list_related_working_methods(method)
+
     context = {
-        "method": row,
-        "card": row.card,
-        "told": queries.list_statistics_with_caveats(row, today),
+        "method": method,
+        "card": method.card,
+        "told": queries.list_statistics_with_caveats(method, today),
         "days": queries.get_past_year_date_range(today),
-        "beside": queries.list_changes_from_original(row),
+        "beside": queries.list_changes_from_original(method),
         "tree": tree,
         "results": queries.build_statistics_comparison_table([one for _depth, one in tree], today)
         if len(tree) > 1
         else None,
         "take": TargetPlaceForm(places=list_permitted_places(viewer, WRITE)) if viewer.can_somewhere(WRITE) else None,
-        "may_write": gate.has_permission(viewer, WRITE, row),
+        "may_write": gate.has_permission(viewer, WRITE, method),
     }
     return render(request, "press/method.html", context)
 
@@ -61,18 +62,18 @@ def show_working_method(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_working_method_pdf(request: Request, number: str) -> HttpResponse:
     """Serve a working method as a PDF."""
-    row = get_working_method_or_404(request, number)
+    method = get_working_method_or_404(request, number)
     today = to_local_date(timezone.now())
     return working_method_paper.render_working_method_pdf(
-        request, row, queries.list_statistics_with_caveats(row, today), today=today
+        request, method, queries.list_statistics_with_caveats(method, today), today=today
     )
 
 
 @declare_page_access(everybody=True)
 def download_working_method_file(request: Request, number: str) -> HttpResponse:
     """Serve a working method and its ancestors as a JSON file for another installation."""
-    row = get_working_method_or_404(request, number, "list")
+    method = get_working_method_or_404(request, number, "list")
     response = HttpResponse(
-        queries.export_working_method_file(row, to_local_date(timezone.now())), content_type="application/json"
+        queries.export_working_method_file(method, to_local_date(timezone.now())), content_type="application/json"
     )
     return mark_as_download(response, f"method-{number}.json", discloses=NOBODY)

@@ -38,8 +38,8 @@ STATES = {
 
 def list_visible_reports(viewer: Viewer) -> QuerySet[Report]:
     """Return the mandatory reports that the viewer may list, open ones first."""
-    rows = gate.filter_visible(Report.objects.select_related("place"), viewer, "list")
-    return rows.order_by(F("closed_at").desc(nulls_first=True), "pk")
+    reports = gate.filter_visible(Report.objects.select_related("place"), viewer, "list")
+    return reports.order_by(F("closed_at").desc(nulls_first=True), "pk")
 
 
 def build_report_status_cell(row: Report) -> Cell:
@@ -52,11 +52,11 @@ def build_report_status_cell(row: Report) -> Cell:
 @declare_page_access(verb=CARE_WORK_PERMISSION)
 def list_mandatory_reports(request: Request) -> HttpResponse:
     """List the mandatory reports of the viewer's communities."""
-    rows = list_visible_reports(request.viewer)
-    counts = {"open": rows.filter(closed_at=None).count()}
+    reports = list_visible_reports(request.viewer)
+    counts = {"open": reports.filter(closed_at=None).count()}
     listing = Listing(
         title=TITLE,
-        rows=rows,
+        rows=reports,
         views=[
             ListTab(_("全部")),
             *(ListTab(label, f"?state={state}", counts.get(state)) for state, (label, _rule) in STATES.items()),
@@ -75,16 +75,16 @@ def list_mandatory_reports(request: Request) -> HttpResponse:
         columns=[
             Column(
                 _("情况类别"),
-                lambda row: Cell(row.get_kind_display(), href=reverse("reporting:report", args=[row.uuid])),
+                lambda report: Cell(report.get_kind_display(), href=reverse("reporting:report", args=[report.uuid])),
                 sort="kind",
             ),
             Column(_("状态"), build_report_status_cell),
-            Column(_("社区"), lambda row: row.place.title, sort="place__path"),
+            Column(_("社区"), lambda report: report.place.title, sort="place__path"),
             Column(_("登记时间"), "noted_at", sort="noted_at"),
-            Column(_("接报部门"), lambda row: row.get_authority_display()),
+            Column(_("接报部门"), lambda report: report.get_authority_display()),
             Column(_("报告时间"), "reported_at", sort="reported_at"),
         ],
-        urgent=lambda row: not row.closed_at,
+        urgent=lambda report: not report.closed_at,
         primary=Link(_("登记强制报告"), reverse("reporting:new"), "plus"),
         export=Export(NOBODY),
     )

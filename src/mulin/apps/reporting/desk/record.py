@@ -27,27 +27,34 @@ def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
     return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"))
 
 
-def _list_report_history(row: Report) -> list[TimelineItem]:
-    who = get_actor_names_for_data_subject([row.noted_by, row.closed_by])
-    items = [TimelineItem(row.noted_at, _("登记情况"), who.get(row.noted_by, ""), quote=row.words.text, icon="inbox")]
-    if row.closed_at and row.outcome:
+def _list_report_history(report: Report) -> list[TimelineItem]:
+    names = get_actor_names_for_data_subject([report.noted_by, report.closed_by])
+    items = [
+        TimelineItem(
+            report.noted_at, _("登记情况"), names.get(report.noted_by, ""), quote=report.words.text, icon="inbox"
+        )
+    ]
+    if report.closed_at and report.outcome:
         title = (
-            _("已向%(authority)s报告") % {"authority": row.get_authority_display()}
-            if row.authority
+            _("已向%(authority)s报告") % {"authority": report.get_authority_display()}
+            if report.authority
             else _("核实后撤销")
         )
-        icon = "check" if row.authority else "undo-2"
-        items.insert(0, TimelineItem(row.closed_at, title, who.get(row.closed_by, ""), row.outcome.text, icon=icon))
+        icon = "check" if report.authority else "undo-2"
+        items.insert(
+            0, TimelineItem(report.closed_at, title, names.get(report.closed_by, ""), report.outcome.text, icon=icon)
+        )
+
     return items
 
 
 def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResponse:
     viewer = request.viewer
-    how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
-    found = {
+    action_kwargs: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
+    report_actions = {
         "report": Action(
             _("登记报告结果"),
-            lambda form: actions.record_report_to_authority(**how, **form.cleaned_data),
+            lambda form: actions.record_report_to_authority(**action_kwargs, **form.cleaned_data),
             partial(ReportMadeForm, kind=row.kind),
             offered=not row.closed_at,
             note=_("请先报告，再登记。记录不公开，保存后不能修改。"),
@@ -57,14 +64,15 @@ def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResp
         )
     }
     if gate.has_permission(viewer, CARE_WORK_PERMISSION, row):
-        found["dismiss"] = Action(
+        report_actions["dismiss"] = Action(
             _("核实后撤销"),
-            lambda form: actions.dismiss_mandatory_report(**how, **form.cleaned_data),
+            lambda form: actions.dismiss_mandatory_report(**action_kwargs, **form.cleaned_data),
             DismissReportForm,
             offered=not row.closed_at and row.noted_by != viewer.ref,
             note=_("仅用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
             icon="undo-2",
         )
+
     record = Record(
         title=row.get_kind_display(),
         url=request.path,
@@ -80,4 +88,4 @@ def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResp
         },
         default_post="dismiss" if "dismiss" in request.POST else "report",
     )
-    return serve_record(request, record, found, next_step="report")
+    return serve_record(request, record, report_actions, next_step="report")

@@ -43,13 +43,13 @@ class BriefText:
     ask: str
 
 
-def _clean_brief_text(asking: BriefText) -> BriefText:
-    asking = BriefText(" ".join(asking.title.split()), " ".join(asking.asked.split()), asking.ask.strip())
-    if not asking.title or not asking.asked or not asking.ask:
+def _clean_brief_text(text: BriefText) -> BriefText:
+    text = BriefText(" ".join(text.title.split()), " ".join(text.asked.split()), text.ask.strip())
+    if not text.title or not text.asked or not text.ask:
         raise Refusal(_("请填写标题、主送单位和建议内容。"))
-    if len(asking.ask) > rules.LONGEST_ASK:
+    if len(text.ask) > rules.LONGEST_ASK:
         raise Refusal(_("建议内容不能超过 %(n)s 个字。") % {"n": rules.LONGEST_ASK})
-    return asking
+    return text
 
 
 def _lock_brief_in_state(number: str, by: Viewer, *states: str) -> Brief:
@@ -64,15 +64,17 @@ def create_brief(*, asking: BriefText, place: Place, by: Viewer, now: datetime, 
     """Create a draft brief with a reference number that is not yet public."""
     if not by.can(WRITE, place.path):
         raise Http404
+
     asking = _clean_brief_text(asking)
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Brief.objects.select_related("thread", "place").get(thread__number=earlier)
-        codes = place.path.strip("/").split("/")
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
+            return Brief.objects.select_related("thread", "place").get(thread__number=earlier_number)
+
+        path_codes = place.path.strip("/").split("/")
         thread = writer.open_thread(
             kind=KIND,
-            place_code=codes[1] if len(codes) > 1 else codes[0],
+            place_code=path_codes[1] if len(path_codes) > 1 else path_codes[0],
             place_path=place.path,
             state=Brief.State.DRAFT,
             year=to_local_date(now).year,
@@ -90,6 +92,7 @@ def create_brief(*, asking: BriefText, place: Place, by: Viewer, now: datetime, 
         )
         writer.add_entry(thread, "brief_made", {})
         idempotency.store_form_token_result(key, thread.number)
+
     return brief
 
 
@@ -100,12 +103,14 @@ def update_brief_text(*, number: str, asking: BriefText, version: int, by: Viewe
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         if brief.version != version:
             raise Changed(_("该建议已被他人修改，请查看最新内容后重新保存。"))
+
         brief.title = asking.title
         brief.asked = asking.asked
         brief.ask = asking.ask
         brief.version = version + 1
         brief.save(update_fields=["title", "asked", "ask", "version"])
         writer.update_thread(brief.thread, title=asking.title)
+
     return brief
 
 
@@ -113,13 +118,14 @@ def add_matters_to_brief(*, number: str, matters: Iterable[str], by: Viewer) -> 
     """Add matters to a draft brief by reference number; return its new number of matters."""
     with transaction.atomic():
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
-        known = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), by, "read")
+        visible_matters = gate.filter_visible(Matter.objects.exclude(phase=Phase.MERGED), by, "read")
         # One more than the limit, so that an oversized selection is refused below instead of silently cut.
-        brief.matters.add(*known.filter(thread__number__in=list(matters)[: rules.MOST_MATTERS + 1]))
-        many = brief.matters.count()
-        if many > rules.MOST_MATTERS:
+        brief.matters.add(*visible_matters.filter(thread__number__in=list(matters)[: rules.MOST_MATTERS + 1]))
+        matter_count = brief.matters.count()
+        if matter_count > rules.MOST_MATTERS:
             raise Refusal(_("每份建议最多选择 %(n)s 件事项。") % {"n": rules.MOST_MATTERS})
-    return many
+
+    return matter_count
 
 
 def remove_matter_from_brief(*, number: str, matter: str, by: Viewer) -> None:
@@ -132,16 +138,24 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
     """Publish a proposal (brief), freezing its figures, the register's latest hash, each matter's last entry."""
     with write_to_register(by=by, now=now) as writer:
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
-        found = compute_brief_evidence(brief, now=now)
-        if not found.matters:
+        evidence = compute_brief_evidence(brief, now=now)
+        if not evidence.matters:
             raise Refusal(_("请至少选择一件依据事项。"))
-        rates = {str(which): [rate.good, rate.n, rate.silent] for which, rate in found.three.list_rates_with_kinds()}
-        numbers = [matter.thread.number for matter in found.matters]
+
+        rates = {str(kind): [rate.good, rate.n, rate.silent] for kind, rate in evidence.three.list_rates_with_kinds()}
+        numbers = [matter.thread.number for matter in evidence.matters]
+
         chain = Chain.objects.filter(name=REGISTER).first()
         brief.head = chain.head if chain else canon.GENESIS
         brief.figures = canon.to_canonical_json(
-            {"figures": found.figures, "rates": rates, "matters": numbers, "cited": list_cited_register_entries(brief)}
+            {
+                "figures": evidence.figures,
+                "rates": rates,
+                "matters": numbers,
+                "cited": list_cited_register_entries(brief),
+            }
         )
+
         brief.state = Brief.State.PUBLISHED
         brief.published_at = now
         brief.save(update_fields=["head", "figures", "state", "published_at"])
@@ -151,6 +165,7 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
             {"asked": brief.asked, "content": brief.digest, "head": brief.head, "matters": numbers},
         )
         writer.update_thread(brief.thread, state=Brief.State.PUBLISHED, public=True)
+
     return brief
 
 
@@ -159,14 +174,17 @@ def record_brief_answer(*, number: str, text: str, on: date, by: Viewer, now: da
     text = text.strip()
     if not text or len(text) > rules.LONGEST_ANSWER:
         raise Refusal(_("请填写答复内容，不超过 %(n)s 个字。") % {"n": rules.LONGEST_ANSWER})
+
     with write_to_register(by=by, now=now) as writer:
         brief = _lock_brief_in_state(number, by, Brief.State.PUBLISHED)
         if brief.published_at is None or not to_local_date(brief.published_at) <= on <= to_local_date(now):
             raise Refusal(_("答复日期不能早于公布日期，也不能晚于今天。"))
+
         brief.answer = text
         brief.answered_on = on
         brief.state = Brief.State.ANSWERED
         brief.save(update_fields=["answer", "answered_on", "state"])
         writer.add_entry(brief.thread, "brief_answered", {"asked": brief.asked, "on": str(on), "text": text})
         writer.update_thread(brief.thread, state=Brief.State.ANSWERED)
+
     return brief

@@ -21,23 +21,28 @@ def save_monthly_report_comment(
     """Create or update the comment on a report section; `version` is the one the form loaded, 0 for none."""
     if section not in SECTIONS or not by.can("community.see", within):
         raise Http404
+
     text = text.replace("\x00", "").strip()
     if len(text) > LONGEST_NOTE:
         raise Refusal(_("说明最多 %(n)s 个字。") % {"n": LONGEST_NOTE})
+
     with transaction.atomic():
-        key = {"month": month.number, "place_path": month.place, "section": section}
-        note = MonthNote.objects.select_for_update().filter(**key).first()
+        lookup = {"month": month.number, "place_path": month.place, "section": section}
+        note = MonthNote.objects.select_for_update().filter(**lookup).first()
         if (note.version if note else 0) != version:
             raise Changed(_("该说明已被他人修改，请查看最新内容后重新保存。"))
+
         if note is None:
             # A missing row cannot be locked, so a colleague may be creating the first comment at this moment.
-            note, made = MonthNote.objects.get_or_create(**key, defaults={"text": text, "by": by.ref, "at": now})
-            if not made:
+            note, created = MonthNote.objects.get_or_create(**lookup, defaults={"text": text, "by": by.ref, "at": now})
+            if not created:
                 raise Changed(_("该说明已被他人修改，请查看最新内容后重新保存。"))
             return note
+
         note.text = text
         note.by = by.ref
         note.at = now
         note.version = version + 1
         note.save()
+
     return note

@@ -46,56 +46,60 @@ def compute_common_place_path(paths: Sequence[str]) -> str:
     >>> compute_common_place_path(["BG/GH/3/201/", "BG/GH/3/202/", "BG/GH/"])
     'BG/GH/'
     """
-    parts = [path.strip("/").split("/") for path in paths]
-    kept = []
-    for codes in zip(*parts, strict=False):
+    split_paths = [path.strip("/").split("/") for path in paths]
+    common_codes = []
+    for codes in zip(*split_paths, strict=False):
         if len({*codes}) > 1:
             break
-        kept.append(codes[0])
-    return "".join(f"{code}/" for code in kept)
+        common_codes.append(codes[0])
+    return "".join(f"{code}/" for code in common_codes)
 
 
 def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice], dict[str, str]]:
     """Cluster the last year's residents' reports (voices); return clusters, reports and place names by path."""
-    rows = Voice.objects.filter(heard_at__gte=now - CLUSTERED_PERIOD, words__shredded_at=None)
-    rows = rows.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
-    voices = [voice for voice in rows.iterator() if not voice.only_aloud]
-    called = dict(Place.objects.filter(kind__in=_NAMED).values_list("path", "name"))
-    gazetteer = Gazetteer({path: [name] for path, name in called.items()}) if called else None
-    said = [Message(voice.words.text, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]
-    return topics(said, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS), voices, called
+    recent_voices = Voice.objects.filter(heard_at__gte=now - CLUSTERED_PERIOD, words__shredded_at=None)
+    recent_voices = recent_voices.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
+    voices = [voice for voice in recent_voices.iterator() if not voice.only_aloud]
+
+    place_names = dict(Place.objects.filter(kind__in=_NAMED).values_list("path", "name"))
+    gazetteer = Gazetteer({path: [name] for path, name in place_names.items()}) if place_names else None
+
+    messages = [Message(voice.words.text, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]
+    return topics(messages, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS), voices, place_names
 
 
 def rebuild_hot_topics(work: JobRun) -> None:
     """Cluster the last year's residents' reports (voices) and replace all stored hot topics with the result."""
     now = work.now()
     with work.keep_lease_alive():
-        groups, voices, called = cluster_recent_voices(now)
+        clusters, voices, place_names = cluster_recent_voices(now)
+
     with work.step():
         Topic.objects.all().delete()
-        for rank, group in enumerate(groups, 1):
-            _save_hot_topic(rank, group, [voices[at] for at in group.members], called, now)
-        work.report_counters(topics=len(groups), voices=len(voices))
+        for rank, cluster in enumerate(clusters, 1):
+            _save_hot_topic(rank, cluster, [voices[index] for index in cluster.members], place_names, now)
+        work.report_counters(topics=len(clusters), voices=len(voices))
 
 
 def _save_hot_topic(
-    rank: int, group: TopicCluster, voices: Sequence[Voice], called: dict[str, str], now: datetime
+    rank: int, cluster: TopicCluster, voices: Sequence[Voice], place_names: dict[str, str], now: datetime
 ) -> None:
     path = compute_common_place_path([voice.place_path for voice in voices])
-    row = Topic.objects.create(
+    topic = Topic.objects.create(
         rank=rank,
-        place=called.get(group.place, "")[:80],
+        place=place_names.get(cluster.place, "")[:80],
         place_path=path,
-        words="、".join(group.words)[:200],
-        people=group.people,
-        first_at=group.first,
-        last_at=group.last,
-        heat=round(group.heat * 100),
+        words="、".join(cluster.words)[:200],
+        people=cluster.people,
+        first_at=cluster.first,
+        last_at=cluster.last,
+        heat=round(cluster.heat * 100),
         made_at=now,
     )
+
     # A voice's words may have been erased while the clustering ran; such a voice must not be linked.
-    alive = Voice.objects.filter(pk__in=[voice.pk for voice in voices], words__shredded_at=None)
-    row.voices.set(alive.select_for_update(of=("self",)))
+    unerased_voices = Voice.objects.filter(pk__in=[voice.pk for voice in voices], words__shredded_at=None)
+    topic.voices.set(unerased_voices.select_for_update(of=("self",)))
 
 
 def _get_job_result_link(job: Job) -> tuple[str, Text]:  # noqa: ARG001
@@ -103,5 +107,7 @@ def _get_job_result_link(job: Job) -> tuple[str, Text]:  # noqa: ARG001
 
 
 def register_hot_topics_job() -> None:
-    tells = {"topics": _("热点问题数"), "voices": _("分析的诉求数")}
-    jobs.register(JOB_NAME, rebuild_hot_topics, title=_("分析热点问题"), tells=tells, leads_to=_get_job_result_link)
+    counter_labels = {"topics": _("热点问题数"), "voices": _("分析的诉求数")}
+    jobs.register(
+        JOB_NAME, rebuild_hot_topics, title=_("分析热点问题"), tells=counter_labels, leads_to=_get_job_result_link
+    )

@@ -68,13 +68,13 @@ def list_staff_briefs(request: Request) -> HttpResponse:
     viewer = request.viewer
 
     def create_draft_brief(form: NewBriefForm) -> str:
-        data = form.cleaned_data
-        made = brief_actions.create_brief(
-            asking=form.build_brief_text(), place=data["place"], by=viewer, now=timezone.now(), key=data["key"]
+        cleaned = form.cleaned_data
+        brief = brief_actions.create_brief(
+            asking=form.build_brief_text(), place=cleaned["place"], by=viewer, now=timezone.now(), key=cleaned["key"]
         )
-        return reverse("reports:brief_choose", args=[made.thread.number])
+        return reverse("reports:brief_choose", args=[brief.thread.number])
 
-    new = Action(
+    create_action = Action(
         _("新增建议"),
         create_draft_brief,
         partial(NewBriefForm, places=list_permitted_places(viewer, brief_actions.WRITE)),
@@ -82,10 +82,10 @@ def list_staff_briefs(request: Request) -> HttpResponse:
         button=_("保存并选择事项"),
         icon="plus",
     )
-    rows = brief_queries.list_visible_briefs(viewer, "desk")
+    briefs = brief_queries.list_visible_briefs(viewer, "desk")
     listing = Listing(
         title=TITLE,
-        rows=rows.annotate(matter_count=Count("matters")),
+        rows=briefs.annotate(matter_count=Count("matters")),
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, (label, _style) in STATES.items())],
         filters=[
             SearchFilter(_("标题、单位或编号"), ["title", "asked", "thread__number"], storable=True),
@@ -93,16 +93,22 @@ def list_staff_briefs(request: Request) -> HttpResponse:
             DateFilter(_("公布日期"), "published_at__date"),
         ],
         columns=[
-            Column(_("标题"), lambda row: Cell(row.title, build_brief_link(row).href, row.thread.number), sort="title"),
+            Column(
+                _("标题"),
+                lambda brief: Cell(brief.title, build_brief_link(brief).href, brief.thread.number),
+                sort="title",
+            ),
             Column(_("主送单位"), "asked", sort="asked"),
             Column(_("涉及范围"), "place__title", sort="place_path"),
             Column(_("依据事项"), "matter_count", sort="matter_count", numeric=True),
-            Column(_("状态"), lambda row: Cell(STATES[row.state][0], style=STATES[row.state][1]), sort="state"),
+            Column(_("状态"), lambda brief: Cell(STATES[brief.state][0], style=STATES[brief.state][1]), sort="state"),
             Column(
-                _("公布日期"), lambda row: row.published_at and to_local_date(row.published_at), sort="published_at"
+                _("公布日期"),
+                lambda brief: brief.published_at and to_local_date(brief.published_at),
+                sort="published_at",
             ),
         ],
-        actions={"new": new},
+        actions={"new": create_action},
         primary="new",
         default_post="new",
         export=Export(NOBODY, table=list_brief_export_rows),
@@ -111,41 +117,41 @@ def list_staff_briefs(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_brief_timeline(one: Brief) -> list[TimelineItem]:
-    items = [TimelineItem(one.made_at, _("起草建议"), icon="pencil-line")]
-    if one.published_at:
-        items.append(TimelineItem(one.published_at, pgettext_lazy("history", "公布建议"), icon="send"))
-    if one.answered_on:
-        items.append(TimelineItem(one.answered_on, _("收到答复"), who=one.asked, quote=one.answer))
+def _build_brief_timeline(brief: Brief) -> list[TimelineItem]:
+    items = [TimelineItem(brief.made_at, _("起草建议"), icon="pencil-line")]
+    if brief.published_at:
+        items.append(TimelineItem(brief.published_at, pgettext_lazy("history", "公布建议"), icon="send"))
+    if brief.answered_on:
+        items.append(TimelineItem(brief.answered_on, _("收到答复"), who=brief.asked, quote=brief.answer))
     return items[::-1]
 
 
-def _build_brief_staff_page(one: Brief) -> Record:
+def _build_brief_staff_page(brief: Brief) -> Record:
     return Record(
-        title=one.title,
-        number=one.thread.number,
-        url=build_brief_link(one).href,
+        title=brief.title,
+        number=brief.thread.number,
+        url=build_brief_link(brief).href,
         parent=Link(TITLE, reverse("reports:briefs_desk")),
         template="reports/brief_desk.html",
         facts="reports/brief_facts.html",
-        dated=one,
+        dated=brief,
         context=lambda: {
-            **build_brief_context(one, now=timezone.now()),
-            "state": STATES[one.state],
-            "history": _build_brief_timeline(one),
+            **build_brief_context(brief, now=timezone.now()),
+            "state": STATES[brief.state],
+            "history": _build_brief_timeline(brief),
         },
-        default_post="edit" if one.state == Brief.State.DRAFT else "answer",
+        default_post="edit" if brief.state == Brief.State.DRAFT else "answer",
     )
 
 
-def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
+def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
     by = request.viewer
-    number = one.thread.number
-    draft = one.state == Brief.State.DRAFT
-    dropped = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
+    number = brief.thread.number
+    is_draft = brief.state == Brief.State.DRAFT
+    matter_to_drop = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
 
     def save_brief_text(form: BriefTextForm) -> None:
-        update_form_version(form, one.version, "version")
+        update_form_version(form, brief.version, "version")
         version = form.cleaned_data["version"] or 0
         brief_actions.update_brief_text(
             number=number, asking=form.build_brief_text(), version=version, by=by, now=timezone.now()
@@ -156,13 +162,13 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
             number=number, text=form.cleaned_data["text"], on=form.cleaned_data["on"], by=by, now=timezone.now()
         )
 
-    words = {"title": one.title, "asked": one.asked, "ask": one.ask, "version": one.version}
+    initial = {"title": brief.title, "asked": brief.asked, "ask": brief.ask, "version": brief.version}
     return {
         "edit": Action(
             _("编辑建议"),
             save_brief_text,
-            partial(BriefTextForm, initial=words),
-            offered=draft,
+            partial(BriefTextForm, initial=initial),
+            offered=is_draft,
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -170,7 +176,7 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
         "publish": Action(
             _("公布建议"),
             lambda _form: brief_actions.publish_brief(number=number, by=by, now=timezone.now()),
-            offered=draft and one.matters.exists(),
+            offered=is_draft and brief.matters.exists(),
             note=_("公布后所有人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
             success=_("已公布。"),
             icon="send",
@@ -179,15 +185,15 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
             _("登记答复"),
             save_brief_answer,
             BriefAnswerForm,
-            offered=one.state == Brief.State.PUBLISHED,
+            offered=brief.state == Brief.State.PUBLISHED,
             note=_("答复随建议一起公开，并记入公开台账，不能再修改。"),
             button=_("保存并公开答复"),
         ),
         "drop": Action(
             _("移除依据事项"),
-            lambda _form: brief_actions.remove_matter_from_brief(number=number, matter=dropped, by=by),
-            offered=draft,
-            note=_("%(number)s 将不再作为该建议的依据，事项本身不受影响。") % {"number": dropped[:24]},
+            lambda _form: brief_actions.remove_matter_from_brief(number=number, matter=matter_to_drop, by=by),
+            offered=is_draft,
+            note=_("%(number)s 将不再作为该建议的依据，事项本身不受影响。") % {"number": matter_to_drop[:24]},
             in_menu=False,
         ),
     }
@@ -196,9 +202,9 @@ def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
 @declare_page_access(verb=brief_actions.WRITE, post=True)
 def show_staff_brief(request: Request, number: str) -> HttpResponse:
     """Show a brief with its evidence, or serve one of its actions."""
-    one = get_editable_brief_or_404(request, number)
-    actions = _build_brief_actions(request, one)
-    if one.state == Brief.State.DRAFT:
+    brief = get_editable_brief_or_404(request, number)
+    actions = _build_brief_actions(request, brief)
+    if brief.state == Brief.State.DRAFT:
         links = [Link(_("选择事项"), reverse("reports:brief_choose", args=[number]), "plus")]
         next_step: str | Link = "publish" if actions["publish"].offered else links[0]
     else:
@@ -207,13 +213,14 @@ def show_staff_brief(request: Request, number: str) -> HttpResponse:
             Link(_("打印"), reverse("reports:brief_pdf", args=[number]), "printer"),
         ]
         next_step = "answer"
-    return serve_record(request, _build_brief_staff_page(one), actions, next_step=next_step, links=links)
+
+    return serve_record(request, _build_brief_staff_page(brief), actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=brief_actions.WRITE, post=True)
 def serve_legacy_brief_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve a brief's remove-matter and publish actions at their old URLs."""
-    one = get_editable_brief_or_404(request, number)
+    brief = get_editable_brief_or_404(request, number)
     if what not in {"drop", "publish"}:
         raise Http404
-    return serve_action(request, _build_brief_staff_page(one), _build_brief_actions(request, one)[what])
+    return serve_action(request, _build_brief_staff_page(brief), _build_brief_actions(request, brief)[what])

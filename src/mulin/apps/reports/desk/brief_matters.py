@@ -45,23 +45,26 @@ STATES = {
 def select_brief_matters(request: Request, number: str) -> HttpResponse:
     """List the public matters and add the selected ones to a draft brief."""
     viewer = request.viewer
-    one = get_editable_brief_or_404(request, number)
+    brief = get_editable_brief_or_404(request, number)
     now = timezone.now()
-    if one.state != Brief.State.DRAFT:
+    if brief.state != Brief.State.DRAFT:
         raise Http404
-    chosen = set(one.matters.values_list("pk", flat=True))
-    back = build_brief_link(one)
+
+    chosen_ids = set(brief.matters.values_list("pk", flat=True))
+    back_link = build_brief_link(brief)
 
     def build_add_action(ticked: list[Matter]) -> Action:
         def add_ticked_matters(_form: object) -> str | None:
-            brief_actions.add_matters_to_brief(number=number, matters=[row.thread.number for row in ticked], by=viewer)
-            return None if "more" in request.POST else back.href
+            brief_actions.add_matters_to_brief(
+                number=number, matters=[matter.thread.number for matter in ticked], by=viewer
+            )
+            return None if "more" in request.POST else back_link.href
 
         return Action(_("加入建议"), add_ticked_matters, fields="reports/brief_more.html", note=_("公布前可随时增减。"))
 
     def build_matter_cell(row: Matter) -> Cell:
         """Link to the matter's public page, because a deputy may not open its staff page."""
-        tags = ((_("已加入"), "gold"),) if row.pk in chosen else ()
+        tags = ((_("已加入"), "gold"),) if row.pk in chosen_ids else ()
         return Cell(row.title, reverse("voice:thread", args=[row.thread.number]), row.thread.number, tags=tags)
 
     def filter_by_words(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
@@ -69,8 +72,8 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
 
     listing = Listing(
         title=_("选择事项"),
-        subtitle=_("已加入 %(n)s 件") % {"n": len(chosen)},
-        parent=back,
+        subtitle=_("已加入 %(n)s 件") % {"n": len(chosen_ids)},
+        parent=back_link,
         rows=list_visible_matters(viewer, MatterFilters(), now=now),
         filters=[
             SearchFilter(_("标题或编号"), apply=filter_by_words, storable=True),
@@ -81,7 +84,9 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
                 apply=build_any_choice_filter(lambda state: build_state_condition(state, now)),
             ),
             ChoiceFilter(
-                "category", _("类别"), [(code, row.title) for code, row in categories.get_all_categories().items()]
+                "category",
+                _("类别"),
+                [(code, category.title) for code, category in categories.get_all_categories().items()],
             ),
             build_place_filter(list_cached_communities()),
             DateFilter(_("受理日期"), "opened_at__date"),
@@ -91,7 +96,7 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
         tick_name="matter",
         bulk={"add": BulkAction(_("加入建议"), build_add_action, icon="plus")},
         default_post="add",
-        links=[Link(_("返回建议"), back.href, "arrow-left")],
+        links=[Link(_("返回建议"), back_link.href, "arrow-left")],
         export=None,
     )
     return serve_list(request, listing)

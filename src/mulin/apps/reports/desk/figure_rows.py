@@ -54,16 +54,16 @@ def build_overview_link(viewer: Viewer) -> Link:
 
 
 def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Filter]:
-    held = Round.objects.filter(unit=OuterRef("pk"))
-    owned = Commitment.with_unpromised.filter(owner=OuterRef("pk"))
+    unit_rounds = Round.objects.filter(unit=OuterRef("pk"))
+    unit_commitments = Commitment.with_unpromised.filter(owner=OuterRef("pk"))
     # The same on every tab, so that a chosen unit stays a valid choice.
-    units = Group.objects.filter(Q(Exists(held)) | Q(Exists(owned))).order_by("name")
+    units = Group.objects.filter(Q(Exists(unit_rounds)) | Q(Exists(unit_commitments))).order_by("name")
     return [
         build_place_filter(list_permitted_communities(request.viewer, COMMUNITY), figure.path),
         ChoiceFilter(
             "category",
             _("类别"),
-            [(c, row.title) for c, row in categories.get_all_categories().items()],
+            [(code, category.title) for code, category in categories.get_all_categories().items()],
             figure.category,
         ),
         ChoiceFilter("unit", _("承办单位"), [(unit.uuid, unit.title) for unit in units], f"{figure.unit}__uuid"),
@@ -72,13 +72,17 @@ def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Fil
 
 def _build_building_and_overdue_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
     """Return the building and overdue filters; a requested building stays valid even without open matters."""
-    wanted = Q(pk__in=rows.order_by().values("place")) | Q(path__in=request.GET.getlist("building"))
-    houses = Place.objects.filter(wanted, request.viewer.build_scope_filter(COMMUNITY, "path"), kind=Kind.BUILDING)
-    named = [(one.path, f"{one.parent} {one}") for one in houses.select_related("parent").order_by("path")]
-    late = [("late", STATE_NAMES["late"])]
+    is_offered = Q(pk__in=rows.order_by().values("place")) | Q(path__in=request.GET.getlist("building"))
+    houses = Place.objects.filter(is_offered, request.viewer.build_scope_filter(COMMUNITY, "path"), kind=Kind.BUILDING)
+    building_choices = [
+        (house.path, f"{house.parent} {house}") for house in houses.select_related("parent").order_by("path")
+    ]
+    state_choices = [("late", STATE_NAMES["late"])]
     return [
-        ChoiceFilter("building", _("楼栋"), named, "place__path"),
-        ChoiceFilter("state", _("状态"), late, apply=lambda found, _ticked: found.filter(due_at__lte=timezone.now())),
+        ChoiceFilter("building", _("楼栋"), building_choices, "place__path"),
+        ChoiceFilter(
+            "state", _("状态"), state_choices, apply=lambda matters, _ticked: matters.filter(due_at__lte=timezone.now())
+        ),
     ]
 
 
@@ -86,29 +90,32 @@ def _build_building_and_overdue_filters(request: Request, rows: QuerySet[Any]) -
 def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
     """List the commitments, handling rounds or map-pinned matters that an overview statistic counts."""
     viewer = request.viewer
-    day, names = next(((day, names) for day, names in TABS if what in names), ("", {}))
-    if not names:
+    day_label, tab_labels = next(
+        ((day_label, tab_labels) for day_label, tab_labels in TABS if what in tab_labels), ("", {})
+    )
+    if not tab_labels:
         raise Http404
+
     figure = build_overview_figure_queries(to_local_date(timezone.now()))[what]
-    kind = ROW_KINDS[figure.rows.model]
+    row_spec = ROW_KINDS[figure.rows.model]
     rows = figure.rows.filter(viewer.build_scope_filter(COMMUNITY, figure.path))
     query = request.GET.copy()
     # The tabs keep the filters but start again from the first page.
     query.pop("page", None)
     tabs = [
         ListTab(label, f"{reverse('reports:figure_rows', args=[name])}?{query.urlencode()}")
-        for name, label in names.items()
+        for name, label in tab_labels.items()
     ]
     listing = Listing(
-        title=names[what],
+        title=tab_labels[what],
         parent=build_overview_link(viewer),
-        rows=rows.select_related(*kind.related).order_by(f"-{figure.day.removesuffix('__date')}", "-pk"),
-        columns=kind.columns,
+        rows=rows.select_related(*row_spec.related).order_by(f"-{figure.day.removesuffix('__date')}", "-pk"),
+        columns=row_spec.columns,
         views=tabs if len(tabs) > 1 else (),
         filters=[
             *_build_drill_down_filters(request, figure),
             *(_build_building_and_overdue_filters(request, rows) if what == "pinned" else ()),
-            DateFilter(day, figure.day),
+            DateFilter(day_label, figure.day),
         ],
         export=Export(NOBODY),
     )

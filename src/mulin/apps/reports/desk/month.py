@@ -59,13 +59,22 @@ def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Pl
     places = sorted(
         Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("kind"), key=lambda place: place.path
     )
-    whole = next((place for place in places if place.kind == Kind.STREET), None)
-    wanted = request.GET.get("place", "")
-    place = next((one for one in places if wanted in {"", one.path} and viewer.can(COMMUNITY, one.path)), None)
+    subdistrict = next((place for place in places if place.kind == Kind.STREET), None)
+
+    requested_path = request.GET.get("place", "")
+    place = next(
+        (
+            candidate
+            for candidate in places
+            if requested_path in {"", candidate.path} and viewer.can(COMMUNITY, candidate.path)
+        ),
+        None,
+    )
     if not number or place is None:
         raise Http404
-    within = "" if place == whole else place.path
-    return Month(number, within), place, [one for one in places if one != whole]
+
+    month_path = "" if place == subdistrict else place.path
+    return Month(number, month_path), place, [candidate for candidate in places if candidate != subdistrict]
 
 
 def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, Place]:
@@ -77,7 +86,13 @@ def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeSt
     """Render a section's table rows: each figure beside last month's and last year's."""
     months = (month, *month.compared)
     rows = [
-        (line.named, [(n, line.build_rows_url(when)) for n, when in zip((line.n, *line.compared), months, strict=True)])
+        (
+            line.named,
+            [
+                (count, line.build_rows_url(line_month))
+                for count, line_month in zip((line.n, *line.compared), months, strict=True)
+            ],
+        )
         for line in lines
     ]
     return render_community_rows(summary.get_comparison_headings(), rows)
@@ -100,6 +115,7 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
     section = request.POST.get("section") or request.GET.get("section", "")
     if section not in list_visible_report_sections(request.viewer) or get_requested_action(request) not in {"", "note"}:
         raise Http404
+
     note = MonthNote.objects.filter(month=month.number, place_path=month.place, section=section).first()
     initial = {"section": section, "version": note.version if note else 0, "text": note.text if note else ""}
     link = build_month_report_link(month, place)
@@ -117,6 +133,7 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
             # A colleague saved meanwhile. Give the form the current version, so that saving again succeeds.
             update_form_version(form, initial["version"], "version")
             raise
+
         return f"{link.href}#{section}"
 
     subject = ActionSubject(
@@ -140,41 +157,44 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
 @declare_page_access(verb=COMMUNITY, post=True)
 def show_month_report(request: Request, text: str) -> HttpResponse:
     """Show the monthly report, or the form for the comment on one section."""
-    one, place, places = parse_report_month_and_place(request, text)
+    month, place, places = parse_report_month_and_place(request, text)
     viewer = request.viewer
     if request.method == "POST" or get_requested_action(request):
-        return _serve_section_comment_form(request, one, place)
-    found = build_month_report(one, places, viewer, now=timezone.now())
-    homes = {home.path: home.title for home in (*places, place)}
+        return _serve_section_comment_form(request, month, place)
+
+    report = build_month_report(month, places, viewer, now=timezone.now())
+    place_titles = {community.path: community.title for community in (*places, place)}
     context = {
-        "title": build_month_report_link(one, place).label,
+        "title": build_month_report_link(month, place).label,
         "parent": build_overview_link(viewer),
-        "report": found,
+        "report": report,
         "place": place,
-        "communities": [home for home in places if viewer.can(COMMUNITY, home.path)],
+        "communities": [community for community in places if viewer.can(COMMUNITY, community.path)],
         "sees_street": viewer.can(COMMUNITY, list_path_prefixes(place.path)[0]),
-        "ten": summary.build_summary_sentences(found, place.title),
+        "ten": summary.build_summary_sentences(report, place.title),
         "pictures": [
             (
                 picture.title,
                 render_bar_list((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in picture.bars),
             )
-            for picture in summary.build_summary_charts(found)
+            for picture in summary.build_summary_charts(report)
         ],
-        "sections": [(part, _render_report_section_rows(part.lines, one)) for part in found.sections],
+        "sections": [(section, _render_report_section_rows(section.lines, month)) for section in report.sections],
         "heads": summary.get_comparison_headings(),
         "shares": [
             (*row, *named)
             for row, named in zip(
-                summary.build_rate_comparison_rows(found), found.three.list_rates_with_kinds(), strict=True
+                summary.build_rate_comparison_rows(report), report.three.list_rates_with_kinds(), strict=True
             )
         ],
-        "late": [(row, summary.describe_office_follow_up(row)) for row in found.late],
-        "decided": [(item, homes.get(get_community_path(item.meeting.place_path), "")) for item in found.decided],
-        "table": render_community_comparison_rows(found.heads, found.across, one),
-        "before": Month(one.before),
-        "after": Month(one.following) if one.end <= timezone.now() else None,
-        "link": urlencode({"month": one.number, "report": 1} | ({"place": one.place} if one.place else {})),
+        "late": [(row, summary.describe_office_follow_up(row)) for row in report.late],
+        "decided": [
+            (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided
+        ],
+        "table": render_community_comparison_rows(report.heads, report.across, month),
+        "before": Month(month.before),
+        "after": Month(month.following) if month.end <= timezone.now() else None,
+        "link": urlencode({"month": month.number, "report": 1} | ({"place": month.place} if month.place else {})),
     }
     return render(request, "reports/month.html", context)
 
@@ -182,43 +202,45 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 @declare_page_access(verb=COMMUNITY)
 def list_records_behind_monthly_figure(request: Request, text: str, what: str) -> HttpResponse:
     """List the rows counted by one figure of the monthly report."""
-    one, place, _places = parse_report_month_and_place(request, text)
+    month, place, _places = parse_report_month_and_place(request, text)
     if what not in figures.FIGURE_TYPES:
         raise Http404
+
     key = request.GET.get("key", "")[:40].replace("\x00", "")
     now = timezone.now()
-    found = figures.list_records_counted_in_month(what, one, key, now=now)
-    if found.model is Voice:  # a petition is hidden from whoever stands aside from it
-        found = gate.filter_visible(found, request.viewer, "list")
-    kind = ROW_KINDS[found.model]
-    by = figures.FIGURE_TYPES[what].by
+    records = figures.list_records_counted_in_month(what, month, key, now=now)
+    if records.model is Voice:  # a petition (信访) is hidden from staff who are recused from it
+        records = gate.filter_visible(records, request.viewer, "list")
+
+    row_spec = ROW_KINDS[records.model]
+    breakdown = figures.FIGURE_TYPES[what].by
     listing = Listing(
-        title=get_figure_label(what, one, now),
+        title=get_figure_label(what, month, now),
         subtitle=""
-        if not (key and by)
+        if not (key and breakdown)
         else dict(Channel.choices).get(key, key)
-        if by == "channel"
+        if breakdown == "channel"
         else get_category_name(key),
-        parent=build_month_report_link(one, place),
-        rows=found.select_related(*kind.related),
-        columns=kind.columns,
+        parent=build_month_report_link(month, place),
+        rows=records.select_related(*row_spec.related),
+        columns=row_spec.columns,
         export=Export(NOBODY),
     )
     return serve_list(request, listing)
 
 
-def _build_download_response(body: bytes, kind: str, name: str) -> HttpResponse:
-    response = HttpResponse(body, content_type=kind)
-    return mark_as_download(response, name, discloses=NOBODY)
+def _build_download_response(body: bytes, content_type: str, file_name: str) -> HttpResponse:
+    response = HttpResponse(body, content_type=content_type)
+    return mark_as_download(response, file_name, discloses=NOBODY)
 
 
 @declare_page_access(verb=COMMUNITY)
 def download_month_docx(request: Request, text: str) -> HttpResponse:
     """Return the monthly report as an editable Word document."""
-    found, place = _build_requested_report(request, text)
+    report, place = _build_requested_report(request, text)
     site = request.build_absolute_uri("/").rstrip("/")
     return _build_download_response(
-        month_docx.render_month_report_docx(found, where=place.title, site=site),
+        month_docx.render_month_report_docx(report, where=place.title, site=site),
         DOCX_CONTENT_TYPE,
         f"month-{text}.docx",
     )
@@ -227,23 +249,32 @@ def download_month_docx(request: Request, text: str) -> HttpResponse:
 @declare_page_access(verb=COMMUNITY)
 def download_month_figures(request: Request, text: str, form: str) -> HttpResponse:
     """Return the monthly report's figures as CSV or JSON, each with its place and breakdown key."""
-    found, place = _build_requested_report(request, text)
-    facts = [
+    report, place = _build_requested_report(request, text)
+    figure_rows = [
         {"section": section, "what": line.what, "label": line.label, "place": line.place or place.path,
          "by": line.parted, "key": line.key, "n": line.n,
          "last_month": line.compared[0], "last_year": line.compared[1]}
-        for section, line in found.iter_lines()
+        for section, line in report.iter_lines()
     ]  # fmt: skip
     if form == "csv":
-        lines = [tuple(facts[0]), *(tuple("" if one is None else one for one in row.values()) for row in facts)]
+        lines = [
+            tuple(figure_rows[0]),
+            *(tuple("" if value is None else value for value in row.values()) for row in figure_rows),
+        ]
         return _build_download_response(build_csv(lines), "text/csv; charset=utf-8", f"month-{text}.csv")
-    whole = {"month": text, "place": place.path, "made_at": format_local_timestamp(found.made_at), "figures": facts}
-    body = json.dumps(whole | {"rates": _serialize_rates(found)}, ensure_ascii=False, indent=1)
+
+    document = {
+        "month": text,
+        "place": place.path,
+        "made_at": format_local_timestamp(report.made_at),
+        "figures": figure_rows,
+    }
+    body = json.dumps(document | {"rates": _serialize_rates(report)}, ensure_ascii=False, indent=1)
     return _build_download_response(body.encode(), "application/json; charset=utf-8", f"month-{text}.json")
 
 
-def _serialize_rates(found: MonthReport) -> dict[str, dict[str, int]]:
+def _serialize_rates(report: MonthReport) -> dict[str, dict[str, int]]:
     return {
-        str(which): {"good": rate.good, "n": rate.n, "silent": rate.silent, "least": rate.least}
-        for which, rate in zip(RateKind, found.three, strict=True)
+        str(kind): {"good": rate.good, "n": rate.n, "silent": rate.silent, "least": rate.least}
+        for kind, rate in zip(RateKind, report.three, strict=True)
     }

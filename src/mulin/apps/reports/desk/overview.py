@@ -52,21 +52,24 @@ def _parse_month_span(request: Request, default: int) -> int:
 def _list_visible_hot_topics(viewer: Viewer, place: str = "") -> list[Topic]:
     if not viewer.can_somewhere(STEER):
         return []
-    rows = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
-    return list((rows.filter(place_path__below=place) if place else rows)[:TOPICS])
+
+    topics = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
+    return list((topics.filter(place_path__below=place) if place else topics)[:TOPICS])
 
 
 def _list_communities_or_categories(
-    found: Overview, places: Sequence[Place], home: Place | None
+    overview: Overview, places: Sequence[Place], home: Place | None
 ) -> list[tuple[str, Text]]:
     """Return all communities, or the categories used in one community, most overdue matters first."""
     if home is None:
         groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
     else:
-        used = {group for (_name, group, _month) in found.monthly}
-        used |= {group for (name, group), n in found.counts.items() if n and name in {"running", "due"}}
-        groups = [(code, categories.get_category_name(code)) for code in sorted(used - {TOTAL})]
-    return sorted(groups, key=lambda one: (-found.counts["late", one[0]], -found.counts["running", one[0]]))
+        used_codes = {group for (_name, group, _month) in overview.monthly}
+        used_codes |= {
+            group for (name, group), count in overview.counts.items() if count and name in {"running", "due"}
+        }
+        groups = [(code, categories.get_category_name(code)) for code in sorted(used_codes - {TOTAL})]
+    return sorted(groups, key=lambda one: (-overview.counts["late", one[0]], -overview.counts["running", one[0]]))
 
 
 def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
@@ -74,8 +77,9 @@ def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> lis
     grids = [grid for grid in list_grids(viewer, "voice.read") if grid.place_path == path] if path else []
     if not grids:
         return []
-    running = Matter.objects.filter(match_matter_state("running", now), place_path__below=path)
-    counts = Counter(map(GridMap().get_filter_value, running.values_list("place_path", flat=True)))
+
+    open_matters = Matter.objects.filter(match_matter_state("running", now), place_path__below=path)
+    counts = Counter(map(GridMap().get_filter_value, open_matters.values_list("place_path", flat=True)))
     return [
         (name, counts[uuid], reverse("voice:desk", query={"state": "running", "grid": uuid}))
         for uuid, name in build_grid_choices(grids)
@@ -87,22 +91,24 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     now = timezone.now()
     span = _parse_month_span(request, PAGE_SPAN)
     path = home.path if home else ""
-    found = compute_overview(viewer, place=path, span=span, now=now)
+    overview = compute_overview(viewer, place=path, span=span, now=now)
+
     title = pgettext_lazy("menu", "社区概览") if home else pgettext_lazy("menu", "街道概览")
-    head = gettext_lazy("类别") if home else gettext_lazy("社区 / 村")
-    total = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
+    group_heading = gettext_lazy("类别") if home else gettext_lazy("社区 / 村")
+    total_label = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
 
     def list_export_rows() -> Iterator[list[object]]:
         return list_overview_export_rows(
-            found, head, [*_list_communities_or_categories(found, places, home), (TOTAL, total)]
+            overview, group_heading, [*_list_communities_or_categories(overview, places, home), (TOTAL, total_label)]
         )
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
         return file
-    panels = OverviewPanels(found, path, now)
+
+    panels = OverviewPanels(overview, path, now)
     topics = _list_visible_hot_topics(viewer, path)
-    drawn = build_overview_map(found.buildings, topics, communities=places, home=home)
-    community = reverse("reports:community")
+    overview_map = build_overview_map(overview.buildings, topics, communities=places, home=home)
+    community_url = reverse("reports:community")
     running, late = panels.heads[1:3]
     context = {
         "title": title,
@@ -111,11 +117,11 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "now": now,
         "span": span,
         "spans": SPANS,
-        "least": found.least,
+        "least": overview.least,
         "headline": panels.build_headline_figures(),
         "trend": panels.build_trend_chart(),
-        "map": drawn,
-        "unpinned": found.counts["running", TOTAL] - drawn.pinned,
+        "map": overview_map,
+        "unpinned": overview.counts["running", TOTAL] - overview_map.pinned,
         "buildings": [
             (
                 name,
@@ -129,10 +135,12 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
                     ),
                 ],
             )
-            for name, one in drawn.buildings[: LISTED_BUILDINGS if drawn.drawing else BUILDINGS_WITHOUT_MAP]
+            for name, one in overview_map.buildings[
+                : LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
+            ]
         ],
         "all_buildings": f"{panels.links.rows}pinned/?{urlencode({'place': path})}",
-        "group_head": head,
+        "group_head": group_heading,
         "heads": panels.heads,
         "groups": [
             panels.build_group_row(group, name)
@@ -140,15 +148,15 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
             else panels.build_group_row(
                 group,
                 shorten_community_name(str(name)),
-                f"{community}?{urlencode({'place': group, 'span': str(span)})}",
+                f"{community_url}?{urlencode({'place': group, 'span': str(span)})}",
             )
-            for group, name in _list_communities_or_categories(found, places, home)
+            for group, name in _list_communities_or_categories(overview, places, home)
         ],
-        "total": panels.build_group_row(TOTAL, total),
+        "total": panels.build_group_row(TOTAL, total_label),
         "late_units": panels.build_overdue_unit_rows(),
         "pending": panels.build_pending_counts(),
         "channels": panels.build_channel_counts(),
-        "heard": found.counts["heard", TOTAL],
+        "heard": overview.counts["heard", TOTAL],
         "topics": topics,
         "grids": _count_open_matters_by_grid(viewer, path, now),
         "may_steer": viewer.can_somewhere(STEER),
@@ -167,50 +175,58 @@ def show_office_overview(request: Request) -> HttpResponse:
 def show_community_overview(request: Request) -> HttpResponse:
     """Show the overview of the community named by `?place=`, or of the viewer's first community."""
     places = list(list_permitted_communities(request.viewer, COMMUNITY))
-    wanted = request.GET.get("place", "")
-    home = next((place for place in places if wanted in {"", place.path}), None)
+    requested_path = request.GET.get("place", "")
+    home = next((place for place in places if requested_path in {"", place.path}), None)
     if home is None:
         raise Http404
     return _serve_overview(request, places, home)
 
 
-def _list_export_figures(viewer: Viewer, found: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
+def _list_export_figures(viewer: Viewer, overview: Overview, now: datetime) -> Iterator[tuple[str, str, str, str, int]]:
     """Yield (section, name, place, key, count) for every figure in the office's export."""
     paths = [place.path for place in list_permitted_communities(viewer, OFFICE)]
-    yield from (("matters", state, path, "", found.counts[state, path]) for path in (TOTAL, *paths) for state in STATES)
-    yield from (("voices", "waiting", path, "", found.counts["waiting", path]) for path in paths)
-    yield from (("voices", "heard", "", code, n) for code, n in found.count_channels())
-    yield from (("voices", "heard", path, "", found.counts["heard", path]) for path in paths)
+    yield from (
+        ("matters", state, path, "", overview.counts[state, path]) for path in (TOTAL, *paths) for state in STATES
+    )
+    yield from (("voices", "waiting", path, "", overview.counts["waiting", path]) for path in paths)
+    yield from (("voices", "heard", "", code, count) for code, count in overview.count_channels())
+    yield from (("voices", "heard", path, "", overview.counts["heard", path]) for path in paths)
     for topic in _list_visible_hot_topics(viewer):
         yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
-    for which, rate in rates.compute_performance_rates(
-        build_recent_months_scope(now, len(found.period.months)), now=now, least=found.least
+
+    for kind, rate in rates.compute_performance_rates(
+        build_recent_months_scope(now, len(overview.period.months)), now=now, least=overview.least
     ).list_rates_with_kinds():
-        for part, n in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
-            yield "rates", str(which), "", part, n
-    yield from (("commitments", name, "", "", found.counts[name, TOTAL]) for name in ("due", "on-time"))
+        for part, count in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
+            yield "rates", str(kind), "", part, count
+
+    yield from (("commitments", name, "", "", overview.counts[name, TOTAL]) for name in ("due", "on-time"))
     for name in TREND:
-        yield from (("trend", name, "", one.text, found.monthly[name, TOTAL, one.number]) for one in found.year.months)
+        yield from (
+            ("trend", name, "", month.text, overview.monthly[name, TOTAL, month.number])
+            for month in overview.year.months
+        )
 
 
 @declare_page_access(verb=OFFICE)
 def download_office_figures(request: Request, form: str) -> HttpResponse:
     """Serve the office's figures as CSV or JSON."""
     now = timezone.now()
-    found = compute_overview(request.viewer, span=_parse_month_span(request, FILE_SPAN), now=now)
-    figures = list(_list_export_figures(request.viewer, found, now))
+    overview = compute_overview(request.viewer, span=_parse_month_span(request, FILE_SPAN), now=now)
+    figures = list(_list_export_figures(request.viewer, overview, now))
     if form == "csv":
         body = build_csv([FILE_HEADS, *figures])
-        kind = "text/csv"
+        content_type = "text/csv"
     else:
-        whole = {
+        document = {
             "made_at": format_local_timestamp(now),
-            "month": found.period.months[-1].text,
-            "window": [month.text for month in found.period.months],
-            "least": found.least,
+            "month": overview.period.months[-1].text,
+            "window": [month.text for month in overview.period.months],
+            "least": overview.least,
             "figures": [dict(zip(FILE_HEADS, row, strict=True)) for row in figures],
         }
-        body = json.dumps(whole, ensure_ascii=False, indent=1).encode()
-        kind = "application/json"
-    response = HttpResponse(body, content_type=f"{kind}; charset=utf-8")
+        body = json.dumps(document, ensure_ascii=False, indent=1).encode()
+        content_type = "application/json"
+
+    response = HttpResponse(body, content_type=f"{content_type}; charset=utf-8")
     return mark_as_download(response, f"office-{to_local_date(now)}.{form}", discloses=NOBODY)

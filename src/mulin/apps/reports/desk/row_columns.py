@@ -67,21 +67,22 @@ def _build_day_column(label: Any, lookup: str) -> Column:
     return Column(label, lambda row: (at := resolve_attribute_path(row, lookup)) and to_local_date(at), sort=lookup)
 
 
-def _build_completion_date_cell(row: Commitment) -> Cell:
-    if row.delivered_at is None:
-        return Cell(_("已取消") if row.dropped_at else _("未办结"), style="soft")
-    day = to_local_date(row.delivered_at)
-    return Cell(day, tags=((_("逾期办结"), "warm"),) if day > row.due_on else ())
+def _build_completion_date_cell(commitment: Commitment) -> Cell:
+    if commitment.delivered_at is None:
+        return Cell(_("已取消") if commitment.dropped_at else _("未办结"), style="soft")
+    day = to_local_date(commitment.delivered_at)
+    return Cell(day, tags=((_("逾期办结"), "warm"),) if day > commitment.due_on else ())
 
 
-def _build_status_cell(row: Matter) -> Cell:
-    status = get_staff_status(row.phase, row.outcome)
+def _build_status_cell(matter: Matter) -> Cell:
+    status = get_staff_status(matter.phase, matter.outcome)
     return Cell(status.label, style=status.style)
 
 
-def _build_round_result_cell(row: Round) -> Cell:
+def _build_round_result_cell(handling_round: Round) -> Cell:
     return Cell(
-        RESULTS[RoundResult(row.result)], style="tag tag--solved" if row.result == RoundResult.SOLVED else "tag"
+        RESULTS[RoundResult(handling_round.result)],
+        style="tag tag--solved" if handling_round.result == RoundResult.SOLVED else "tag",
     )
 
 

@@ -29,38 +29,41 @@ from mulin.core.web.pages import Request, declare_page_access
 def show_street_map(request: Request) -> HttpResponse:
     """Show a month's matters per community on a map, with hot topics, for one category or all."""
     viewer = request.viewer
-    wanted = request.GET.get("month", "")
+    requested_month = request.GET.get("month", "")
     now = timezone.now()
-    text = wanted if parse_month(wanted) else f"{to_local_date(now):%Y-%m}"
-    month, _place, places = parse_report_month_and_place(request, text)
+    month_text = requested_month if parse_month(requested_month) else f"{to_local_date(now):%Y-%m}"
+    month, _place, places = parse_report_month_and_place(request, month_text)
+
     category = request.GET.get("category", "")
     category = category if category in categories.get_current_category_names() else ""
-    found = get_month_figures(month, now=now)
-    rows = reverse("reports:month_rows", args=[month.text, "opened"])
-    shown = [
+    month_figures = get_month_figures(month, now=now)
+    rows_url = reverse("reports:month_rows", args=[month.text, "opened"])
+    communities = [
         MapCommunity(
             place.path,
             place.title,
-            found.get_count("opened", place=place.path, key=category),
-            f"{rows}?{urlencode({'place': place.path, 'key': category})}",
+            month_figures.get_count("opened", place=place.path, key=category),
+            f"{rows_url}?{urlencode({'place': place.path, 'key': category})}",
             place.shape,
         )
         for place in places
         if place.path.startswith(month.place)
     ]
+
     topics = list(gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list")[:TOPICS])
     context = {
         "month": month,
         "category": category,
         "categories": categories.get_current_category_names(),
         "drawing": render_map_svg(
-            lay_out_community_map(shown, [(number, topic.place_path) for number, topic in enumerate(topics, 1)]),
+            lay_out_community_map(communities, [(number, topic.place_path) for number, topic in enumerate(topics, 1)]),
             _("各社区位置及事项数量，数据见下方列表"),
         ),
-        "steps": build_map_legend(max((one.n for one in shown), default=0)),
+        "steps": build_map_legend(max((community.n for community in communities), default=0)),
         "topics": topics,
         "bars": render_bar_list(
-            ((one.name, one.n, one.link) for one in shown), lambda n: npgettext("数字后面", "件", "件", n)
+            ((community.name, community.n, community.link) for community in communities),
+            lambda count: npgettext("数字后面", "件", "件", count),
         ),
     }
     return render(request, "reports/street_map.html", context)

@@ -30,7 +30,7 @@ def list_hot_topics(request: Request) -> HttpResponse:
     now = timezone.now()
 
     def enqueue_topics_rebuild(_form: object) -> str:
-        key = f"{topics.JOB_NAME}:{now:%Y-%m-%dT%H:%M}"  # asked twice in a minute it is one job
+        key = f"{topics.JOB_NAME}:{now:%Y-%m-%dT%H:%M}"  # two requests within a minute make one job
         job = jobs.enqueue_job(topics.JOB_NAME, by=viewer, now=now, key=f"{key}:{viewer.ref}")
         return reverse("jobs:progress", args=[job.uuid])
 
@@ -44,11 +44,13 @@ def list_hot_topics(request: Request) -> HttpResponse:
         rows=gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list"),
         filters=[SearchFilter(_("关键词或地点"), ["words", "place"]), DateFilter(_("最近反映"), "last_at__date")],
         columns=[
-            Column(_("关键词"), lambda row: Cell(row.words or NO_WORDS, reverse("reports:topic", args=[row.uuid]))),
-            Column(_("地点"), lambda row: row.where or _("多个地点"), sort="place"),
+            Column(
+                _("关键词"), lambda topic: Cell(topic.words or NO_WORDS, reverse("reports:topic", args=[topic.uuid]))
+            ),
+            Column(_("地点"), lambda topic: topic.where or _("多个地点"), sort="place"),
             Column(_("反映人数"), "people", sort="people", numeric=True),
-            Column(_("首次反映"), lambda row: to_local_date(row.first_at), sort="first_at"),
-            Column(_("最近反映"), lambda row: to_local_date(row.last_at), sort="last_at"),
+            Column(_("首次反映"), lambda topic: to_local_date(topic.first_at), sort="first_at"),
+            Column(_("最近反映"), lambda topic: to_local_date(topic.last_at), sort="last_at"),
             Column(_("热度"), "warmth", sort="heat", numeric=True),
             Column(_("分析时间"), "made_at"),
         ],
@@ -73,19 +75,19 @@ def list_topic_voices(request: Request, name: uuid.UUID) -> HttpResponse:
     """List the voices of a hot topic that the viewer may read."""
     viewer = request.viewer
     topic = gate.get_visible_or_404(Topic.objects.all(), viewer, "read", uuid=name)
-    rows = gate.filter_visible(Voice.objects.filter(topics=topic, words__shredded_at=None), viewer, "list")
-    rows = rows.filter(viewer.build_scope_filter("voice.read")).select_related("thread", "words", "place")
+    voices = gate.filter_visible(Voice.objects.filter(topics=topic, words__shredded_at=None), viewer, "list")
+    voices = voices.filter(viewer.build_scope_filter("voice.read")).select_related("thread", "words", "place")
     listing = Listing(
         title=topic.words or NO_WORDS,
         subtitle=" · ".join(filter(None, (topic.where, _("%(n)s 人反映") % {"n": topic.people}))),
         parent=Link(TITLE, reverse("reports:topics")),
-        rows=rows.order_by("-heard_at", "-pk"),
+        rows=voices.order_by("-heard_at", "-pk"),
         filters=[DateFilter(_("反映日期"), "heard_at__date")],
         columns=[
             Column(_("诉求内容"), _build_voice_cell),
             Column(_("地点"), "place__title", sort="place_path"),
-            Column(_("反映日期"), lambda row: to_local_date(row.heard_at), sort="heard_at"),
-            Column(_("状态"), lambda row: row.get_state_display(), sort="state"),
+            Column(_("反映日期"), lambda voice: to_local_date(voice.heard_at), sort="heard_at"),
+            Column(_("状态"), lambda voice: voice.get_state_display(), sort="state"),
         ],
         export=None,
         empty=_("暂无您可查看的诉求"),

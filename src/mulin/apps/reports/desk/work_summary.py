@@ -76,9 +76,9 @@ def show_work_summary(request: Request) -> HttpResponse:
 
     period = get_period_of_day(today, MONTH)
     with refusal_as_message(request):
-        asked = parse_requested_period(request.GET, today)
-        require(asked.first <= today, _("日期不能晚于今天。"))
-        period = asked
+        requested_period = parse_requested_period(request.GET, today)
+        require(requested_period.first <= today, _("日期不能晚于今天。"))
+        period = requested_period
 
     places = sorted(list_permitted_places(viewer, COMMUNITY), key=attrgetter("path"))
     place = _get_requested_place(request, places)

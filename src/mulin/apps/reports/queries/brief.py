@@ -44,8 +44,8 @@ VOICE_FILTERS = {"voices": Q(), "people": Q(speaker__isnull=False), "nameless": 
 
 def list_visible_briefs(viewer: Viewer, purpose: str) -> QuerySet[Brief]:
     """Return the briefs that the viewer may see: drafts first, then the most recently published."""
-    rows = Brief.objects.select_related("thread", "place").order_by(F("published_at").desc(nulls_first=True), "-pk")
-    return gate.filter_visible(rows, viewer, purpose)
+    briefs = Brief.objects.select_related("thread", "place").order_by(F("published_at").desc(nulls_first=True), "-pk")
+    return gate.filter_visible(briefs, viewer, purpose)
 
 
 def list_brief_matters(brief: Brief) -> QuerySet[Matter]:
@@ -55,15 +55,17 @@ def list_brief_matters(brief: Brief) -> QuerySet[Matter]:
 
 def list_brief_voices(brief: Brief) -> QuerySet[Voice]:
     """Return the distinct residents' reports (voices) behind a brief's matters, without withdrawn ones."""
-    rows = Voice.objects.filter(links__matter__briefs=brief, links__undone_at=None)
-    return rows.exclude(state__in=Voice.GONE).distinct()
+    voices = Voice.objects.filter(links__matter__briefs=brief, links__undone_at=None)
+    return voices.exclude(state__in=Voice.GONE).distinct()
 
 
 def list_cited_register_entries(brief: Brief) -> list[list[str | int]]:
     """Return [reference number, sequence number, hash] of the latest entry of each matter in a brief."""
-    last = Entry.objects.filter(thread__matter__briefs=brief).order_by().values("thread").annotate(last=Max("seq"))
-    rows = Entry.objects.filter(seq__in=last.values("last")).order_by("seq")
-    return [[*row] for row in rows.values_list("thread__number", "seq", "hash")]
+    latest_per_thread = (
+        Entry.objects.filter(thread__matter__briefs=brief).order_by().values("thread").annotate(last=Max("seq"))
+    )
+    entries = Entry.objects.filter(seq__in=latest_per_thread.values("last")).order_by("seq")
+    return [[*values] for values in entries.values_list("thread__number", "seq", "hash")]
 
 
 def _list_brief_commitments(brief: Brief) -> QuerySet[Commitment]:
@@ -112,11 +114,11 @@ class BriefEvidence:
 
     matters: list[Matter]
     figures: dict[str, int]
-    compared: list[ComparedFigure]
+    compared: list[ComparedFigure]  # the figures beside their values at publication
     places: list[tuple[str, str, int]]
     categories: list[tuple[str, str, int]]
-    three: RateSet
-    first: datetime | None
+    three: RateSet  # the three rates: answered in time, solved and satisfied
+    first: datetime | None  # when the earliest report was heard
     months: list[tuple[Month, int]]
     tried: list[MatterAttempts]
     events: list[TimelineEvent]
@@ -125,19 +127,20 @@ class BriefEvidence:
     @property
     def changed(self) -> bool:
         """Return whether any figure differs from its value at publication."""
-        return any(row.changed for row in self.compared)
+        return any(figure.changed for figure in self.compared)
 
 
 def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     """Compute all of a brief's figures and evidence in a fixed number of queries."""
     matters = list(list_brief_matters(brief))
-    spoken = list_brief_voices(brief).aggregate(
+    voice_totals = list_brief_voices(brief).aggregate(
         voices=Count("pk", distinct=True),
         people=Count("speaker", distinct=True),
         nameless=Count("pk", distinct=True, filter=VOICE_FILTERS["nameless"]),
         first=Min("heard_at"),
     )
-    first: datetime | None = spoken.pop("first")
+    first_heard_at: datetime | None = voice_totals.pop("first")
+
     promises = list(
         _list_brief_commitments(brief)
         .select_related("owner", "matter__thread")
@@ -146,21 +149,26 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     rounds = list(
         _list_brief_handling_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk")
     )
-    results = Counter(row.result for row in rounds)
+
+    results = Counter(handling_round.result for handling_round in rounds)
     figures = {
         "matters": len(matters),
-        **spoken,
-        "promised": sum(row.promised_at is not None for row in promises),
-        "delivered": sum(row.delivered_at is not None for row in promises),
-        "late": sum(row.delivered_at is not None and to_local_date(row.delivered_at) > row.due_on for row in promises),
-        "dropped": sum(row.dropped_at is not None for row in promises),
+        **voice_totals,
+        "promised": sum(promise.promised_at is not None for promise in promises),
+        "delivered": sum(promise.delivered_at is not None for promise in promises),
+        "late": sum(
+            promise.delivered_at is not None and to_local_date(promise.delivered_at) > promise.due_on
+            for promise in promises
+        ),
+        "dropped": sum(promise.dropped_at is not None for promise in promises),
         "solved": results[RoundResult.SOLVED],
         "not_solved": results[RoundResult.NOT_SOLVED] + results[RoundResult.AGAIN] + results[RoundResult.EXPLAINED],
         "unjudged": results[RoundResult.UNJUDGED],
         "running": results[RoundResult.RUNNING],
     }
-    at = Counter(get_community_path(row.place_path) for row in matters)
-    about = Counter(row.category for row in matters)
+
+    community_counts = Counter(get_community_path(matter.place_path) for matter in matters)
+    category_counts = Counter(matter.category for matter in matters)
     quotes = (
         list_brief_voices(brief).filter(words_public=True, words__shredded_at=None).select_related("words", "thread")
     )
@@ -169,13 +177,14 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
         figures=figures,
         compared=compare_figures_with_published(brief.counted.get("figures", {}), figures),
         places=sorted(
-            ((path, get_community_title(path), n) for path, n in at.items()), key=lambda one: (-one[2], one[0])
+            ((path, get_community_title(path), count) for path, count in community_counts.items()),
+            key=lambda one: (-one[2], one[0]),
         ),
-        categories=[(code, categories.get_category_name(code), n) for code, n in about.most_common()],
+        categories=[(code, categories.get_category_name(code), count) for code, count in category_counts.most_common()],
         three=rates.compute_rates_of_matter_rounds(
             _list_brief_handling_rounds(brief), now=now, least=rates.get_minimum_sample_size(to_local_date(now))
         ),
-        first=first,
+        first=first_heard_at,
         months=_count_voices_by_month(brief),
         tried=_group_attempts_by_matter(matters, promises, rounds),
         events=_build_timeline_events(brief, promises, rounds),
@@ -198,38 +207,48 @@ def _count_voices_by_month(brief: Brief) -> list[tuple[Month, int]]:
 def _group_attempts_by_matter(
     matters: list[Matter], promises: list[Commitment], rounds: list[Round]
 ) -> list[MatterAttempts]:
-    promised: dict[tuple[int, int], list[Commitment]] = {}
-    for row in promises:
-        promised.setdefault((row.matter_id, row.round), []).append(row)
+    promises_by_round: dict[tuple[int, int], list[Commitment]] = {}
+    for promise in promises:
+        promises_by_round.setdefault((promise.matter_id, promise.round), []).append(promise)
+
     attempts: dict[int, list[Attempt]] = {}
-    for one in rounds:
-        those = promised.get((one.matter_id, one.number), [])
-        made = [Attempt(row.owner.title, row, one.result) for row in those]
-        if not those and one.result != RoundResult.RUNNING:
-            made = [Attempt(one.unit.title, None, one.result)]
-        attempts.setdefault(one.matter_id, []).extend(made)
+    for handling_round in rounds:
+        round_promises = promises_by_round.get((handling_round.matter_id, handling_round.number), [])
+        round_attempts = [Attempt(promise.owner.title, promise, handling_round.result) for promise in round_promises]
+        if not round_promises and handling_round.result != RoundResult.RUNNING:
+            round_attempts = [Attempt(handling_round.unit.title, None, handling_round.result)]
+        attempts.setdefault(handling_round.matter_id, []).extend(round_attempts)
+
     return [MatterAttempts(matter, attempts[matter.pk]) for matter in matters if attempts.get(matter.pk)]
 
 
 def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: list[Round]) -> list[TimelineEvent]:
     links = VoiceLink.objects.filter(matter__briefs=brief, undone_at=None).exclude(voice__state__in=Voice.GONE)
-    first = links.select_related("voice", "matter__thread").order_by("voice__heard_at", "matter__opened_at", "pk")[:1]
-    events = [TimelineEvent(to_local_date(link.voice.heard_at), "heard", link.matter) for link in first]
-    for row in promises:
-        if row.promised_at:
-            events.append(TimelineEvent(to_local_date(row.promised_at), "promised", row.matter, row.what))
-        if row.delivered_at:
-            events.append(TimelineEvent(to_local_date(row.delivered_at), "delivered", row.matter, row.subject))
+    earliest_links = links.select_related("voice", "matter__thread").order_by(
+        "voice__heard_at", "matter__opened_at", "pk"
+    )[:1]
+    events = [TimelineEvent(to_local_date(link.voice.heard_at), "heard", link.matter) for link in earliest_links]
+
+    for promise in promises:
+        if promise.promised_at:
+            events.append(TimelineEvent(to_local_date(promise.promised_at), "promised", promise.matter, promise.what))
+        if promise.delivered_at:
+            events.append(
+                TimelineEvent(to_local_date(promise.delivered_at), "delivered", promise.matter, promise.subject)
+            )
+
     events += [
-        TimelineEvent(to_local_date(row.ended_at), "judged", row.matter, row.result) for row in rounds if row.ended_at
+        TimelineEvent(to_local_date(handling_round.ended_at), "judged", handling_round.matter, handling_round.result)
+        for handling_round in rounds
+        if handling_round.ended_at
     ]
     return sorted(events, key=lambda event: event.day)[:EVENTS]
 
 
 def list_rounds_behind_brief_rate(brief: Brief, which: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
     """Return the rounds of handling a matter that are counted in one part of a rate in a proposal (brief)."""
-    found = _list_brief_handling_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
-    return found.select_related("matter__thread", "unit").order_by("started_at", "pk")
+    rounds = _list_brief_handling_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
+    return rounds.select_related("matter__thread", "unit").order_by("started_at", "pk")
 
 
 def list_records_behind_brief_figure(
@@ -243,23 +262,26 @@ def list_records_behind_brief_figure(
         There is no figure of that name.
     """
     if what == "matters":
-        found = list_brief_matters(brief)
-        found = found.filter(place_path__below=place) if place else found
-        return found.filter(category=category) if category else found
+        matters = list_brief_matters(brief)
+        matters = matters.filter(place_path__below=place) if place else matters
+        return matters.filter(category=category) if category else matters
+
     if what in VOICE_FILTERS or what == "first":
-        spoken = list_brief_voices(brief).filter(VOICE_FILTERS.get(what, Q()))
-        if what == "people":  # one row each: the first she said
-            firsts = spoken.order_by().values("speaker").annotate(first=Min("pk")).values("first")
-            spoken = Voice.objects.filter(pk__in=firsts)
+        voices = list_brief_voices(brief).filter(VOICE_FILTERS.get(what, Q()))
+        if what == "people":  # one row per person: their first report
+            first_voice_ids = voices.order_by().values("speaker").annotate(first=Min("pk")).values("first")
+            voices = Voice.objects.filter(pk__in=first_voice_ids)
         if month:
-            spoken = spoken.filter(heard_at__gte=Month(month).start, heard_at__lt=Month(month).end)
-        spoken = spoken.select_related("thread").order_by("heard_at", "pk")
-        return spoken[:1] if what == "first" else spoken
+            voices = voices.filter(heard_at__gte=Month(month).start, heard_at__lt=Month(month).end)
+        voices = voices.select_related("thread").order_by("heard_at", "pk")
+        return voices[:1] if what == "first" else voices
+
     if what in PROMISES:
         promises = _list_brief_commitments(brief).filter(PROMISES[what])
         return promises.select_related("matter__thread", "owner").order_by(
             Coalesce("promised_at", "delivered_at"), "pk"
         )
+
     if what in COUNTS:
         return (
             _list_brief_handling_rounds(brief)
@@ -267,4 +289,5 @@ def list_records_behind_brief_figure(
             .select_related("matter__thread", "unit")
             .order_by("started_at")
         )
+
     raise LookupError(what)

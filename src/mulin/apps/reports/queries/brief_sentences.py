@@ -29,7 +29,7 @@ class Clause:
     words: str
     what: str
     n: int
-    then: int | None = None
+    then: int | None = None  # the value at publication
 
     @property
     def changed(self) -> bool:
@@ -152,10 +152,10 @@ def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
     return Sentence(str(lead.n), lead, tuple(clause for clause in rest if clause.n or clause.changed))
 
 
-def _build_earliest_voice_date_clause(found: BriefEvidence) -> list[Clause]:
-    if found.first is None:
+def _build_earliest_voice_date_clause(evidence: BriefEvidence) -> list[Clause]:
+    if evidence.first is None:
         return []
-    day = dateformat.format(to_local_date(found.first), _("Y年n月j日"))
+    day = dateformat.format(to_local_date(evidence.first), _("Y年n月j日"))
     return [Clause(_("最早反映于 %(day)s") % {"day": day}, "first", 1)]
 
 

@@ -13,7 +13,7 @@ from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.places.models import Kind
 
-# A pin would tell where somebody ill, frail or in a quarrel lives.
+# A pin would reveal the home of somebody who is ill, frail or in a quarrel.
 PRIVATE_CATEGORIES = ("care", "health", "noise")
 # The first part is implied by the second. It spares SQLite most conversions to local days, which it does in Python.
 ON_TIME = Q(delivered_at__lt=F("due_on")) | Q(delivered_at__date__lte=F("due_on"))
@@ -29,8 +29,8 @@ class FigureQuery(NamedTuple):
     unit: str
 
 
-def _build_matter_count_query(rows: QuerySet[Matter]) -> FigureQuery:
-    return FigureQuery(rows, "opened_at__date", "place_path", "category", "holder")
+def _build_matter_count_query(matters: QuerySet[Matter]) -> FigureQuery:
+    return FigureQuery(matters, "opened_at__date", "place_path", "category", "holder")
 
 
 def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
@@ -40,8 +40,8 @@ def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
 
 
 def _build_handling_round_count_query(*results: str) -> FigureQuery:
-    rows = Round.objects.filter(result__in=[*map(str, results)])
-    return FigureQuery(rows, "ended_at__date", "place_path", "matter__category", "unit")
+    rounds = Round.objects.filter(result__in=[*map(str, results)])
+    return FigureQuery(rounds, "ended_at__date", "place_path", "matter__category", "unit")
 
 
 def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:
@@ -53,11 +53,11 @@ def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:
     delivered = Q(delivered_at__isnull=False)
     overdue = Q(delivered_at=None, dropped_at=None, due_on__lt=today, matter__phase__in=[*LIVE])
     given_up = Q(delivered_at=None, dropped_at__date__gt=F("due_on"))
-    live = Matter.objects.filter(phase__in=[*LIVE], thread__public=True)
+    open_public_matters = Matter.objects.filter(phase__in=[*LIVE], thread__public=True)
     return {
         "opened": _build_matter_count_query(Matter.objects.exclude(phase=Phase.MERGED)),
         "pinned": _build_matter_count_query(
-            live.filter(place__kind=Kind.BUILDING).exclude(category__in=PRIVATE_CATEGORIES)
+            open_public_matters.filter(place__kind=Kind.BUILDING).exclude(category__in=PRIVATE_CATEGORIES)
         ),
         "delivered": _build_commitment_count_query(delivered, "delivered_at__date"),
         "due": _build_commitment_count_query(delivered | overdue | given_up, "due_on"),

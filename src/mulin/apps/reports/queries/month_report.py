@@ -97,7 +97,7 @@ class ReportLine:
     what: str
     place: str = ""
     key: str = ""
-    parted: str = ""  # by what it is told apart: channel, category; empty for a whole
+    parted: str = ""  # the breakdown: "channel" or "category"; empty for a total
     compared: tuple[int | None, ...] = ()  # last month and a year ago; None where nothing at all was recorded then
 
     @property
@@ -139,13 +139,13 @@ class MonthReport:
 
     month: Month
     sections: list[ReportSection]
-    across: list[tuple[str, list[ReportLine]]]
-    three: RateSet
+    across: list[tuple[str, list[ReportLine]]]  # the per-community table: each community's name and lines
+    three: RateSet  # the three rates: answered in time, solved and satisfied
     late: list[Matter]
     topics: list[Topic]
     made_at: datetime
     communities: list[Place]
-    heads: list[str]
+    heads: list[str]  # the headings of the per-community table
     compared: list[RateSet]  # the rates of last month and of a year ago
     holders: list[OverdueUnit]
     decided: list[AgendaItem]
@@ -157,7 +157,9 @@ class MonthReport:
 
     def get_total_line(self, what: str) -> ReportLine:
         """Return a figure's total line, without breakdown."""
-        return next(line for one in self.sections for line in one.lines if line.what == what and not line.parted)
+        return next(
+            line for section in self.sections for line in section.lines if line.what == what and not line.parted
+        )
 
     def iter_lines(self) -> Iterable[tuple[str, ReportLine]]:
         """Yield every figure with its section code, the per-community figures last."""
@@ -173,45 +175,48 @@ def get_figure_label(what: str, month: Month, now: datetime) -> str:
 
 
 def _build_monthly_report_line(
-    counted: list[MonthFigures], label: str, what: str, place: str, *, key: str = "", by: str = ""
+    monthly_figures: list[MonthFigures], label: str, what: str, place: str, *, key: str = "", by: str = ""
 ) -> ReportLine:
-    n = [found.get_count(what, place=place, key=key) for found in counted]
+    n = [found.get_count(what, place=place, key=key) for found in monthly_figures]
     # A month without any record gives None, not zero: nothing is known about it.
-    compared = tuple(one if found.found.total() else None for one, found in zip(n[1:], counted[1:], strict=True))
+    compared = tuple(
+        one if found.found.total() else None for one, found in zip(n[1:], monthly_figures[1:], strict=True)
+    )
     return ReportLine(label, n[0], what, place, key, by, compared)
 
 
 def _build_report_lines_by_section(
-    counted: list[MonthFigures], month: Month, now: datetime
+    monthly_figures: list[MonthFigures], month: Month, now: datetime
 ) -> dict[str, list[ReportLine]]:
     def build_total_lines(*names: str) -> list[ReportLine]:
         return [
-            _build_monthly_report_line(counted, get_figure_label(one, month, now), one, month.place) for one in names
+            _build_monthly_report_line(monthly_figures, get_figure_label(what, month, now), what, month.place)
+            for what in names
         ]
 
     def list_breakdown_keys(what: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
-        return [*dict.fromkeys(key for found in counted for key in found.list_breakdown_keys(what))]
+        return [*dict.fromkeys(key for figures in monthly_figures for key in figures.list_breakdown_keys(what))]
 
     def build_breakdown_lines(what: str, by: str, names: dict[str, str]) -> list[ReportLine]:
         return [
-            _build_monthly_report_line(counted, names.get(key, key), what, month.place, key=key, by=by)
+            _build_monthly_report_line(monthly_figures, names.get(key, key), what, month.place, key=key, by=by)
             for key in list_breakdown_keys(what)
         ]
 
-    channels = {code: str(label) for code, label in Channel.choices}
-    named = {
+    channel_names = {code: str(label) for code, label in Channel.choices}
+    category_names = {
         key: categories.get_category_name(key) for what in ("about", "opened") for key in list_breakdown_keys(what)
     }
     return {
         "heard": [
             *build_total_lines("heard"),
-            *build_breakdown_lines("heard", "channel", channels),
-            *build_breakdown_lines("about", "category", named),
+            *build_breakdown_lines("heard", "channel", channel_names),
+            *build_breakdown_lines("about", "category", category_names),
         ],
         "doing": [
             *build_total_lines("opened"),
-            *build_breakdown_lines("opened", "category", named),
+            *build_breakdown_lines("opened", "category", category_names),
             *build_total_lines("promised", "delivered"),
         ],
         "judged": build_total_lines("solved", "not_solved", "unjudged", "reopened"),
@@ -224,22 +229,26 @@ def _build_report_lines_by_section(
     }
 
 
-def _list_overdue_with_follow_up(asked: Month, now: datetime) -> list[Matter]:
+def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Matter]:
     """Return overdue matters, longest overdue first, with how often each was chased and if it is supervised.
 
     For a past month, return the matters that were overdue at its end, in their state at that time.
     """
-    urged = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=asked.end).values("thread")
-    found = (
-        month.list_records_counted_in_month("late", asked, "", now=now)
+    reminder_entries = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=report_month.end).values(
+        "thread"
+    )
+    matters = (
+        month.list_records_counted_in_month("late", report_month, "", now=now)
         .select_related("thread", "holder")
         .defer("description")
         .annotate(
-            urged=Subquery(urged.annotate(n=Count("pk")).values("n")),
-            watched=reminders.match_supervised_matter(asked.end),
+            urged=Subquery(reminder_entries.annotate(n=Count("pk")).values("n")),
+            watched=reminders.match_supervised_matter(report_month.end),
         )
     )
-    return list(found) if asked.end > now else as_of.rewind_overdue_matters_in_memory(found, asked.end)
+    return (
+        list(matters) if report_month.end > now else as_of.rewind_overdue_matters_in_memory(matters, report_month.end)
+    )
 
 
 def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
@@ -257,19 +266,23 @@ def list_visible_report_sections(viewer: Viewer) -> list[str]:
 
 
 def _list_report_hot_topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
-    found = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
-    return (found.filter(place_path__below=place) if place else found)[:TOPICS]
+    topics = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
+    return (topics.filter(place_path__below=place) if place else topics)[:TOPICS]
 
 
-def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFigures], list[RateSet], list[AgendaItem]]:
+def _count_figures_and_rates(
+    report_month: Month, now: datetime
+) -> tuple[list[MonthFigures], list[RateSet], list[AgendaItem]]:
     """Return the figures and rates of a month and its comparison months, and its decided agenda items."""
-    months = [asked, *asked.compared]
+    months = [report_month, *report_month.compared]
     narrows = [RateScope((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
     as_of.find_matters_overdue_at_times(
         [one.end for one in months if one.end <= now]
     )  # else each month asks for itself
     counted = month.count_month_figures(months, month.FIGURE_TYPES, now)
-    decided = month.list_records_counted_in_month("decided", asked, "", now=now).select_related("meeting__thread")
+    decided = month.list_records_counted_in_month("decided", report_month, "", now=now).select_related(
+        "meeting__thread"
+    )
     return (
         counted,
         rates.compute_rates_for_scopes(narrows, now=now, least=rates.get_minimum_sample_size(to_local_date(now))),
@@ -280,38 +293,40 @@ def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFig
 def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
     """Build the monthly report in a fixed number of queries."""
     with register_queries.pin_latest_register_hash(register_queries.get_latest_register_hash()):
-        counted, three, decided = get_cached_count(
+        monthly_figures, monthly_rates, decided = get_cached_count(
             lambda: _count_figures_and_rates(asked, now), "report", asked, now=now
         )
         late = _list_overdue_with_follow_up(asked, now)
-        lines = _build_report_lines_by_section(counted, asked, now)
-    notes = {row.section: row for row in MonthNote.objects.filter(month=asked.number, place_path=asked.place)}
-    heads = [get_figure_label(one, asked, now) for one in COMMUNITY_TABLE_FIGURES]
-    across = [
+        lines = _build_report_lines_by_section(monthly_figures, asked, now)
+
+    notes = {note.section: note for note in MonthNote.objects.filter(month=asked.number, place_path=asked.place)}
+    heads = [get_figure_label(what, asked, now) for what in COMMUNITY_TABLE_FIGURES]
+    community_rows = [
         (
             place.title,
             [
-                _build_monthly_report_line(counted, head, one, place.path)
-                for head, one in zip(heads, COMMUNITY_TABLE_FIGURES, strict=True)
+                _build_monthly_report_line(monthly_figures, head, what, place.path)
+                for head, what in zip(heads, COMMUNITY_TABLE_FIGURES, strict=True)
             ],
         )
         for place in places
         if not asked.place
     ]
+
     return MonthReport(
         month=asked,
         sections=[
             ReportSection(code, str(TITLES[code]), lines[code], notes.get(code))
             for code in list_visible_report_sections(viewer)
         ],
-        across=across,
-        three=three[0],
+        across=community_rows,
+        three=monthly_rates[0],
         late=late[:LATE],
         topics=[] if asked.end <= now else list(_list_report_hot_topics(viewer, asked.place)),
         made_at=now,
         communities=places,
         heads=heads,
-        compared=three[1:],
+        compared=monthly_rates[1:],
         holders=_group_overdue_by_unit(late),
         decided=decided,
     )

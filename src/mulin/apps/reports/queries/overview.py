@@ -148,66 +148,76 @@ class _OverviewCounter:
         return rows
 
     def count_by_month(self, name: str, moment: str) -> None:
-        year = self.found.year.months
-        whens = (When(Q(**{f"{moment}__gte": one.start}), then=one.number) for one in reversed(year))
-        rows = self.select_grouped_rows(self.figures[name]).filter(
-            **{f"{moment}__gte": year[0].start, f"{moment}__lt": year[-1].end}
+        months = self.found.year.months
+        month_cases = (
+            When(Q(**{f"{moment}__gte": trend_month.start}), then=trend_month.number)
+            for trend_month in reversed(months)
         )
-        monthly = rows.annotate(month=Case(*whens, output_field=IntegerField())).values_list("group", "month")
-        for group, month, n in monthly.annotate(n=Count("pk")):
-            self.found.add_count(name, group, n, month)
+        rows = self.select_grouped_rows(self.figures[name]).filter(
+            **{f"{moment}__gte": months[0].start, f"{moment}__lt": months[-1].end}
+        )
+
+        monthly = rows.annotate(month=Case(*month_cases, output_field=IntegerField())).values_list("group", "month")
+        for group, month, count in monthly.annotate(n=Count("pk")):
+            self.found.add_count(name, group, count, month)
 
     def count_rounds(self) -> None:
         """Count the ended attempts at matters (rounds) per month: evaluated, unevaluated and solved."""
         judged = self.figures["judged"]
         ended = judged._replace(rows=judged.rows | self.figures["unjudged"].rows)
         rows = self.select_grouped_rows(ended).filter(end_month__in=[month.number for month in self.found.year.months])
-        for group, month, result, n in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
-            self.found.add_count("unjudged" if result == RoundResult.UNJUDGED else "judged", group, n, month)
-            self.found.add_count("solved", group, n if result == RoundResult.SOLVED else 0, month)
+        for group, month, result, count in rows.values_list("group", "end_month", "result").annotate(n=Count("pk")):
+            self.found.add_count("unjudged" if result == RoundResult.UNJUDGED else "judged", group, count, month)
+            self.found.add_count("solved", group, count if result == RoundResult.SOLVED else 0, month)
 
     def count_due_commitments(self) -> None:
         period = self.found.period
         rows = self.select_grouped_rows(self.figures["due"]).filter(due_on__range=(period.first_day, period.last_day))
-        for group, due, kept in rows.values_list("group").annotate(n=Count("pk"), kept=Count("pk", filter=ON_TIME)):
-            self.found.add_count("due", group, due)
-            self.found.add_count("on-time", group, kept)
+        for group, due_count, on_time_count in rows.values_list("group").annotate(
+            n=Count("pk"), kept=Count("pk", filter=ON_TIME)
+        ):
+            self.found.add_count("due", group, due_count)
+            self.found.add_count("on-time", group, on_time_count)
 
     def count_open_matters(self) -> None:
-        live = Matter.objects.filter(phase__in=[*LIVE])
-        states = {
+        open_matters = Matter.objects.filter(phase__in=[*LIVE])
+        state_counts = {
             name: Count("pk", filter=build_state_condition(name, self.now, compute_week_end(self.now)))
             for name in STATES
         }
-        rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=live))
-        for group, *counts in rows.values_list("group").annotate(**states):
-            for name, n in zip(STATES, counts, strict=True):
-                self.found.add_count(name, group, n)
-        late = live.filter(self.build_place_filter(), due_at__lte=self.now)
-        units = late.values_list("holder__uuid", "holder__name", "holder__name_en")
+        rows = self.select_grouped_rows(self.figures["opened"]._replace(rows=open_matters))
+        for group, *counts in rows.values_list("group").annotate(**state_counts):
+            for name, count in zip(STATES, counts, strict=True):
+                self.found.add_count(name, group, count)
+
+        overdue_matters = open_matters.filter(self.build_place_filter(), due_at__lte=self.now)
+        units = overdue_matters.values_list("holder__uuid", "holder__name", "holder__name_en")
         self.found.late_units = [
-            LateUnit(str(uuid), *rest)
-            for uuid, *rest in units.annotate(n=Count("pk"), since=Min("due_at")).order_by("-n", "since", "holder")
+            LateUnit(str(uuid), *columns)
+            for uuid, *columns in units.annotate(n=Count("pk"), since=Min("due_at")).order_by("-n", "since", "holder")
         ]
 
     def count_buildings(self) -> None:
         """Count the open and the overdue matters of each building, for the map's pins."""
-        rows = self.figures["pinned"].rows.filter(self.build_place_filter())
-        places = rows.values_list("place__path", "place__lon_e7", "place__lat_e7")
-        counted = places.annotate(n=Count("pk"), late=Count("pk", filter=Q(due_at__lte=self.now)))
-        self.found.buildings = [Building(*row) for row in counted.order_by("-n", "-late", "place__path")]
+        matters = self.figures["pinned"].rows.filter(self.build_place_filter())
+        places = matters.values_list("place__path", "place__lon_e7", "place__lat_e7")
+        building_rows = places.annotate(n=Count("pk"), late=Count("pk", filter=Q(due_at__lte=self.now)))
+        self.found.buildings = [Building(*row) for row in building_rows.order_by("-n", "-late", "place__path")]
 
     def count_voices(self) -> None:
         month = self.found.year.months[-1]
-        waits = Q(state=Voice.State.WAITING)
-        rows = Voice.objects.filter(self.build_place_filter(), waits | build_voices_in_month_filter(month)).order_by()
-        counted = rows.values_list(select_community_path(), "channel").annotate(
-            waiting=Count("pk", filter=waits), heard=Count("pk", filter=build_voices_in_month_filter(month))
+        is_waiting = Q(state=Voice.State.WAITING)
+        voices = Voice.objects.filter(
+            self.build_place_filter(), is_waiting | build_voices_in_month_filter(month)
+        ).order_by()
+        count_rows = voices.values_list(select_community_path(), "channel").annotate(
+            waiting=Count("pk", filter=is_waiting), heard=Count("pk", filter=build_voices_in_month_filter(month))
         )
-        for home, channel, waiting, heard in counted:
-            self.found.add_count("waiting", home, waiting)
-            self.found.add_count("heard", home, heard)
-            self.found.channels += Counter({(channel, home): heard})
+
+        for community_path, channel, waiting, heard in count_rows:
+            self.found.add_count("waiting", community_path, waiting)
+            self.found.add_count("heard", community_path, heard)
+            self.found.channels += Counter({(channel, community_path): heard})
 
     def count_all(self) -> Overview:
         """Run every count and return the filled-in overview."""
@@ -223,7 +233,7 @@ class _OverviewCounter:
 
 def compute_overview(viewer: Viewer, *, place: str = "", span: int, now: datetime) -> Overview:
     """Count the overview of one community, or all the viewer oversees; cached for a minute if nothing changes."""
-    seen = place or sorted(grant.path for grant in viewer.grants if grant.verb == OFFICE)
+    scope = place or sorted(grant.path for grant in viewer.grants if grant.verb == OFFICE)
     return get_cached_count(
-        lambda: _OverviewCounter(viewer, place, span, now).count_all(), "overview", seen, span, now=now
+        lambda: _OverviewCounter(viewer, place, span, now).count_all(), "overview", scope, span, now=now
     )

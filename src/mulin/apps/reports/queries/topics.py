@@ -15,6 +15,6 @@ def annotate_public_title(topics: QuerySet[Topic]) -> QuerySet[Topic]:
     `Topic.words` are fragments of private texts, so only those who may read the voices may see them.
     """
     links = VoiceLink.objects.filter(voice__topics=OuterRef("pk"), undone_at=None, matter__merged_into="")
-    ranked = links.values("matter", "matter__title").annotate(n=Count("pk")).order_by("-n", "matter")
-    title = Coalesce(Subquery(ranked.values("matter__title")[:1]), Value(""))
+    matters_by_report_count = links.values("matter", "matter__title").annotate(n=Count("pk")).order_by("-n", "matter")
+    title = Coalesce(Subquery(matters_by_report_count.values("matter__title")[:1]), Value(""))
     return topics.annotate(public_title=title)  # type: ignore[no-redef]  # the model declares only its type

@@ -11,7 +11,7 @@ COUNTS = (
     "matters", "voices", "people", "nameless", "promised", "delivered", "late", "dropped",
     "solved", "not_solved", "unjudged", "running",
 )  # fmt: skip
-MOST_MATTERS = 200  # more are read by nobody; a brief is a choice
+MOST_MATTERS = 200  # a brief is a selection; nobody would read more
 LONGEST_ASK = 3000
 LONGEST_ANSWER = 5000
 

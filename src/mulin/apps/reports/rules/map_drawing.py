@@ -12,11 +12,11 @@ from typing import NamedTuple
 
 WIDTH = 1000
 EDGE = 10
-SIZE = 34  # of the letters: 12 pixels on a screen 390 wide
-LINE = 40  # from line to line
-RADIUS = 33  # of a mark: 24 pixels across there
-COLOURS = ("#faf6ef", "#dcebe4", "#b9dacd", "#92c4b2", "#69ab97")  # nought, then by quarters of the most
-LATITUDE_STRETCH = 1155  # thousandths: a degree north is so much longer than one east at 30 degrees
+SIZE = 34  # the font size: 12 pixels on a screen 390 wide
+LINE = 40  # the line height
+RADIUS = 33  # of a marker: 24 pixels across on that screen
+COLOURS = ("#faf6ef", "#dcebe4", "#b9dacd", "#92c4b2", "#69ab97")  # for zero, then by quarters of the highest count
+LATITUDE_STRETCH = 1155  # in thousandths: a degree of latitude against one of longitude, at 30° north
 _STEPS = (0, 1, -1, 2, -2, 3, -3, 4, -4, 5, -5)
 _ASIDE = (0, 1, -1, 2, -2, 3, -3, 4, -4, 6, -6, 8, -8)
 _SHIFT = 20
@@ -72,7 +72,7 @@ def estimate_text_width(text: str, size: int = SIZE) -> int:
     >>> estimate_text_width("桂花"), estimate_text_width("Ab")
     (68, 36)
     """
-    return sum(size if ord(sign) > 0x2E7F else size * 11 // 20 for sign in text)
+    return sum(size if ord(character) > 0x2E7F else size * 11 // 20 for character in text)
 
 
 def wrap_place_name(name: str, room: int) -> list[str]:
@@ -83,8 +83,8 @@ def wrap_place_name(name: str, room: int) -> list[str]:
     """
     if estimate_text_width(name) <= room or " " not in name:
         return [name]
-    gaps = [at for at, sign in enumerate(name) if sign == " "]
-    middle = min(gaps, key=lambda at: abs(2 * at - len(name)))
+    spaces = [index for index, character in enumerate(name) if character == " "]
+    middle = min(spaces, key=lambda index: abs(2 * index - len(name)))
     return [name[:middle], name[middle + 1 :]]
 
 
@@ -112,7 +112,7 @@ def do_boxes_overlap(one: Box, other: Box) -> bool:
 
 def get_fill_colour(n: int, most: int) -> str:
     """Return the map colour for a count, according to which quarter of the largest count it falls in."""
-    return COLOURS[-(-4 * n // (most or 1))]
+    return COLOURS[-(-4 * n // (most or 1))]  # the quarter, rounded up
 
 
 def build_map_legend(most: int) -> list[tuple[str, str]]:
@@ -121,10 +121,14 @@ def build_map_legend(most: int) -> list[tuple[str, str]]:
     >>> [figures for _colour, figures in build_map_legend(9)], [figures for _colour, figures in build_map_legend(1)]
     (['0', '1–2', '3–4', '5–6', '7–9'], ['0', '1'])
     """
-    found: dict[str, list[int]] = {}
-    for n in range(most + 1):
-        found.setdefault(get_fill_colour(n, most), []).append(n)
-    return [(colour, f"{those[0]}–{those[-1]}" if len(those) > 1 else f"{those[0]}") for colour, those in found.items()]
+    counts_by_colour: dict[str, list[int]] = {}
+    for count in range(most + 1):
+        counts_by_colour.setdefault(get_fill_colour(count, most), []).append(count)
+
+    return [
+        (colour, f"{counts[0]}–{counts[-1]}" if len(counts) > 1 else f"{counts[0]}")
+        for colour, counts in counts_by_colour.items()
+    ]
 
 
 def compute_centroid(ring: Sequence[Spot]) -> Spot:
@@ -133,21 +137,23 @@ def compute_centroid(ring: Sequence[Spot]) -> Spot:
     >>> compute_centroid([(0, 0), (10, 0), (10, 10), (0, 10)])
     (5, 5)
     """
-    twice = across = along = 0
+    double_area = x_moment = y_moment = 0
     for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True):
-        part = ax * by - bx * ay
-        twice = twice + part
-        across = across + (ax + bx) * part
-        along = along + (ay + by) * part
-    if not twice:
+        cross_product = ax * by - bx * ay
+        double_area = double_area + cross_product
+        x_moment = x_moment + (ax + bx) * cross_product
+        y_moment = y_moment + (ay + by) * cross_product
+
+    if not double_area:
         return sum(x for x, _y in ring) // len(ring), sum(y for _x, y in ring) // len(ring)
-    return across // (3 * twice), along // (3 * twice)
+
+    return x_moment // (3 * double_area), y_moment // (3 * double_area)
 
 
-def _project_outlines(shown: Sequence[MapCommunity]) -> tuple[list[tuple[MapCommunity, list[Spot]]], int]:
+def _project_outlines(communities: Sequence[MapCommunity]) -> tuple[list[tuple[MapCommunity, list[Spot]]], int]:
     found = [
         (one, shape["coordinates"][0])
-        for one in shown
+        for one in communities
         if one.shape and (shape := json.loads(one.shape)).get("type") == "Polygon"
     ]
     every = [(float(x), float(y)) for _one, ring in found for x, y, *_ in ring]
@@ -167,26 +173,26 @@ def _project_outlines(shown: Sequence[MapCommunity]) -> tuple[list[tuple[MapComm
 
 
 def _lay_out_community_on_map(
-    one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box], most: int, height: int
+    community: MapCommunity, ring: Sequence[Spot], taken_boxes: Sequence[Box], highest: int, height: int
 ) -> DrawnArea:
     room = max(x for x, _y in ring) - min(x for x, _y in ring)
-    lines = wrap_place_name(shorten_community_name(one.name), room - 8)
-    half = max(estimate_text_width(text) for text in (*lines, str(one.n))) // 2 + 4
+    lines = wrap_place_name(shorten_community_name(community.name), room - 8)
+    half = max(estimate_text_width(text) for text in (*lines, str(community.n))) // 2 + 4
     cx, cy = compute_centroid(ring)
     cx = min(max(cx, half), WIDTH - half)
     tall = LINE * (len(lines) + 1)
     boxes = [(cx - half, top, cx + half, top + tall) for top in (cy - tall // 2 + _SHIFT * step for step in _STEPS)]
     inside = [box for box in boxes if box[1] >= 0 and box[3] <= height] or boxes
-    free = (box for box in inside if not any(do_boxes_overlap(box, other) for other in taken))
-    box = next(free, None) or min(inside, key=lambda box: sum(do_boxes_overlap(box, other) for other in taken))
+    free = (box for box in inside if not any(do_boxes_overlap(box, other) for other in taken_boxes))
+    box = next(free, None) or min(inside, key=lambda box: sum(do_boxes_overlap(box, other) for other in taken_boxes))
     texts = tuple((text, box[1] + SIZE + LINE * at) for at, text in enumerate(lines))
     points = " ".join(f"{x},{y}" for x, y in ring)
-    colour = get_fill_colour(one.n, most)
+    colour = get_fill_colour(community.n, highest)
     return DrawnArea(
-        one.path,
-        one.name,
-        one.n,
-        one.link,
+        community.path,
+        community.name,
+        community.n,
+        community.link,
         points,
         texts,
         (box[0] + box[2]) // 2,
@@ -196,7 +202,7 @@ def _lay_out_community_on_map(
     )
 
 
-def _position_hot_topic_marker(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
+def _position_hot_topic_marker(number: int, box: Box, taken_boxes: list[Box], height: int) -> TopicMark:
     """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
     half = RADIUS + 2
     cx = (box[0] + box[2]) // 2
@@ -208,28 +214,30 @@ def _position_hot_topic_marker(number: int, box: Box, taken: list[Box], height: 
         for y in edges
         for across in _ASIDE
     ]
-    inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half] or spots
+    spots_inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half] or spots
 
     def count_overlaps(spot: Spot) -> int:
         mine = (spot[0] - half, spot[1] - half, spot[0] + half, spot[1] + half)
-        return sum(do_boxes_overlap(mine, other) for other in taken)
+        return sum(do_boxes_overlap(mine, other) for other in taken_boxes)
 
-    x, y = min(inside, key=count_overlaps)
-    taken.append((x - half, y - half, x + half, y + half))
+    x, y = min(spots_inside, key=count_overlaps)
+    taken_boxes.append((x - half, y - half, x + half, y + half))
     return TopicMark(number, x, y)
 
 
 def lay_out_community_map(shown: Sequence[MapCommunity], marks: Sequence[tuple[int, str]] = ()) -> MapLayout:
     """Lay out the map of the communities that have an outline, with a numbered marker for each topic in one."""
     rings, height = _project_outlines(shown)
-    most = max((one.n for one, _ring in rings), default=0) or 1
+    highest = max((community.n for community, _ring in rings), default=0) or 1
     areas: list[DrawnArea] = []
-    for one, ring in rings:
-        areas.append(_lay_out_community_on_map(one, ring, [area.box for area in areas], most, height))
-    taken = [area.box for area in areas]
-    found = []
+    for community, ring in rings:
+        areas.append(_lay_out_community_on_map(community, ring, [area.box for area in areas], highest, height))
+
+    taken_boxes = [area.box for area in areas]
+    topic_marks = []
     for number, path in marks:
-        home = next((area for area in areas if path.startswith(area.path)), None)
-        if home is not None:
-            found.append(_position_hot_topic_marker(number, home.box, taken, height))
-    return MapLayout(areas, found, height)
+        topic_area = next((area for area in areas if path.startswith(area.path)), None)
+        if topic_area is not None:
+            topic_marks.append(_position_hot_topic_marker(number, topic_area.box, taken_boxes, height))
+
+    return MapLayout(areas, topic_marks, height)

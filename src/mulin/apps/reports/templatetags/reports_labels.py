@@ -43,6 +43,8 @@ def brief_next_step(*, published: object, waited: int, asked: object, matters: o
             waited,
         )
         return sentence % {"waited": waited, "asked": asked}
+
     if matters:
         return _("请核对内容和依据，然后公布。")
+
     return _("请先选择依据事项。")

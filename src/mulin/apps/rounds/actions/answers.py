@@ -92,18 +92,18 @@ class AnswerWriter:
         fact = self.facts.get(question.fact)
         answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(given.note), at=at)
 
-        with catch_refusal() as tried:
+        with catch_refusal() as caught:
             value = clean_answer(question, fact, given.value)
             answer.value = value
             if fact and value not in NO_VALUE:
                 self._update_roll(RollField(self.attempt.stop, question, fact, self.by, self.now), answer, given)
 
-        if tried.refusal and self.strict:
-            raise AnswerRefusal(self.stop_uuid, question.key, tried.why)
-        if tried.refusal:
+        if caught.refusal and self.strict:
+            raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
+        if caught.refusal:
             answer.value = _clean_note(given.value)
             answer.state = Answer.State.REFUSED
-            answer.problem = _clean_note(tried.why)
+            answer.problem = _clean_note(caught.why)
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
 
         answer.save()
@@ -142,8 +142,8 @@ class AnswerWriter:
         if Consequence.FAULT not in consequences and not is_nameless_call:
             return
 
-        reported = Answer.objects.filter(attempt__stop=stop, question=question.key).exclude(report_number="")
-        if number := reported.values_list("report_number", flat=True).first():
+        reported_answers = Answer.objects.filter(attempt__stop=stop, question=question.key).exclude(report_number="")
+        if number := reported_answers.values_list("report_number", flat=True).first():
             Answer.objects.filter(pk=answer.pk).update(report_number=number)
             self.remarks.append(
                 _("“%(question)s”已登记为诉求 %(number)s。") % {"question": question.title, "number": number}
@@ -170,13 +170,13 @@ class AnswerWriter:
 
     def _check_photo(self, question: RoundQuestion, photo: bytes) -> bytes:
         """Return a usable photo. An unusable one is refused at the door, and left out of a late answer."""
-        with catch_refusal() as tried:
+        with catch_refusal() as caught:
             require(not photo or sanitize_upload(photo)[1] == "image/jpeg", _("请上传 JPG、PNG 或 WebP 格式的照片。"))
             return photo
 
         if self.strict:
-            raise AnswerRefusal(self.stop_uuid, question.key, tried.why)
-        self.remarks.append(tried.why)
+            raise AnswerRefusal(self.stop_uuid, question.key, caught.why)
+        self.remarks.append(caught.why)
         return b""
 
 

@@ -71,13 +71,16 @@ def lock_stops(stop_uuids: Iterable[UUID], viewer: Viewer) -> dict[UUID, Stop]:
     stops = Stop.objects.filter(uuid__in=list(stop_uuids))
     people = Person.records.filter(pk__in=stops.values("person"))
     kept_people = Person.records.filter(pk__in=people.values("merged_into"))
+    # Evaluated only to take the locks.
     list((people | kept_people).order_by("pk").select_for_update(no_key=True).values_list("pk"))
 
     kept_stops = {stop.uuid: find_kept_stop(stop) for stop in stops.select_related(*RELATED)}
     for stop in kept_stops.values():
         require_permission_at(viewer, ROUND_PERMISSION, stop.round.place_path)
-    locked = Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()]).order_by("pk").select_for_update()
-    list(locked.values_list("pk"))
+    locking_query = (
+        Stop.objects.filter(pk__in=[stop.pk for stop in kept_stops.values()]).order_by("pk").select_for_update()
+    )
+    list(locking_query.values_list("pk"))
     return kept_stops
 
 
@@ -142,13 +145,13 @@ def record_stop_outcomes(
     """Record one result without answers for several stops, and return for how many; those that are done stay."""
     time = VisitTime.from_day(day, now)
     with transaction.atomic():
-        locked = lock_stops((stop.uuid for stop in stops), by)
-        unfinished = Stop.objects.filter(pk__in=[stop.pk for stop in locked.values()]).exclude(
+        locked_stops = lock_stops((stop.uuid for stop in stops), by)
+        unfinished_stops = Stop.objects.filter(pk__in=[stop.pk for stop in locked_stops.values()]).exclude(
             outcome=Stop.Outcome.REACHED
         )
 
         attempts = []
-        for stop in unfinished.select_related("round"):
+        for stop in unfinished_stops.select_related("round"):
             is_pairing = stop.round.kind == Round.Kind.PAIRING
             require(outcome in ([Outcome.SKIPPED] if is_pairing else Outcome.values), _("请选择结果。"))
             own_channel = Channel.CALL if stop.round.kind == Round.Kind.CALL else channel or Channel.VISIT

@@ -26,10 +26,10 @@ from mulin.core.refusals import Refusal, catch_refusal, require
 
 
 def _lock_stop(stop: Stop, by: Viewer) -> Stop:
-    locked = lock_stops([stop.uuid], by).get(stop.uuid)
-    if locked is None:
+    locked_stop = lock_stops([stop.uuid], by).get(stop.uuid)
+    if locked_stop is None:
         raise Refusal(_("该行已删除。"))
-    return locked
+    return locked_stop
 
 
 def _find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
@@ -68,8 +68,8 @@ def _restores_roll(roll: RollField | None, answer: Answer, value: str) -> bool:
         return False
     with catch_refusal():
         was_applied = answer.state == Answer.State.APPLIED
-        before = FactChange(*open_value(answer.sealed)).before if was_applied else roll.read()
-        return value == mask_fact_text(roll.fact, before)
+        previous_text = FactChange(*open_value(answer.sealed)).before if was_applied else roll.read()
+        return value == mask_fact_text(roll.fact, previous_text)
     return False
 
 
@@ -108,58 +108,58 @@ def set_answer(
     with transaction.atomic():
         stop = _lock_stop(stop, by)
         progress = load_progress([stop])[stop.pk]
-        earlier = [answer for answer in progress.answers if answer.question == question.key]
+        earlier_answers = [answer for answer in progress.answers if answer.question == question.key]
         roll = _find_roll_field(stop, question.key, by, now)
         visits = {attempt.visit for attempt in progress.attempts}
 
-        if earlier and _restores_roll(roll, earlier[-1], value):
-            remarks = _withdraw_answers(stop, earlier[-1:], by, now)
-            Answer.objects.filter(pk=earlier[-1].pk).delete()
+        if earlier_answers and _restores_roll(roll, earlier_answers[-1], value):
+            remarks = _withdraw_answers(stop, earlier_answers[-1:], by, now)
+            Answer.objects.filter(pk=earlier_answers[-1].pk).delete()
         elif not value:
             require(roll is None, _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。"))
-            remarks = _withdraw_answers(stop, earlier, by, now)
-            Answer.objects.filter(pk__in=[answer.pk for answer in earlier]).update(replaced=True)
+            remarks = _withdraw_answers(stop, earlier_answers, by, now)
+            Answer.objects.filter(pk__in=[answer.pk for answer in earlier_answers]).update(replaced=True)
         else:
             # A fact's earlier answers stay, so that each change to the roll can be taken back in turn.
-            replaced = [answer.pk for answer in earlier if roll is None or answer.state in UNRESOLVED]
-            Answer.objects.filter(pk__in=replaced).update(replaced=True)
+            replaced_ids = [answer.pk for answer in earlier_answers if roll is None or answer.state in UNRESOLVED]
+            Answer.objects.filter(pk__in=replaced_ids).update(replaced=True)
 
             attempt = _get_or_create_attempt(progress, day, channel, by, now)
             writer = AnswerWriter(attempt, stop.uuid, get_asked_facts([question]), time.known_at, by, now, strict=True)
-            writer.store(question, AnswerInput(value), max([time.at, *(answer.at for answer in earlier)]))
+            writer.store(question, AnswerInput(value), max([time.at, *(answer.at for answer in earlier_answers)]))
             remarks = writer.remarks
             visits.add(attempt.visit)
 
-        standing = Answer.objects.filter(attempt__stop=stop, replaced=False).values("attempt")
-        stop.attempts.filter(from_table=True).exclude(pk__in=standing).delete()
+        answered_attempts = Answer.objects.filter(attempt__stop=stop, replaced=False).values("attempt")
+        stop.attempts.filter(from_table=True).exclude(pk__in=answered_attempts).delete()
         refresh_stops([stop.pk], now, visits)
     return remarks
 
 
 def _accept_answer(roll: RollField, answer: Answer) -> None:
-    given = FactChange(*open_value(answer.sealed)).given
-    if roll.is_same(given, roll.read()):  # another round's answer has put it there
+    given_text = FactChange(*open_value(answer.sealed)).given
+    if roll.is_same(given_text, roll.read()):  # another round's answer has put it there
         answer.state = ""
         answer.sealed = b""
     else:
-        roll.apply(answer, given)
+        roll.apply(answer, given_text)
 
 
 def resolve_answer(*, answer: Answer, accept: bool, by: Viewer, now: datetime) -> None:
     """Put an answer that differs from the roll into it after all, or keep the roll; a refused one is dismissed."""
     with transaction.atomic():
         stop = _lock_stop(answer.attempt.stop, by)
-        stored = Answer.objects.filter(pk=answer.pk, state__in=UNRESOLVED, replaced=False).first()
-        if stored is None:
+        stored_answer = Answer.objects.filter(pk=answer.pk, state__in=UNRESOLVED, replaced=False).first()
+        if stored_answer is None:
             raise Refusal(_("该记录已被处理，请刷新页面。"))
 
-        roll = _find_roll_field(stop, stored.question, by, now)
-        if stored.state == Answer.State.REFUSED:
-            stored.replaced = True
+        roll = _find_roll_field(stop, stored_answer.question, by, now)
+        if stored_answer.state == Answer.State.REFUSED:
+            stored_answer.replaced = True
         elif accept and roll:
-            _accept_answer(roll, stored)
+            _accept_answer(roll, stored_answer)
         else:
-            stored.state = Answer.State.KEPT
-            stored.sealed = b""
-        stored.save()
+            stored_answer.state = Answer.State.KEPT
+            stored_answer.sealed = b""
+        stored_answer.save()
         refresh_stops([stop.pk], now)

@@ -25,7 +25,7 @@ from mulin.core.places.queries import find_place_by_address
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, catch_refusal, require
 
-SPARE_REPLIES = 200  # that may wait beyond one for each stop
+SPARE_REPLIES = 200  # how many replies may wait beyond one for each stop
 
 
 def _match_stop(round_: Round, name: str, door: str) -> Stop | None:
@@ -57,11 +57,11 @@ def receive_reply(
     needs_help = False
     for question in round_.questions:
         if question.key in answers:
-            with catch_refusal() as tried:
+            with catch_refusal() as caught:
                 value = clean_answer(question, facts.get(question.fact), answers[question.key].value)
                 needs_help |= Consequence.HELP in question.list_consequences(value)
-            if tried.refusal:
-                raise AnswerRefusal(round_.uuid, question.key, tried.why)
+            if caught.refusal:
+                raise AnswerRefusal(round_.uuid, question.key, caught.why)
 
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is not None:

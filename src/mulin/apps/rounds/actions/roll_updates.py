@@ -66,16 +66,17 @@ class RollField:
 
     def is_own_earlier_answer(self, answer: Answer, stored: str) -> bool:
         """Return whether the roll holds what the same worker noted here before, so that this is her correction."""
-        earlier = Answer.objects.filter(
+        earlier_answers = Answer.objects.filter(
             attempt__stop=self.stop,
             attempt__recorded_by=self.viewer.ref,
             question=answer.question,
             state=Answer.State.APPLIED,
             at__lte=answer.at,
         )
-        last = earlier.order_by("at", "pk").last()
+        last_answer = earlier_answers.order_by("at", "pk").last()
         with catch_refusal():
-            return last is not None and FactChange(*open_value(last.sealed)).after == stored
+            return last_answer is not None and FactChange(*open_value(last_answer.sealed)).after == stored
+
         return False
 
     def confirm(self) -> None:

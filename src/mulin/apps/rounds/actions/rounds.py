@@ -58,10 +58,12 @@ def _clean_terms(terms: RoundTerms, target: str) -> dict[str, Any]:
     require(terms.keep_months in PERIODS, _("请从列表中选择。"))
 
     validate_questions(terms.questions)
-    of_doors = {DOOR_USE.key} if target != Round.Target.BUILDINGS else set()
-    personal = [question.title for question in terms.questions if question.fact not in {"", *of_doors}]
-    why = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
-    require(target == Round.Target.PEOPLE or not personal, why % {"questions": _("、").join(personal)})
+    door_facts = {DOOR_USE.key} if target != Round.Target.BUILDINGS else set()
+    personal_titles = [question.title for question in terms.questions if question.fact not in {"", *door_facts}]
+    message = _("以下问题仅适用于居民：%(questions)s。请删除这些问题，或将对象改为居民。")
+    require(
+        target == Round.Target.PEOPLE or not personal_titles, message % {"questions": _("、").join(personal_titles)}
+    )
 
     return {
         "title": title,
@@ -78,8 +80,10 @@ def _validate_deadline(due_on: date, today: date) -> None:
     require(today <= due_on <= today + MAX_ROUND_DURATION, _("完成期限须在今天起一年以内。"))
 
 
-def _validate_handler(handler: str, home: str, by: Viewer, today: date) -> None:
-    is_known = handler in {"", by.ref} or handler in list_grid_worker_candidates([home], today)[home]
+def _validate_handler(handler: str, community_path: str, by: Viewer, today: date) -> None:
+    is_known = (
+        handler in {"", by.ref} or handler in list_grid_worker_candidates([community_path], today)[community_path]
+    )
     require(is_known, _("该同事目前不在本社区工作，请另选他人。"))
 
 
@@ -118,18 +122,18 @@ def create_rounds(
     columns = _clean_terms(terms, targets.target)
 
     with transaction.atomic():
-        if earlier := idempotency.claim_form_token(key, now=now):
-            return list(Round.objects.filter(uuid=earlier))
+        if earlier_uuid := idempotency.claim_form_token(key, now=now):
+            return list(Round.objects.filter(uuid=earlier_uuid))
 
         rounds = []
-        for home, own_targets in by_community.items():
-            _validate_handler(terms.handler, home, by, to_local_date(now))
+        for community_path, own_targets in by_community.items():
+            _validate_handler(terms.handler, community_path, by, to_local_date(now))
             round_ = Round.objects.create(
                 kind=kind,
-                place_path=home,
+                place_path=community_path,
                 target=targets.target,
                 selection=targets.selection,
-                areas=" ".join(area for area in targets.areas if area.startswith(home)),
+                areas=" ".join(area for area in targets.areas if area.startswith(community_path)),
                 form_key=form[0],
                 form_url=form[1],
                 made_at=now,
@@ -151,28 +155,28 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
     """Change a round's terms. A question that has answers stays; a new one reopens the stops that were done."""
     today = to_local_date(now)
     with transaction.atomic():
-        stored = _lock_round(round_, by)
-        if terms.due_on != stored.due_on:
+        locked_round = _lock_round(round_, by)
+        if terms.due_on != locked_round.due_on:
             _validate_deadline(terms.due_on, today)
-        if terms.handler != stored.handler:
-            _validate_handler(terms.handler, stored.place_path, by, today)
-        columns = _clean_terms(terms, stored.target)
+        if terms.handler != locked_round.handler:
+            _validate_handler(terms.handler, locked_round.place_path, by, today)
+        columns = _clean_terms(terms, locked_round.target)
 
         kept_keys = {question.key for question in terms.questions}
-        answers = Answer.objects.filter(attempt__stop__round=stored)
-        answered = set(answers.filter(replaced=False).values_list("question", flat=True))
-        for question in stored.questions:
-            why = _("“%(question)s”已有回答，不能删除。") % {"question": question.title}
-            require(question.key in kept_keys or question.key not in answered, why)
+        answers = Answer.objects.filter(attempt__stop__round=locked_round)
+        answered_keys = set(answers.filter(replaced=False).values_list("question", flat=True))
+        for question in locked_round.questions:
+            message = _("“%(question)s”已有回答，不能删除。") % {"question": question.title}
+            require(question.key in kept_keys or question.key not in answered_keys, message)
 
         answers.exclude(question__in=kept_keys).delete()
-        Round.objects.filter(pk=stored.pk).update(**columns)
-        if columns["stored_questions"] != stored.stored_questions:
-            refresh_stops(stored.stops.exclude(outcome="").values_list("pk", flat=True), now)
+        Round.objects.filter(pk=locked_round.pk).update(**columns)
+        if columns["stored_questions"] != locked_round.stored_questions:
+            refresh_stops(locked_round.stops.exclude(outcome="").values_list("pk", flat=True), now)
 
 
 def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
-    """Have those on a round of calls who were not reached visited."""
+    """Turn a round of calls into one of visits, for those who were not reached."""
     with transaction.atomic():
         require(_lock_round(round_, by).kind == Round.Kind.CALL, _("该任务已改为上门。"))
         Round.objects.filter(pk=round_.pk).update(kind=Round.Kind.VISIT)
@@ -183,13 +187,15 @@ def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now:
 def add_stop(*, round_: Round, target: Target, by: Viewer) -> Stop:
     """Return a round's stop for a target, adding it if the round was made without it."""
     with transaction.atomic():
-        stored = _lock_round(round_, by)
-        require(target.path.startswith(stored.place_path), _("该对象不属于本社区。"))
+        locked_round = _lock_round(round_, by)
+        require(target.path.startswith(locked_round.place_path), _("该对象不属于本社区。"))
 
-        same = stored.stops.filter(person=target.person_id, place=target.place_id, household=target.household_id)
-        if stop := same.first():
+        matching_stops = locked_round.stops.filter(
+            person=target.person_id, place=target.place_id, household=target.household_id
+        )
+        if stop := matching_stops.first():
             return stop
-        stop = _build_stop(stored, target)
+        stop = _build_stop(locked_round, target)
         stop.save()
     return stop
 
@@ -203,16 +209,16 @@ def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) 
 def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
     """Give a round the link through which residents answer, unless it has one, or end that link."""
     with transaction.atomic():
-        stored = _lock_round(round_, by)
-        require(stored.takes_replies or not enabled, _("该任务不支持居民自行填写。"))
-        stored.link_code = (stored.link_code or secrets.token_urlsafe(9)) if enabled else ""
-        stored.save(update_fields=["link_code"])
+        locked_round = _lock_round(round_, by)
+        require(locked_round.takes_replies or not enabled, _("该任务不支持居民自行填写。"))
+        locked_round.link_code = (locked_round.link_code or secrets.token_urlsafe(9)) if enabled else ""
+        locked_round.save(update_fields=["link_code"])
 
 
 def delete_round(*, round_: Round, by: Viewer) -> None:
     """Delete a round that was created by mistake; one with results can only be closed."""
     with transaction.atomic():
-        stored = _lock_round(round_, by)
-        has_results = Attempt.objects.filter(stop__round=stored).exists() or stored.replies.exists()
+        locked_round = _lock_round(round_, by)
+        has_results = Attempt.objects.filter(stop__round=locked_round).exists() or locked_round.replies.exists()
         require(not has_results, _("该任务已有登记结果，不能删除，可以提前结束。"))
-        stored.delete()
+        locked_round.delete()

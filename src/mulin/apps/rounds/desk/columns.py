@@ -53,7 +53,7 @@ def name_outcomes(round_: Round) -> dict[str, Text]:
         outcomes = {Outcome.REACHED: _("已见到"), Outcome.MISSED: _("未见到"), Outcome.SKIPPED: _("无需上门")}
 
     if not all(question.fact and question.optional for question in round_.questions):
-        del outcomes[Outcome.REACHED]  # only answers finish such a stop
+        del outcomes[Outcome.REACHED]  # such a stop is finished only by answers
     return {str(outcome): label for outcome, label in outcomes.items()}
 
 
@@ -98,7 +98,7 @@ class RoundColumns:
         roll = load_roll_values(stops, self.viewer, self.now)
         names = get_public_actor_names(stop.noted_by for stop in stops)
 
-        log_round_access((person for shown in people.values() for person in shown), self.viewer, self.now)
+        log_round_access((person for stop_people in people.values() for person in stop_people), self.viewer, self.now)
         return [StopRow(progress[stop.pk], people[stop.pk], roll, names.get(stop.noted_by, "")) for stop in stops]
 
     def _build_stop_url(self, stop: Stop) -> str:
@@ -142,11 +142,11 @@ class RoundColumns:
     def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
         if question.fact in self.facts:
             choices = list_fact_choices(self.facts[question.fact])
-            others = list(reversed(NO_VALUE))
+            other_answers = list(reversed(NO_VALUE))
         else:
             choices = [(option, translate_wording(option)) for option in question.options if question.kind == ONE]
-            others = question.other_answers
-        return [*choices, *((word, translate_wording(word)) for word in others)] if choices else []
+            other_answers = question.other_answers
+        return [*choices, *((word, translate_wording(word)) for word in other_answers)] if choices else []
 
     def _build_question_column(self, question: RoundQuestion) -> Column:
         editor = CellEditor(
@@ -161,7 +161,7 @@ class RoundColumns:
             if editor.subject(row.stop) is None:
                 return Cell(_("表中已有"), style="soft", value="")
             value = row.roll.get_cell_value(row.stop, question, row.progress.current.get(question.key))
-            # A file could be filtered into a list of those who declined.
+            # A declined answer is exported as empty; otherwise the file could be filtered for those who declined.
             return Cell(editor.describe(value), value="" if value == DECLINED else None)
 
         return Column(question.title, build_cell, name=question.key, editor=editor)

@@ -107,10 +107,10 @@ class DoorPage:
         return list(groups.values())
 
     def _list_conflicts(self, roll: RollValues) -> Iterator[Conflict]:
-        for (stop, question, answer), *_same in self._group_unresolved_answers():
-            stored = roll.describe(question, roll.get_masked_text(stop, question))
+        for (stop, question, answer), *_duplicates in self._group_unresolved_answers():
+            roll_text = roll.describe(question, roll.get_masked_text(stop, question))
             subject = stop.person.name if stop.person else ""
-            yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), stored)
+            yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), roll_text)
 
     def _group_attempts(self) -> list[list[tuple[Stop, Attempt]]]:
         """Group the attempts by knock and target, the latest first."""
@@ -144,20 +144,25 @@ class DoorPage:
         if not any(stop.round.kind == Round.Kind.HANDOUT for stop in self.asked_stops):
             return []
 
-        theirs = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
+        at_this_door = Q(attempt__stop__person__place=self.stop.home) | Q(attempt__stop__place=self.stop.home)
+        # A resident without a door of their own is looked up as a person.
         if self.stop.door_key[1]:
-            theirs = Q(attempt__stop__person=self.stop.person_id)
-        receipts = Answer.objects.filter(theirs, value=RECEIVED, replaced=False, at__gte=self.now - RECENT_RECEIPTS)
+            at_this_door = Q(attempt__stop__person=self.stop.person_id)
+        receipts = Answer.objects.filter(
+            at_this_door, value=RECEIVED, replaced=False, at__gte=self.now - RECENT_RECEIPTS
+        )
         return list(receipts.select_related("attempt__stop__round", "attempt__stop__person").order_by("at", "pk"))
 
     def _build_visit_form(self, data: QueryDict | None) -> VisitForm:
         query = self.request.GET
-        is_only_rung = {stop.round.kind for stop in self.asked_stops} == {Round.Kind.CALL}
+        is_only_calls = {stop.round.kind for stop in self.asked_stops} == {Round.Kind.CALL}
         return VisitForm(
-            data, initial={"day": read_day(query), "how": Channel.CALL if is_only_rung else read_channel(query)}
+            data, initial={"day": read_day(query), "how": Channel.CALL if is_only_calls else read_channel(query)}
         )
 
-    def render(self, data: QueryDict | None = None, refusal: Refusal | None = None, **more: Any) -> HttpResponse:
+    def render(
+        self, data: QueryDict | None = None, refusal: Refusal | None = None, **extra_context: Any
+    ) -> HttpResponse:
         """Render the page, with what was sent and why it was refused, if it is shown again."""
         roll = load_roll_values(self.stops, self.viewer, self.now)
         sections = build_sections([self.progress[stop.pk] for stop in self.asked_stops], roll, data)
@@ -185,19 +190,19 @@ class DoorPage:
             "previous_url": self.walk.build_door_url(previous) if previous else "",
             "waiting_count": self.walk.count_waiting_doors(),
             **build_outbox_context(self.walk),
-            **more,
+            **extra_context,
         }
         return render(self.request, "rounds/door.html", context)
 
     def save(self) -> HttpResponse:
         """Record the visit and open the next door."""
         request = self.request
-        sent = SentDoor(request.POST, request.FILES)
-        with catch_refusal() as tried:
-            if sent.is_valid():
-                return redirect(save_door_and_continue(request, sent, self.walk, self.now))
+        sent_door = SentDoor(request.POST, request.FILES)
+        with catch_refusal() as caught:
+            if sent_door.is_valid():
+                return redirect(save_door_and_continue(request, sent_door, self.walk, self.now))
 
-        response = self.render(request.POST, tried.refusal, lost_photos=bool(request.FILES))
+        response = self.render(request.POST, caught.refusal, lost_photos=bool(request.FILES))
         response.status_code = INVALID_FORM_STATUS
         return response
 
@@ -205,29 +210,29 @@ class DoorPage:
         """Give the script a resident's number, or show the page again with it and with all that was entered."""
         request = self.request
         number = ""
-        with catch_refusal() as tried:
+        with catch_refusal() as caught:
             person = next((person for person in self.people if str(person.uuid) == request.POST["call"]), None)
             if person is None or not may_call_person(self.viewer, person):
                 raise Refusal(_("该居民已不在名单中。"))
             number = reveal_phone(person, self.viewer, self.now)
 
         if not request.accepts("text/html"):
-            return JsonResponse({"number": number, "error": tried.why})
+            return JsonResponse({"number": number, "error": caught.why})
 
         data = request.POST.copy()
         if number:
             data["how"] = Channel.CALL
-        return self.render(data, number=number, call_error=tried.why)
+        return self.render(data, number=number, call_error=caught.why)
 
     def correct(self) -> HttpResponse:
         """Take an attempt back, or settle an answer that differs from the roll."""
         request = self.request
-        sent = request.POST
+        posted = request.POST
         with refusal_as_message(request, messages.WARNING):
-            if "withdraw" in sent:
-                self._withdraw(parse_uuid(sent["withdraw"]))
+            if "withdraw" in posted:
+                self._withdraw(parse_uuid(posted["withdraw"]))
             else:
-                self._resolve(parse_uuid(sent.get("accept") or sent.get("keep") or ""), accept="accept" in sent)
+                self._resolve(parse_uuid(posted.get("accept") or posted.get("keep") or ""), accept="accept" in posted)
         return redirect(self.walk.build_door_url(self.stop.uuid))
 
     def _withdraw(self, attempt_uuid: UUID | None) -> None:

@@ -54,17 +54,17 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
     shown_ids = [stop.pk for door in doors for stop in door.open_stops or door.stops]
     stops = Stop.objects.select_related(*RELATED).in_bulk(shown_ids)
     people = load_people_at_stops(list(stops.values()))
-    replied = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
+    replied_stop_ids = set(Reply.objects.filter(stop__in=shown_ids).values_list("stop", flat=True))
     parents = Place.objects.defer("shape").in_bulk({stop.home.parent_id for stop in stops.values()})
     names = name_places([*parents.values(), *(stop.home for stop in stops.values())])
 
     rows = []
-    named = []
+    named_people = []
     for door in doors:
         own_stops = [stops[stop.pk] for stop in door.open_stops or door.stops]
         home = own_stops[0].home
         residents = list(dict.fromkeys(person for stop in own_stops for person in people[stop.pk]))[:MOST_NAMES]
-        named += residents
+        named_people += residents
 
         building = parents[home.parent_id] if home.parent_id and not door.person_id else home
         rows.append(
@@ -75,18 +75,18 @@ def _build_door_rows(doors: Sequence[Door], walk: Walk) -> list[DoorRow]:
                 rounds=list(dict.fromkeys(stop.round for stop in own_stops)),
                 url=walk.build_door_url(door.first_stop.uuid),
                 stop_uuid=door.first_stop.uuid.hex,
-                has_reply=any(stop.pk in replied for stop in own_stops),
+                has_reply=any(stop.pk in replied_stop_ids for stop in own_stops),
             )
         )
-    log_round_access(named, walk.viewer, timezone.now())
+    log_round_access(named_people, walk.viewer, timezone.now())
     return rows
 
 
 def _list_due_rounds(doors: Sequence[Door]) -> list[tuple[Round, int]]:
     """Return the rounds that end today or are overdue, each with the number of its doors that are left."""
     counts = Counter(round_id for door in doors for round_id in {stop.round_id for stop in door.open_stops})
-    due = Round.objects.filter(pk__in=counts, due_on__lte=to_local_date(timezone.now())).order_by("due_on", "pk")
-    return [(round_, counts[round_.pk]) for round_ in due]
+    due_rounds = Round.objects.filter(pk__in=counts, due_on__lte=to_local_date(timezone.now())).order_by("due_on", "pk")
+    return [(round_, counts[round_.pk]) for round_ in due_rounds]
 
 
 @declare_page_access(verb=ROUND_PERMISSION)

@@ -61,59 +61,62 @@ class FormRoundStart:
         """The form with its gaps."""
         return self.read_form()
 
-    def build_form(self, *sent: Any) -> RoundForm:
+    def build_form(self, *form_data: Any) -> RoundForm:
         """Build the round's form, with a question for each gap."""
-        gapped = self.gapped
-        homes = sorted(set(map(get_community_path, gapped.people.values())))
+        gapped_form = self.gapped
+        community_paths = sorted(set(map(get_community_path, gapped_form.people.values())))
         choices = RoundChoices(
-            handlers=list_handlers(self.viewer, homes, self.now),
-            offers=[_offer_gap(number, gap, len(gapped.people)) for number, gap in enumerate(gapped.gaps, 1)],
+            handlers=list_handlers(self.viewer, community_paths, self.now),
+            offers=[_offer_gap(number, gap, len(gapped_form.people)) for number, gap in enumerate(gapped_form.gaps, 1)],
             facts=list_facts(self.viewer, internal=True),
         )
-        initial = build_initial_terms(Round.Kind.FORM, self.viewer, homes, self.now)
+        initial = build_initial_terms(Round.Kind.FORM, self.viewer, community_paths, self.now)
         initial |= {
-            "title": gapped.title[:LONGEST_TITLE],
+            "title": gapped_form.title[:LONGEST_TITLE],
             "file": {
-                "name": gapped.file_name,
-                "columns": gapped.column_count,
-                "filled": gapped.column_count - len(gapped.gaps),
-                "gaps": len(gapped.gaps),
-                "people": len(gapped.people),
+                "name": gapped_form.file_name,
+                "columns": gapped_form.column_count,
+                "filled": gapped_form.column_count - len(gapped_form.gaps),
+                "gaps": len(gapped_form.gaps),
+                "people": len(gapped_form.people),
             },
         }
-        return RoundForm(*sent, choices=choices, initial=initial)
+        return RoundForm(*form_data, choices=choices, initial=initial)
 
     def _list_targets(self, questions: Sequence[RoundQuestion]) -> list[Target]:
         """Return those on the form who lack an answer to at least one of the questions."""
-        lacking = {gap.column: gap.people for gap in self.gapped.gaps}
+        people_lacking = {gap.column: gap.people for gap in self.gapped.gaps}
         targets = []
         for person_id, path in self.gapped.people.items():
             prefilled = [
-                question.key for question in questions if question.column and person_id not in lacking[question.column]
+                question.key
+                for question in questions
+                if question.column and person_id not in people_lacking[question.column]
             ]
             if len(prefilled) < len(questions):
                 targets.append(Target(path, person_id, prefilled=" ".join(prefilled)))
+
         return targets
 
     def create(self, form: RoundForm) -> str:
         """Create the rounds, have the form's file kept for them, and return the address that shows them."""
-        gapped = self.gapped
+        gapped_form = self.gapped
         terms = form.read_terms()
         require(terms.questions, _("请至少保留一个问题。"))
-        require_permitted_selection(Selection.from_query(gapped.selection))
-        require_no_ethnic_group(gapped.title)
+        require_permitted_selection(Selection.from_query(gapped_form.selection))
+        require_no_ethnic_group(gapped_form.title)
 
         with transaction.atomic():
             rounds = create_rounds(
                 kind=Round.Kind.FORM,
                 terms=terms,
                 targets=TargetList(Round.Target.PEOPLE, self._list_targets(terms.questions)),
-                form=(gapped.key, gapped.url),
+                form=(gapped_form.key, gapped_form.url),
                 by=self.viewer,
                 now=self.now,
                 key=form.cleaned_data["key"],
             )
-            gapped.keep(terms.due_on + FILE_KEPT_AFTER_DEADLINE)
+            gapped_form.keep(terms.due_on + FILE_KEPT_AFTER_DEADLINE)
         return build_created_url(rounds)
 
 
@@ -144,15 +147,17 @@ def _select_form_rounds(form_key: str, place_path: str, viewer: Viewer) -> Query
 def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRound]:
     rounds = list(_select_form_rounds(form_key, place_path, viewer))
     stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
-    counted = stops.annotate(total=Count("pk"), waiting=Count("pk", filter=Q(is_open=True)))
-    counts = {round_id: (total, waiting) for round_id, total, waiting in counted}
+    count_rows = stops.annotate(total=Count("pk"), waiting=Count("pk", filter=Q(is_open=True)))
+    counts = {round_id: (total, open_count) for round_id, total, open_count in count_rows}
 
-    listed = []
+    gap_rounds = []
     for round_ in rounds:
-        total, waiting = counts.get(round_.pk, (0, 0))
+        total, open_count = counts.get(round_.pk, (0, 0))
         url = reverse("rounds:round", args=[round_.uuid])
-        listed.append(GapRound(round_.title, url, total - waiting, total, bool(waiting) and round_.closed_at is None))
-    return listed
+        gap_rounds.append(
+            GapRound(round_.title, url, total - open_count, total, bool(open_count) and round_.closed_at is None)
+        )
+    return gap_rounds
 
 
 def _convert_for_form(question: RoundQuestion, value: str) -> str | bool | None:

@@ -64,18 +64,18 @@ class _SectionTemplates:
 
     def add(self, stop: Stop, sheet: AnswerSheet) -> int:
         """Return the number of a stop's section, rendering it if none like it was."""
-        shape = (stop.round_id, tuple(sheet.questions), tuple(sheet.known), sheet.one_press)
-        if shape not in self._numbers:
-            blind = replace(sheet, known=dict.fromkeys(sheet.known, _("联网后显示")), shown={})
+        section_key = (stop.round_id, tuple(sheet.questions), tuple(sheet.known), sheet.one_press)
+        if section_key not in self._numbers:
+            sheet_without_values = replace(sheet, known=dict.fromkeys(sheet.known, _("联网后显示")), shown={})
             context = {"round": stop.round, "title": stop.round.get_kind_display(), "stop_key": STOP_PLACEHOLDER}
-            form = AnswersForm(sheet=blind, prefix=STOP_PLACEHOLDER)
-            self._numbers[shape] = len(self.html)
+            form = AnswersForm(sheet=sheet_without_values, prefix=STOP_PLACEHOLDER)
+            self._numbers[section_key] = len(self.html)
             self.html.append(render_to_string("rounds/section.html", {**context, "form": form}))
-        return self._numbers[shape]
+        return self._numbers[section_key]
 
 
-def _name_person_without_name(stop: Stop, at_door: Sequence[Stop]) -> str:
-    people = list(dict.fromkeys(other.person_id for other in at_door if other.person_id))
+def _name_person_without_name(stop: Stop, door_stops: Sequence[Stop]) -> str:
+    people = list(dict.fromkeys(other.person_id for other in door_stops if other.person_id))
     if len(people) < 2 or not stop.person_id:
         return ""
     return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(stop.person_id) + 1}
@@ -95,30 +95,30 @@ def download_pack(request: Request) -> HttpResponse:
     names = name_places(stop.home for stop in stops)
     templates = _SectionTemplates()
 
-    packed = []
-    for at_door in group_stops_by_door(stops):
-        path = at_door[0].home.path
+    packed_doors = []
+    for door_stops in group_stops_by_door(stops):
+        path = door_stops[0].home.path
         sections = [
             {
                 "stop": stop.uuid.hex,
-                "who": _name_person_without_name(stop, at_door),
+                "who": _name_person_without_name(stop, door_stops),
                 "template": templates.add(stop, sheet),
                 "shown": sheet.shown,
             }
-            for stop, sheet in zip(at_door, list_door_sheets(at_door, roll), strict=True)
+            for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True)
         ]
-        packed.append(
+        packed_doors.append(
             {
                 "label": names[path],
-                "url": walk.build_door_url(at_door[0].uuid),
+                "url": walk.build_door_url(door_stops[0].uuid),
                 "state": states[path],
-                "onePress": is_one_press_door(at_door),
+                "onePress": is_one_press_door(door_stops),
                 "sections": sections,
             }
         )
 
     owner = offline.get_draft_owner(viewer.ref)
-    return JsonResponse({"owner": owner, "key": get_public_key(), "doors": packed, "templates": templates.html})
+    return JsonResponse({"owner": owner, "key": get_public_key(), "doors": packed_doors, "templates": templates.html})
 
 
 class EnvelopeForm(forms.Form):
@@ -136,8 +136,8 @@ class EnvelopeForm(forms.Form):
 
     def compute_moment(self, now: datetime) -> datetime:
         """Return when the answers were given, by the server's clock."""
-        waited = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
-        return now - timedelta(milliseconds=min(max(waited, 0), MAX_AGE // timedelta(milliseconds=1)))
+        waited_ms = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
+        return now - timedelta(milliseconds=min(max(waited_ms, 0), MAX_AGE // timedelta(milliseconds=1)))
 
 
 def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> SentDoor:
@@ -155,14 +155,14 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
     now = timezone.now()
     require(envelope.is_valid(), _("回答不完整，未保存。"))
     values = envelope.cleaned_data
-    sent = _open_envelope(request.FILES, values["key"])
+    sent_door = _open_envelope(request.FILES, values["key"])
 
     if values["live"]:
-        require(sent.is_valid(), _("回答不完整，未保存。"))
+        require(sent_door.is_valid(), _("回答不完整，未保存。"))
         walk = Walk(request.viewer, QueryDict(values["walk"]))
-        return {"url": save_door_and_continue(request, sent, walk, now, values["uuid"])}
+        return {"url": save_door_and_continue(request, sent_door, walk, now, values["uuid"])}
 
-    visit = sent.build_visit(envelope.compute_moment(now), values["uuid"])
+    visit = sent_door.build_visit(envelope.compute_moment(now), values["uuid"])
     return {"remarks": " ".join(record_door_visit(visit=visit, by=request.viewer, now=now, strict=False))}
 
 

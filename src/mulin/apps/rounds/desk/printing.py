@@ -61,13 +61,13 @@ def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Itera
         fact = sheet.facts.get(question.fact)
         options = [str(label) for _text, label in list_fact_choices(fact)] if fact else list(question.options)
         options = options if not fact or len(options) <= MOST_BUTTONS else []
-        # A tag is asked afresh: even 无变化 beside its name would tell that she has it.
+        # A mark is asked afresh: even 无变化 beside its name would reveal that the resident has it.
         is_shown = fact is not None and question.key in sheet.known and not (get_mark_code(fact) and options)
-        known = sheet.known[question.key] if is_shown and fact and fact.key != "ethnicity" else ""
+        roll_text = sheet.known[question.key] if is_shown and fact and fact.key != "ethnicity" else ""
 
-        others = [UNCHANGED, DECLINED] if known else question.other_answers
-        boxes = [translate_wording(word) for word in (*options, *others)]
-        yield PrintedQuestion(question.title, known, boxes, has_line=not options)
+        other_answers = [UNCHANGED, DECLINED] if roll_text else question.other_answers
+        boxes = [translate_wording(word) for word in (*options, *other_answers)]
+        yield PrintedQuestion(question.title, roll_text, boxes, has_line=not options)
 
 
 def render_sheet(request: Request, waiting: QuerySet[Stop]) -> HttpResponse:
@@ -79,12 +79,12 @@ def render_sheet(request: Request, waiting: QuerySet[Stop]) -> HttpResponse:
     people = load_people_at_stops(stops)
     roll = load_roll_values(stops, viewer, now)
     door_names = name_places(stop.home for stop in stops)
-    to_ring = {stop.person for stop in stops if stop.person and stop.round.kind in RUNG_KINDS}
-    phones = load_fact_values(to_ring, [PHONE], viewer=viewer, now=now, purpose=PRINTED)
+    people_to_call = {stop.person for stop in stops if stop.person and stop.round.kind in RUNG_KINDS}
+    phones = load_fact_values(people_to_call, [PHONE], viewer=viewer, now=now, purpose=PRINTED)
 
     lines: dict[object, PrintedStop] = {}
-    for at_door in group_stops_by_door(stops):
-        for stop, sheet in zip(at_door, list_door_sheets(at_door, roll), strict=True):
+    for door_stops in group_stops_by_door(stops):
+        for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True):
             name = people[stop.pk][0].name if people[stop.pk] else ""
             phone = str(phones.get(stop.person_id or 0, {}).get(PHONE) or "")
             line = PrintedStop(door_names[stop.home.path], name, phone, [])
@@ -100,5 +100,7 @@ def render_sheet(request: Request, waiting: QuerySet[Stop]) -> HttpResponse:
     if len({round_.place_path for round_ in rounds}) == 1:
         context["community"] = get_community_title(rounds[0].place_path)
 
-    named = [shown[0].uuid for shown in people.values() if shown]
-    return render_printout(request, "rounds/sheet.html", context, discloses=Disclosure(named, "address", PRINTED))
+    disclosed_uuids = [stop_people[0].uuid for stop_people in people.values() if stop_people]
+    return render_printout(
+        request, "rounds/sheet.html", context, discloses=Disclosure(disclosed_uuids, "address", PRINTED)
+    )

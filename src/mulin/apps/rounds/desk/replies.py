@@ -1,4 +1,4 @@
-"""The page on which a worker confirms what a resident has answered by herself."""
+"""The page on which a worker confirms a resident's own answers."""
 
 from __future__ import annotations
 
@@ -37,19 +37,19 @@ def _build_context(reply: Reply, viewer: Viewer, now: datetime) -> dict[str, Any
     log_round_access(people, viewer, now)
 
     answers = {}
-    with catch_refusal() as tried:
+    with catch_refusal() as caught:
         answers = read_reply(reply)
 
     lines = []
     for question in questions:
-        if given := answers.get(question.key):
+        if answer := answers.get(question.key):
             fact = roll.facts.get(question.fact)
-            value = roll.describe(question, mask_fact_text(fact, given.value) if fact else given.value)
-            stored = roll.describe(question, roll.get_masked_text(stop, question)) if stop else ""
-            lines.append((question.title, value, given.note, stored))
+            value = roll.describe(question, mask_fact_text(fact, answer.value) if fact else answer.value)
+            roll_text = roll.describe(question, roll.get_masked_text(stop, question)) if stop else ""
+            lines.append((question.title, value, answer.note, roll_text))
 
     is_done = stop is not None and stop.outcome == Stop.Outcome.REACHED
-    return {"reply": reply, "lines": lines, "people": people, "is_done": is_done, "unreadable": tried.why}
+    return {"reply": reply, "lines": lines, "people": people, "is_done": is_done, "unreadable": caught.why}
 
 
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
@@ -63,8 +63,8 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
     round_url = reverse("rounds:round", args=[round_.uuid])
 
     def find_next_url() -> str:
-        following = round_.replies.order_by("-needs_help", "pk").first()
-        return reverse("rounds:reply", args=[following.uuid]) if following else round_url
+        next_reply = round_.replies.order_by("-needs_help", "pk").first()
+        return reverse("rounds:reply", args=[next_reply.uuid]) if next_reply else round_url
 
     def confirm(_form: object) -> str:
         for remark in confirm_reply(reply=reply, by=viewer, now=now):

@@ -58,7 +58,7 @@ def resolve_target(round_: Round, form: TargetForm, viewer: Viewer) -> Target:
     return Target(person.place_path, None, person.place_id, person.household_id)
 
 
-def _build_edit_form(round_: Round, viewer: Viewer, now: datetime, *sent: Any) -> RoundForm:
+def _build_edit_form(round_: Round, viewer: Viewer, now: datetime, *form_data: Any) -> RoundForm:
     choices = RoundChoices(
         handlers=list_grid_worker_candidates([round_.place_path], to_local_date(now))[round_.place_path],
         offers=None if round_.kind == Round.Kind.PAIRING else list(map(OfferedQuestion, round_.questions)),
@@ -66,21 +66,21 @@ def _build_edit_form(round_: Round, viewer: Viewer, now: datetime, *sent: Any) -
     )
     initial = {name: getattr(round_, name) for name in ("title", "due_on", "handler", "keep_months")}
     initial["purpose"] = round_.purpose or TEMPLATES[round_.kind].purpose
-    return RoundForm(*sent, choices=choices, initial=initial)
+    return RoundForm(*form_data, choices=choices, initial=initial)
 
 
 def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting: int, tried: int) -> dict[str, Action]:
     """Return the actions on a round; `waiting` stops are open, and `tried` ones have a result."""
-    subject: dict[str, Any] = {"round_": round_, "by": viewer}
+    action_kwargs: dict[str, Any] = {"round_": round_, "by": viewer}
     is_running = round_.closed_at is None and waiting > 0
 
     def delete_round(_form: object) -> str:
-        actions.delete_round(**subject)
+        actions.delete_round(**action_kwargs)
         return reverse("rounds:list")
 
     edit = Action(
         _("编辑任务"),
-        lambda form: actions.update_round(terms=form.read_terms(), now=now, **subject),
+        lambda form: actions.update_round(terms=form.read_terms(), now=now, **action_kwargs),
         partial(_build_edit_form, round_, viewer, now),
         note=_("添加问题后，已完成的对象需要补问。"),
         button=_("保存"),
@@ -91,26 +91,26 @@ def build_round_actions(round_: Round, viewer: Viewer, now: datetime, *, waiting
         "edit": edit,
         "add": Action(
             _("添加对象"),
-            lambda form: actions.add_stop(target=resolve_target(round_, form, viewer), **subject),
+            lambda form: actions.add_stop(target=resolve_target(round_, form, viewer), **action_kwargs),
             partial(TargetForm, is_place=is_round_of_places(round_)),
             note=_("可添加遗漏的或临时前来领取的对象。"),
         ),
         "visit": replace(
             edit,
             label=_("未接通的改为上门"),
-            run=lambda form: actions.turn_calls_into_visits(terms=form.read_terms(), now=now, **subject),
+            run=lambda form: actions.turn_calls_into_visits(terms=form.read_terms(), now=now, **action_kwargs),
             offered=is_running and round_.kind == Round.Kind.CALL,
             note=_("未接通的 %(n)s 人将改为上门，电话记录保留。") % {"n": waiting},
         ),
         "close": Action(
             _("提前结束"),
-            lambda _form: actions.set_round_closed(closed=True, now=now, **subject),
+            lambda _form: actions.set_round_closed(closed=True, now=now, **action_kwargs),
             offered=is_running,
             note=_("未登记结果的对象将不再列入待办，之后可重新开启。"),
         ),
         "reopen": Action(
             _("重新开启"),
-            lambda _form: actions.set_round_closed(closed=False, now=now, **subject),
+            lambda _form: actions.set_round_closed(closed=False, now=now, **action_kwargs),
             offered=round_.closed_at is not None,
         ),
         "remove": Action(
@@ -128,8 +128,8 @@ def _write_group_message(round_: Round, link: str) -> str:
     with translation.override("zh-hans"):
         community = get_community_title(round_.place_path)
         day = format_short_date(round_.due_on)
-        request = f"{community}请您在{day}前点击链接回答几个问题，填写后我们就不再上门打扰。"
-        return f"{request}\n用途：{round_.purpose_text}。\n{link}"
+        invitation = f"{community}请您在{day}前点击链接回答几个问题，填写后我们就不再上门打扰。"
+        return f"{invitation}\n用途：{round_.purpose_text}。\n{link}"
 
 
 @declare_page_access(verb=ROUND_PERMISSION, post=True)

@@ -51,8 +51,8 @@ class RoundRow(NamedTuple):
 
 def _build_round_rows(viewer: Viewer, rounds: list[Round]) -> list[RoundRow]:
     stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
-    counted = stops.annotate(done=Count("pk", filter=Q(is_open=False)), total=Count("pk"))
-    counts = {round_id: (done, total) for round_id, done, total in counted}
+    count_rows = stops.annotate(done=Count("pk", filter=Q(is_open=False)), total=Count("pk"))
+    counts = {round_id: (done, total) for round_id, done, total in count_rows}
     names = get_public_actor_names(round_.handler for round_ in rounds)
     return [RoundRow(round_, *counts.get(round_.pk, (0, 0)), names.get(round_.handler, "")) for round_ in rounds]
 
@@ -69,8 +69,8 @@ def _build_state_cell(row: RoundRow) -> Cell:
 def list_rounds(request: Request) -> HttpResponse:
     """List the rounds, the latest first."""
     viewer = request.viewer
-    running = Q(pk__in=select_open_stops(viewer).values("round"))
-    communities = replace(build_community_filter(viewer, ROUND_PERMISSION), name="place")
+    is_running = Q(pk__in=select_open_stops(viewer).values("round"))
+    community_filter = replace(build_community_filter(viewer, ROUND_PERMISSION), name="place")
 
     listing = Listing(
         title=TITLE,
@@ -84,9 +84,9 @@ def list_rounds(request: Request) -> HttpResponse:
                 "state",
                 _("状态"),
                 [("running", _("进行中")), ("over", _("已结束"))],
-                apply=build_any_choice_filter(lambda state: running if state == "running" else ~running),
+                apply=build_any_choice_filter(lambda state: is_running if state == "running" else ~is_running),
             ),
-            communities,
+            community_filter,
         ],
         columns=[
             Column(
@@ -97,7 +97,7 @@ def list_rounds(request: Request) -> HttpResponse:
             Column(
                 gettext_lazy("社区"),
                 lambda row: get_community_title(row.round.place_path),
-                shown=bool(communities.choices),
+                shown=bool(community_filter.choices),
             ),
             Column(gettext_lazy("经办人"), lambda row: row.handler or _("各网格的网格员")),
             Column(gettext_lazy("对象"), "total", numeric=True),

@@ -27,5 +27,5 @@ def save_door_and_continue(
 
     stop = sent.sections[0].stop
     messages.success(request, _("已保存：%(door)s") % {"door": name_place(stop.home)})
-    following = walk.find_next_door(stop)
-    return walk.build_door_url(following.first_stop.uuid, previous=stop.uuid) if following else walk.build_list_url()
+    next_door = walk.find_next_door(stop)
+    return walk.build_door_url(next_door.first_stop.uuid, previous=stop.uuid) if next_door else walk.build_list_url()

@@ -185,18 +185,18 @@ class StartPage:
         if self.earlier:
             return [OfferedQuestion(question) for question in self.earlier.questions]
 
-        spare = [OfferedQuestion(question, ticked=False) for question in self.template.spare_questions]
-        return [*map(OfferedQuestion, self.template.questions), *spare]
+        spare_offers = [OfferedQuestion(question, ticked=False) for question in self.template.spare_questions]
+        return [*map(OfferedQuestion, self.template.questions), *spare_offers]
 
-    def _find_targets(self, chosen: str, areas: Sequence[str]) -> TargetList:
+    def _find_targets(self, choice: str, areas: Sequence[str]) -> TargetList:
         if self.earlier:
             return self._find_repeated_targets(self.earlier)
-        if chosen == LISTED:
+        if choice == LISTED:
             return self.listed.find_targets()
-        if chosen.startswith(SAVED):
-            return find_targets(Round.Target.PEOPLE, chosen.removeprefix(SAVED), areas, self.viewer, self.now)
+        if choice.startswith(SAVED):
+            return find_targets(Round.Target.PEOPLE, choice.removeprefix(SAVED), areas, self.viewer, self.now)
 
-        _label, target, selection = TARGETS[chosen]
+        _label, target, selection = TARGETS[choice]
         return find_targets(target, selection, areas, self.viewer, self.now)
 
     def create(self, form: RoundForm) -> str:
@@ -204,7 +204,9 @@ class StartPage:
         terms = form.read_terms()
         require(terms.questions or not self.template.questions, _("请至少保留一个问题。"))
         if self.kind == Round.Kind.CHECK:
-            terms = replace(terms, questions=[replace(asked, optional=bool(asked.fact)) for asked in terms.questions])
+            terms = replace(
+                terms, questions=[replace(question, optional=bool(question.fact)) for question in terms.questions]
+            )
 
         values = form.cleaned_data
         targets = self._find_targets(values["targets"], values.get("areas", ()))
@@ -252,6 +254,7 @@ class StartPage:
                 tiles.append(
                     {"label": kind.label, "template": TEMPLATES[kind], "url": url, "is_current": kind == self.kind}
                 )
+
         return tiles
 
     def build_context(self) -> dict[str, object]:
@@ -273,19 +276,19 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         raise Http404
 
     page = StartPage(request, kind)
-    listed = page.listed
-    if listed.is_given:
-        with catch_refusal() as tried:
-            require_permitted_selection(listed.list_query.selection)
-            require(listed.people.exists(), _("名单中没有在住居民。"))
-        if tried.refusal:
-            messages.warning(request, tried.why)
-            return redirect(listed.url)
+    listed_residents = page.listed
+    if listed_residents.is_given:
+        with catch_refusal() as caught:
+            require_permitted_selection(listed_residents.list_query.selection)
+            require(listed_residents.people.exists(), _("名单中没有在住居民。"))
+        if caught.refusal:
+            messages.warning(request, caught.why)
+            return redirect(listed_residents.url)
 
     subject = ActionSubject(
-        title=_("居民档案") if listed.is_given else _("上门任务"),
-        url=listed.url if listed.is_given else reverse("rounds:list"),
-        facts="rounds/listed_people.html" if listed.is_given else "",
+        title=_("居民档案") if listed_residents.is_given else _("上门任务"),
+        url=listed_residents.url if listed_residents.is_given else reverse("rounds:list"),
+        facts="rounds/listed_people.html" if listed_residents.is_given else "",
         context=page.build_context,
     )
     return serve_action(request, subject, page.build_action())

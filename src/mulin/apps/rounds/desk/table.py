@@ -105,23 +105,25 @@ class RoundPage:
         columns: Any = ("path" if grid_values else Value(""), "is_open", "outcome", "has_conflict", "receipt_count")
 
         counts = defaultdict[str, Counter[str]](Counter)
-        alike = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
-        for path, is_open, outcome, has_conflict, receipt_count, stop_count in alike:
+        stop_groups = self.stops.values_list(*columns).annotate(stop_count=Count("pk"))
+        for path, is_open, outcome, has_conflict, receipt_count, stop_count in stop_groups:
             grid = self.grids.map.find_grid(path) if path else None
-            count = counts[grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID]
-            count[""] += stop_count
-            count["open" if is_open else "done"] += stop_count
+            grid_counts = counts[grid_values.get(grid.pk, NO_GRID) if grid else NO_GRID]
+            grid_counts[""] += stop_count
+            grid_counts["open" if is_open else "done"] += stop_count
             if outcome:
-                count["tried"] += stop_count
-                count["missed"] += stop_count * (is_open and outcome != Stop.Outcome.PARTIAL)
-                count["review"] += stop_count * (has_conflict or receipt_count > 1)
-                count["received"] += stop_count * (receipt_count > 0)
+                grid_counts["tried"] += stop_count
+                grid_counts["missed"] += stop_count * (is_open and outcome != Stop.Outcome.PARTIAL)
+                grid_counts["review"] += stop_count * (has_conflict or receipt_count > 1)
+                grid_counts["received"] += stop_count * (receipt_count > 0)
         return counts
 
     def count_stops(self, grid_values: Sequence[str] = ()) -> Counter[str]:
         """Return the number of stops in each state, in some grids or in all."""
-        chosen = (count for value, count in self.counts_by_grid.items() if value in grid_values or not grid_values)
-        return sum(chosen, Counter())
+        chosen_counts = (
+            grid_counts for value, grid_counts in self.counts_by_grid.items() if value in grid_values or not grid_values
+        )
+        return sum(chosen_counts, Counter())
 
     def _build_url(self, **changes: str) -> str:
         parameters = {name: value for name, value in (self.kept_query | changes).items() if value}
@@ -137,18 +139,18 @@ class RoundPage:
 
         progress = []
         for value, title in (titles | {NO_GRID: _("未划入网格")}).items():
-            if count := self.counts_by_grid.get(value):
+            if grid_counts := self.counts_by_grid.get(value):
                 is_current = self.request.GET.getlist("grid") == [value]
                 url = self._build_url(grid="" if is_current else value)
-                progress.append(GridProgress(title, count["done"], count[""], url, is_current))
+                progress.append(GridProgress(title, grid_counts["done"], grid_counts[""], url, is_current))
         return progress if len(progress) > 1 else []
 
     def _describe_progress(self) -> str:
-        count = self.count_stops()
-        values = {"done": count["done"], "total": count[""], "unit": self.round.get_target_display()}
+        counts = self.count_stops()
+        values = {"done": counts["done"], "total": counts[""], "unit": self.round.get_target_display()}
         parts = [self.round.get_kind_display(), _("已完成 %(done)s / %(total)s %(unit)s") % values]
         if self.round.kind == Round.Kind.HANDOUT:
-            parts.append(_("已领取 %(n)s") % {"n": count["received"]})
+            parts.append(_("已领取 %(n)s") % {"n": counts["received"]})
         return " · ".join([*parts, _("%(day)s截止") % {"day": format_short_date(self.round.due_on)}])
 
     def _build_bulk_action(self, stops: list[Stop]) -> Action:
@@ -173,6 +175,7 @@ class RoundPage:
             return Link(_("结对方案"), reverse("care:runs"), "hand-heart")
         if self.round.closed_at or not self.count_stops()["open"]:
             return ""
+
         return Link(
             _("开始上门"), reverse("rounds:doors", query={**self.kept_query, "round": self.round.uuid}), "door-open"
         )
@@ -180,13 +183,13 @@ class RoundPage:
     def build_listing(self) -> Listing:
         """Return the table."""
         columns = RoundColumns(self.request, self.round, self.now)
-        whole = self.count_stops()
-        count = self.count_stops(list(filter(None, self.request.GET.getlist("grid"))))
+        total_counts = self.count_stops()
+        counts = self.count_stops(list(filter(None, self.request.GET.getlist("grid"))))
         states = {"open": _("待完成"), "missed": _("未联系上"), "done": _("已完成"), "review": _("待核实")}
         tabs = [
-            ListTab(label, self._build_url(state=state), count[state])
+            ListTab(label, self._build_url(state=state), counts[state])
             for state, label in {"": _("全部"), **states}.items()
-            if count[state] or state != "review"
+            if counts[state] or state != "review"
         ]
 
         return Listing(
@@ -206,7 +209,9 @@ class RoundPage:
             columns=columns.list_columns(),
             key="uuid",
             bulk={"note": BulkAction(_("登记结果"), self._build_bulk_action, icon="check")},
-            actions=build_round_actions(self.round, self.viewer, self.now, waiting=whole["open"], tried=whole["tried"]),
+            actions=build_round_actions(
+                self.round, self.viewer, self.now, waiting=total_counts["open"], tried=total_counts["tried"]
+            ),
             primary=self._get_primary_link(),
             export=Export(lambda stops: Disclosure(_list_exported_people(stops), "dealings", EXPORTED)),
             empty=_("名单中的居民均已不在此居住。"),
@@ -252,8 +257,8 @@ class RoundPage:
 
     def _record_outcome(self, stop: Stop, outcome: str) -> str:
         if not outcome:
-            last = stop.attempts.order_by("pk").last()
-            remarks = withdraw_attempt(attempt=last, by=self.viewer, now=self.now) if last else []
+            last_attempt = stop.attempts.order_by("pk").last()
+            remarks = withdraw_attempt(attempt=last_attempt, by=self.viewer, now=self.now) if last_attempt else []
             return " ".join([_("已撤回"), *remarks])
 
         query = self.request.GET
@@ -289,6 +294,6 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
 
     listing = page.build_listing()
     if "print" in request.GET:
-        waiting: Any = ListRequest(request, listing).select_rows(page.stops.filter(STATES["open"]))
-        return render_sheet(request, waiting)
+        open_stops: Any = ListRequest(request, listing).select_rows(page.stops.filter(STATES["open"]))
+        return render_sheet(request, open_stops)
     return serve_list(request, listing, "rounds/round.html", page.build_context(listing))
