@@ -52,9 +52,9 @@ def _draw_labels(labels: list[tuple[str, Spot]]) -> SafeString:
     return format_html(template, LABEL_FONT_SIZE, map_svg.GREEN, texts)
 
 
-def build_map_preview(row: MapFile) -> MapPreview:
+def build_map_preview(map_file: MapFile) -> MapPreview:
     """Draw a map file's paths, waters and names, with a dot for everything already positioned."""
-    network = walking_network.deserialize_walking_network(bytes(row.data))
+    network = walking_network.deserialize_walking_network(bytes(map_file.data))
     west, south, east, north = measure_map_extent(network)
     middle = (west + east) // 2, (south + north) // 2
     scale = np.array(metres_per_degree(np.array(middle[1] / 1e7))) / 1e7
@@ -62,20 +62,23 @@ def build_map_preview(row: MapFile) -> MapPreview:
     def project_to_drawing(points: object) -> list[tuple[float, float]]:
         return [(x, y) for x, y in ((np.array(points).reshape(-1, 2) - middle) * scale).tolist()]
 
-    frame = Frame(0, 0, max(*project_to_drawing([(east, north)])[0], 100) * 1.05)
+    north_east_corner = project_to_drawing([(east, north)])[0]
+    frame = Frame(0, 0, max(*north_east_corner, 100) * 1.05)
     node_metres = project_to_drawing(np.stack([network.lon7, network.lat7], axis=1))
 
-    lines: dict[bool, list[str]] = {True: [], False: []}
+    water_lines: list[str] = []
+    way_lines: list[str] = []
     streets = []
     for way, flags in enumerate(network.flags.tolist()):
         course = [node_metres[node] for node in network.refs[network.start[way] : network.start[way + 1]].tolist()]
         drawing_points = list(dict.fromkeys(map(frame.to_drawing_units, course)))
         if len(drawing_points) > 1 and not flags & reach.Way.WALL:
-            lines[bool(flags & reach.Way.WATER)].append("M" + "L".join(f"{x} {y}" for x, y in drawing_points))
+            lines = water_lines if flags & reach.Way.WATER else way_lines
+            lines.append("M" + "L".join(f"{x} {y}" for x, y in drawing_points))
         if name := network.names[int(network.name[way])]:
             streets.append((name, course))
 
-    settlements = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
+    settlements = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(map_file.settlements)]
     labels = [(name, frame.to_drawing_units(point)) for name, point in settlements if frame.contains_point(point, 0.9)]
     labels += [(label.text, (label.x, label.y)) for label in place_street_labels(frame, streets)]
 
@@ -83,8 +86,8 @@ def build_map_preview(row: MapFile) -> MapPreview:
     dots = sorted({frame.to_drawing_units(point) for point in positioned if frame.contains_point(point)})
 
     parts = [
-        format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(lines[True])),
-        format_html(map_svg.STROKE, "#9c8f76", 2, "none", "round", "".join(lines[False])),
+        format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(water_lines)),
+        format_html(map_svg.STROKE, "#9c8f76", 2, "none", "round", "".join(way_lines)),
         format_html(map_svg.STROKE, map_svg.WARM, 9, "none", "round", "".join(f"M{x} {y}h1" for x, y in dots)),
         _draw_labels(labels),
     ]

@@ -62,18 +62,23 @@ def _format_svg_path(points: Iterable[tuple[int, int]]) -> str:
     return "M" + "L".join(f"{x} {y}" for x, y in points)
 
 
-def project_to_metres(ground: WalkingMap, lon7: int, lat7: int) -> Metres:
+def project_to_metres(walking_map: WalkingMap, lon7: int, lat7: int) -> Metres:
     """Convert a longitude and latitude to the map's local metres."""
-    x, y = ground.net.project(np.array([lon7]), np.array([lat7]))[0].tolist()
+    x, y = walking_map.net.project(np.array([lon7]), np.array([lat7]))[0].tolist()
     return x, y
 
 
-def unproject_from_metres(ground: WalkingMap, at: Metres) -> tuple[int, int]:
+def unproject_from_metres(walking_map: WalkingMap, point: Metres) -> tuple[int, int]:
     """Convert the map's local metres to a longitude and latitude."""
-    lon7, lat7 = (int(axis) for axis in ground.net.origin)
-    (x, y) = project_to_metres(ground, lon7, lat7)
-    (east, north) = project_to_metres(ground, lon7 + 100_000, lat7 + 100_000)
-    return lon7 + round((at[0] - x) * 100_000 / (east - x)), lat7 + round((at[1] - y) * 100_000 / (north - y))
+    lon7, lat7 = (int(axis) for axis in walking_map.net.origin)
+    origin_x, origin_y = project_to_metres(walking_map, lon7, lat7)
+
+    # Measure the scale over 0.01 degree and invert it.
+    east, north = project_to_metres(walking_map, lon7 + 100_000, lat7 + 100_000)
+    x, y = point[0], point[1]
+    lon7_offset = round((x - origin_x) * 100_000 / (east - origin_x))
+    lat7_offset = round((y - origin_y) * 100_000 / (north - origin_y))
+    return lon7 + lon7_offset, lat7 + lat7_offset
 
 
 def _choose_line_style(flags: int) -> str:
@@ -86,19 +91,19 @@ def _choose_line_style(flags: int) -> str:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
-def list_visible_lines(ground: WalkingMap, shown: Frame) -> list[MapLine]:
+def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     """Return the paths, walls and waters within a map frame."""
-    network = ground.net.raw
-    xy = ground.net.xy
-    is_node_visible: NDArray[np.bool_] = np.all(np.abs(xy - (shown.x, shown.y)) <= shown.half * 1.05, axis=1)
+    network = walking_map.net.raw
+    xy = walking_map.net.xy
+    is_node_visible: NDArray[np.bool_] = np.all(np.abs(xy - (frame.x, frame.y)) <= frame.half * 1.05, axis=1)
     visible_refs = np.flatnonzero(is_node_visible[network.refs])
 
     lines = []
-    for way in np.unique(np.searchsorted(network.start, visible_refs, side="right") - 1).tolist():
+    visible_ways = np.unique(np.searchsorted(network.start, visible_refs, side="right") - 1)
+    for way in visible_ways.tolist():
         points = xy[network.refs[network.start[way] : network.start[way + 1]]].tolist()
-        lines.append(
-            MapLine(_choose_line_style(int(network.flags[way])), network.names[int(network.name[way])], points)
-        )
+        pen = _choose_line_style(int(network.flags[way]))
+        lines.append(MapLine(pen, network.names[int(network.name[way])], points))
 
     return lines
 
@@ -107,7 +112,8 @@ def _draw_map_lines(frame: Frame, map_lines: Sequence[MapLine]) -> SafeString:
     paths_by_pen: dict[str, list[str]] = {pen: [] for pen in LINE_STYLES}
     for line in map_lines:
         is_closed = line.pen == "water" and line.points[0] == line.points[-1]
-        paths_by_pen[line.pen].append(_format_svg_path(map(frame.to_drawing_units, line.points)) + "z" * is_closed)
+        path = _format_svg_path(map(frame.to_drawing_units, line.points))
+        paths_by_pen[line.pen].append(path + "z" if is_closed else path)
 
     strokes = ((*LINE_STYLES[pen], "".join(paths)) for pen, paths in paths_by_pen.items() if paths)
     return format_html_join("", STROKE, strokes)
@@ -162,23 +168,24 @@ def _draw_numbered_markers(
 ) -> SafeString:
     """Draw numbered markers, each a group with its number in `data-n`; those above `strong` are hollow."""
     markers = place_map_markers(frame, places, taken_spots)
-    return format_html(
-        '{}<g font-size="36" font-weight="700" text-anchor="middle">{}</g>',
-        format_html_join(
-            "",
-            f'<path stroke="{WARM}" stroke-width="4" d="M{{}} {{}}L{{}} {{}}"/>',
-            ((one.x, one.y, *one.to) for one in markers if (one.x, one.y) != one.to),
-        ),
-        format_html_join(
-            "",
-            '<g data-n="{0}"><circle cx="{1}" cy="{2}" r="{3}" fill="{4}" stroke="{5}" stroke-width="5"/>'
-            '<text x="{1}" y="{2}" dy="13" fill="{5}">{0}</text></g>',
-            (
-                (one.number, one.x, one.y, RADIUS, *((WARM, "#fff") if one.number <= strong else ("#fff", INK)))
-                for one in markers
-            ),
-        ),
+    leader_lines = format_html_join(
+        "",
+        f'<path stroke="{WARM}" stroke-width="4" d="M{{}} {{}}L{{}} {{}}"/>',
+        ((marker.x, marker.y, *marker.to) for marker in markers if (marker.x, marker.y) != marker.to),
     )
+
+    disc_values = []
+    for marker in markers:
+        fill, ink = (WARM, "#fff") if marker.number <= strong else ("#fff", INK)
+        disc_values.append((marker.number, marker.x, marker.y, RADIUS, fill, ink))
+
+    discs = format_html_join(
+        "",
+        '<g data-n="{0}"><circle cx="{1}" cy="{2}" r="{3}" fill="{4}" stroke="{5}" stroke-width="5"/>'
+        '<text x="{1}" y="{2}" dy="13" fill="{5}">{0}</text></g>',
+        disc_values,
+    )
+    return format_html('{}<g font-size="36" font-weight="700" text-anchor="middle">{}</g>', leader_lines, discs)
 
 
 def _draw_home_icon(spot: tuple[int, int]) -> SafeString:
@@ -214,33 +221,35 @@ def draw_map_placeholder(text: str) -> SafeString:
 
 
 def draw_base_layers(
-    ground: WalkingMap, shown: Frame, *, own: int = -1, area: reach.Area | None = None
+    walking_map: WalkingMap, frame: Frame, *, own: int = -1, area: reach.Area | None = None
 ) -> list[SafeString]:
     """Draw a map's background: walking area, paths, houses and street names."""
-    map_lines = list_visible_lines(ground, shown)
-    area_layers = [_draw_walking_area(ground, shown, area)] if area else []
+    map_lines = list_visible_lines(walking_map, frame)
+    area_layers = [_draw_walking_area(walking_map, frame, area)] if area else []
     return [
         *area_layers,
-        _draw_map_lines(shown, map_lines),
-        _draw_houses(ground, shown, own),
-        _draw_street_names(shown, map_lines),
+        _draw_map_lines(frame, map_lines),
+        _draw_houses(walking_map, frame, own),
+        _draw_street_names(frame, map_lines),
     ]
 
 
-def draw_picker_map(ground: WalkingMap, shown: Frame, points: Sequence[tuple[int, int]], *, label: str) -> SafeString:
+def draw_picker_map(
+    walking_map: WalkingMap, frame: Frame, points: Sequence[tuple[int, int]], *, label: str
+) -> SafeString:
     """Draw a section of the map with the clicked points joined in order."""
-    spots = [shown.to_drawing_units(project_to_metres(ground, *point)) for point in points]
+    spots = [frame.to_drawing_units(project_to_metres(walking_map, *point)) for point in points]
     line = [format_html(STROKE, WARM, 10, "none", "butt", _format_svg_path(spots))] if spots else []
-    return render_svg(label, [*draw_base_layers(ground, shown), *line, *map(_draw_pin, spots)])
+    return render_svg(label, [*draw_base_layers(walking_map, frame), *line, *map(_draw_pin, spots)])
 
 
 def draw_building_surroundings(
-    ground: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
+    walking_map: WalkingMap, building: int, places: Sequence[tuple[int, int]], area: reach.Area | None, *, label: str
 ) -> SafeString:
     """Draw the map around a building, with a numbered marker for each listed facility."""
-    home = project_to_metres(ground, int(ground.doors.lon7[building]), int(ground.doors.lat7[building]))
-    facilities = ground.places.take(np.array([index for _number, index in places], np.int64))
-    spots: list[Metres] = ground.net.project(facilities.lon7, facilities.lat7).tolist()
+    home = project_to_metres(walking_map, int(walking_map.doors.lon7[building]), int(walking_map.doors.lat7[building]))
+    facilities = walking_map.places.take(np.array([index for _number, index in places], np.int64))
+    spots: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
     frame = Frame.around_door(home, spots)
     numbered_spots = zip((number for number, _index in places), spots, strict=True)
@@ -248,7 +257,7 @@ def draw_building_surroundings(
     return render_svg(
         label,
         [
-            *draw_base_layers(ground, frame, own=building, area=area),
+            *draw_base_layers(walking_map, frame, own=building, area=area),
             _draw_home_icon(home_spot),
             _draw_numbered_markers(frame, numbered_spots, [home_spot]),
         ],
@@ -256,13 +265,18 @@ def draw_building_surroundings(
 
 
 def draw_service_gap(
-    ground: WalkingMap, buildings: Sequence[int], places: Sequence[int], through: ProposedGate | None, *, label: str
+    walking_map: WalkingMap,
+    buildings: Sequence[int],
+    places: Sequence[int],
+    proposed_gate: ProposedGate | None,
+    *,
+    label: str,
 ) -> SafeString:
     """Draw the buildings that lack a service, the nearest facilities, and where a new gate would help."""
-    doors = ground.doors.take(np.array(buildings, np.int64))
-    facilities = ground.places.take(np.array(places, np.int64))
-    homes: list[Metres] = ground.net.project(doors.lon7, doors.lat7).tolist()
-    spots: list[Metres] = ground.net.project(facilities.lon7, facilities.lat7).tolist()
+    doors = walking_map.doors.take(np.array(buildings, np.int64))
+    facilities = walking_map.places.take(np.array(places, np.int64))
+    homes: list[Metres] = walking_map.net.project(doors.lon7, doors.lat7).tolist()
+    spots: list[Metres] = walking_map.net.project(facilities.lon7, facilities.lat7).tolist()
 
     homes_frame = Frame.around_points(homes)
     nearest_spots = sorted(spots, key=lambda spot: (spot[0] - homes_frame.x) ** 2 + (spot[1] - homes_frame.y) ** 2)[:2]
@@ -270,17 +284,21 @@ def draw_service_gap(
 
     half = max(7, round(HOUSE_M * SIZE / frame.half))
     parts = [
-        *draw_base_layers(ground, frame),
+        *draw_base_layers(walking_map, frame),
         _draw_crosses_on_unserved_houses(map(frame.to_drawing_units, homes), half),
     ]
-    if through:
+    if proposed_gate:
         ends = [
-            frame.to_drawing_units(project_to_metres(ground, int(points.lon7[index]), int(points.lat7[index])))
-            for points, index in ((ground.doors, through.building), (ground.places, through.facility))
+            frame.to_drawing_units(project_to_metres(walking_map, int(points.lon7[index]), int(points.lat7[index])))
+            for points, index in (
+                (walking_map.doors, proposed_gate.building),
+                (walking_map.places, proposed_gate.facility),
+            )
         ]
         parts.append(format_html(STROKE, GREEN, 10, "14 10", "butt", _format_svg_path(ends)))
 
-    discs = ((x, y) for x, y in map(frame.to_drawing_units, (at for at in spots if frame.contains_point(at))))
+    visible_spots = (spot for spot in spots if frame.contains_point(spot))
+    discs = map(frame.to_drawing_units, visible_spots)
     pin = f'<circle cx="{{}}" cy="{{}}" r="20" fill="{GREEN}" stroke="#fff" stroke-width="5"/>'
     return render_svg(label, [*parts, format_html_join("", pin, discs)])
 
@@ -295,33 +313,33 @@ def _compute_siting_map_layout(
         group: [homes[walking_map.number[path]] for path in answer[group] if path in walking_map.number]
         for group in HOUSES
     }
-    return sites, houses, Frame.around_points([*sites, *houses["still"], *houses["gained"]])
+    frame = Frame.around_points([*sites, *houses["still"], *houses["gained"]])
+    return sites, houses, frame
 
 
-def format_siting_map_corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
+def format_siting_map_corners(walking_map: WalkingMap, answer: Mapping[str, Any]) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
-    frame = _compute_siting_map_layout(ground, answer)[2]
-    return format_map_points(
-        [unproject_from_metres(ground, frame.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
-    )
+    _sites, _houses, frame = _compute_siting_map_layout(walking_map, answer)
+    corners = [unproject_from_metres(walking_map, frame.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
+    return format_map_points(corners)
 
 
 def draw_siting_study_map(
-    ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str
+    walking_map: WalkingMap, answer: Mapping[str, Any], facility_numbers: Sequence[int], *, label: str
 ) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
-    sites, houses, frame = _compute_siting_map_layout(ground, answer)
+    sites, houses, frame = _compute_siting_map_layout(walking_map, answer)
     half = max(5, round(HOUSE_M * SIZE / frame.half))
 
     gained_spots = map(frame.to_drawing_units, houses["gained"])
     squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained_spots)
-    parts = [*draw_base_layers(ground, frame), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
+    parts = [*draw_base_layers(walking_map, frame), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
     parts.append(_draw_crosses_on_unserved_houses(map(frame.to_drawing_units, houses["still"]), half))
 
-    facility_points: list[Metres] = ground.net.project(ground.places.lon7, ground.places.lat7).tolist()
+    facility_points: list[Metres] = walking_map.net.project(walking_map.places.lon7, walking_map.places.lat7).tolist()
     discs = [
         frame.to_drawing_units(facility_points[number])
-        for number in there
+        for number in facility_numbers
         if frame.contains_point(facility_points[number])
     ]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'
@@ -333,15 +351,16 @@ def draw_siting_study_map(
 
 
 def draw_walking_route(
-    ground: WalkingMap, building: int, points: Sequence[tuple[int, int]], *, label: str
+    walking_map: WalkingMap, building: int, points: Sequence[tuple[int, int]], *, label: str
 ) -> SafeString:
     """Draw the walking route from a building to a facility."""
     degrees = np.array(points, np.int64)
-    line: list[Metres] = ground.net.project(degrees[:, 0], degrees[:, 1]).tolist()
+    line: list[Metres] = walking_map.net.project(degrees[:, 0], degrees[:, 1]).tolist()
     frame = Frame.around_points(line)
     spots = [frame.to_drawing_units(point) for point in line]
 
     route = format_html(STROKE, GREEN, 12, "none", "round", _format_svg_path(spots))
     return render_svg(
-        label, [*draw_base_layers(ground, frame, own=building), route, _draw_home_icon(spots[0]), _draw_pin(spots[-1])]
+        label,
+        [*draw_base_layers(walking_map, frame, own=building), route, _draw_home_icon(spots[0]), _draw_pin(spots[-1])],
     )

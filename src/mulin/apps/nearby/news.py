@@ -67,9 +67,8 @@ def _describe_new_facility(facility: Facility) -> str:
         if facility.hours
         else ""
     )
-    access = {StepFree.YES: "轮椅可以进入。", StepFree.NO: "门口有台阶，使用轮椅请提前联系。"}.get(
-        StepFree(facility.step_free), ""
-    )
+    access_sentences = {StepFree.YES: "轮椅可以进入。", StepFree.NO: "门口有台阶，使用轮椅请提前联系。"}
+    access = access_sentences.get(StepFree(facility.step_free), "")
     phone = f"电话{facility.phone}。" if facility.phone else ""
     return f"{facility.name}于{format_chinese_date(facility.starts_on)}登记。{hours}{access}{phone}"
 

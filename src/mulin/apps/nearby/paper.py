@@ -30,7 +30,12 @@ def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
 
 
 def render_stairwell_poster(
-    request: HttpRequest, place: Place, found: Sequence[NearestFacility], coming: Sequence[HomeService], *, today: date
+    request: HttpRequest,
+    place: Place,
+    nearest_facilities: Sequence[NearestFacility],
+    home_services: Sequence[HomeService],
+    *,
+    today: date,
 ) -> HttpResponse:
     """Render a building's A4 poster of walking times for older people; a QR code leads to opening hours."""
     columns = [
@@ -39,21 +44,26 @@ def render_stairwell_poster(
         typeset.Column(_("地点"), 5),
     ]
 
-    scored_needs = [nearest for nearest in found if nearest.need.counts]
+    scored_needs = [nearest for nearest in nearest_facilities if nearest.need.counts]
     # Needs without a facility in reach come last.
     rows = sorted(scored_needs, key=lambda nearest: nearest.seconds if nearest.facility else 10**6)
     table = typeset.Table(columns, [_build_walking_time_poster_row(nearest) for nearest in rows])
-    return _render_poster_pdf(request, place, table, coming, today=today, measured=True)
+    return _render_poster_pdf(request, place, table, home_services, today=today, measured=True)
 
 
 def render_facility_poster(
-    request: HttpRequest, place: Place, offers: Sequence[NeedFacilities], coming: Sequence[HomeService], *, today: date
+    request: HttpRequest,
+    place: Place,
+    offers: Sequence[NeedFacilities],
+    home_services: Sequence[HomeService],
+    *,
+    today: date,
 ) -> HttpResponse:
     """Render an A4 poster for a building without walking times: one facility per need, with its hours."""
     columns = [typeset.Column(_("类别"), 3), typeset.Column(_("地点"), 4), typeset.Column(_("开放时间"), 5)]
     rows = [[offer.need.title, offer.openings[0].facility.title, offer.openings[0].hours] for offer in offers]
     table = typeset.Table(columns, rows or [["—", _("社区暂未登记"), "—"]])
-    return _render_poster_pdf(request, place, table, coming, today=today, measured=False)
+    return _render_poster_pdf(request, place, table, home_services, today=today, measured=False)
 
 
 def _render_poster_pdf(
@@ -74,11 +84,12 @@ def _render_poster_pdf(
 
     community = find_community_of_path(place.path)
     subdistrict = find_subdistrict()
-    address = (
-        format_full_address(place).removeprefix(community.title if community else "").strip()
-    )  # the band says whose it is
+    community_title = community.title if community else ""
+    # The poster's header already names the community.
+    address = format_full_address(place).removeprefix(community_title).strip()
+
     poster = typeset.Poster(
-        community=community.title if community else "",
+        community=community_title,
         kind=_("步行可达") if measured else _("附近有什么"),
         title=_("从%(place)s步行出发") % {"place": address} if measured else _("社区设施一览"),
         blocks=parts,

@@ -31,7 +31,8 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001 - as every part is called
-    return ErasureResult(_list_person_home_services(person).delete()[0])
+    deleted_count, _by_model = _list_person_home_services(person).delete()
+    return ErasureResult(deleted_count)
 
 
 def register_personal_data() -> None:

@@ -25,7 +25,8 @@ class StudyPolicy:
         """Allow reading as in `visible`, publishing for those who call meetings, the rest for map editors."""
         if verb == "read":
             return row.thread.public or viewer.can(MAP_EDIT_PERMISSION, row.place_path)
-        return viewer.can("meeting.call" if verb == "show" else MAP_EDIT_PERMISSION, row.place_path)
+        permission = "meeting.call" if verb == "show" else MAP_EDIT_PERMISSION
+        return viewer.can(permission, row.place_path)
 
 
 def register_policies() -> None:

@@ -30,7 +30,9 @@ class SignPolicy:
 
     def visible(self, rows: QuerySet[Sign], viewer: Viewer, purpose: str) -> QuerySet[Sign]:
         """Return all signs, or for the `desk` purpose only those the viewer manages."""
-        return rows.filter(viewer.build_scope_filter(street_signs.MAP_EDIT_PERMISSION)) if purpose == "desk" else rows
+        if purpose == "desk":
+            return rows.filter(viewer.build_scope_filter(street_signs.MAP_EDIT_PERMISSION))
+        return rows
 
     def may(self, viewer: Viewer, verb: str, row: Sign) -> bool:
         """Allow anybody to read a sign, and only map editors or the system to change it."""

@@ -39,8 +39,9 @@ def _verify_articles() -> Iterator[int | Finding]:
         if article.state == State.PUBLISHED and digest_by_thread.get(article.thread_id) != article.digest:
             yield Finding(article.thread.number, "文章发布后有改动，但没有更正说明")
 
-        hung = {"article_hung", "article_reviewed"}.intersection(verbs_by_thread[article.thread_id]) == {"article_hung"}
-        if hung and article.unreviewed_at is None:
+        verbs = verbs_by_thread[article.thread_id]
+        is_unreviewed_notice = "article_hung" in verbs and "article_reviewed" not in verbs
+        if is_unreviewed_notice and article.unreviewed_at is None:
             yield Finding(article.thread.number, "紧急公告未经审核，也未列入待补审")
 
         yield 1

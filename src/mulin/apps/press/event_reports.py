@@ -60,9 +60,10 @@ def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
     with write_to_register(by=by, now=now):
         article = articles.create_article(said=content, place=event.place, by=by, now=now, key=form.cleaned_data["key"])
         details = photos.PhotoDetails(alt=event.title, credit=event.place.name)
-        for photo in [] if article.photos.exists() else chosen_photos:
-            data = storage.read_file(photo.path) or b""
-            photos.add_article_photo(uuid=article.uuid, data=data, taken=details, by=by, now=now)
+        if not article.photos.exists():  # a repeated submission returns the draft that has them already
+            for photo in chosen_photos:
+                data = storage.read_file(photo.path) or b""
+                photos.add_article_photo(uuid=article.uuid, data=data, taken=details, by=by, now=now)
 
     return reverse("press:write", args=[article.thread.number])
 

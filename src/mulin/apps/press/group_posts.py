@@ -22,7 +22,8 @@ def build_article_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPos
     if article is None:
         return
 
-    text = "\n".join(list_article_text_lines([block for block in article.parts if not isinstance(block, Picture)]))
+    text_blocks = [block for block in article.parts if not isinstance(block, Picture)]
+    text = "\n".join(list_article_text_lines(text_blocks))
     is_expired = article.expire_at and article.expire_at <= now
     yield GroupPost(
         kind=str(article.get_kind_display()),

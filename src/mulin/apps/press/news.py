@@ -24,28 +24,32 @@ def format_block_paragraphs(block: Block) -> Iterator[str]:
         case Heading(text):
             yield f"# {text}"
         case Quote(text, by):
-            yield f"“{text}”{f'——{by}' if by else ''}"
+            attribution = f"——{by}" if by else ""
+            yield f"“{text}”{attribution}"
         case Points(items):
             yield from items
         case Facts(rows):
             yield from (f"{name}：{value}" for name, value in rows)
         case LiveFigure(figure, place, _since, _until):
-            known = find_quotable_figure(figure)
-            first, last = block.days
-            number = known.ask(place, first, last) if known else None
-            if known and number is not None:
-                beside = "".join(f"；{title}：{n}" for title, n in known.count_caveats(place, first, last))
-                yield f"{known.title}：{number}{beside}（{format_chinese_date(first)}到{format_chinese_date(last)}）"
+            quotable = find_quotable_figure(figure)
+            first_day, last_day = block.days
+            number = quotable.ask(place, first_day, last_day) if quotable else None
+            if quotable and number is not None:
+                caveats = "".join(
+                    f"；{title}：{count}" for title, count in quotable.count_caveats(place, first_day, last_day)
+                )
+                period = f"{format_chinese_date(first_day)}到{format_chinese_date(last_day)}"
+                yield f"{quotable.title}：{number}{caveats}（{period}）"
         case _:
-            pass  # a photo stands beside the text
+            pass  # a photo is placed separately from the text
 
 
 def _build_news_story_from_article(article: Article) -> Story:
     number = article.thread.number
-    pictures = [block.photo for block in article.parts if isinstance(block, Picture)]
-    shown = (
-        article.photos.filter(number__in=pictures[:1], file__audience=Attachment.PUBLIC).select_related("file").first()
-    )
+    photo_numbers = [block.photo for block in article.parts if isinstance(block, Picture)]
+    public_photos = article.photos.filter(number__in=photo_numbers[:1], file__audience=Attachment.PUBLIC)
+    photo = public_photos.select_related("file").first()
+
     return Story(
         key=f"article:{number}",
         section=article.section or SECTIONS.get(Kind(article.kind), DEEDS),
@@ -55,14 +59,14 @@ def _build_news_story_from_article(article: Article) -> Story:
         weight=WEIGHTS[Kind(article.kind)],
         place_path=article.place_path,
         number=number,
-        photo=str(shown.file.uuid) if shown else "",
+        photo=str(photo.file.uuid) if photo else "",
     )
 
 
 def list_news_stories_from_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper piece for up to 40 unexpired articles published in a period."""
-    rows = list_published_articles(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
-    yield from (piece for piece in map(_build_news_story_from_article, rows[:40]) if piece.text)
+    articles = list_published_articles(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
+    yield from (piece for piece in map(_build_news_story_from_article, articles[:40]) if piece.text)
 
 
 def register_news() -> None:

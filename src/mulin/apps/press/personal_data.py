@@ -44,7 +44,8 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     praise = Praise.objects.filter(person=person)
     take_down_praise_articles(praise, now=now)
     remove_person_name_from_articles(person, now=now)
-    return ErasureResult(len(photos) + praise.delete()[0])
+    deleted_praise_count, _by_model = praise.delete()
+    return ErasureResult(len(photos) + deleted_praise_count)
 
 
 def register_personal_data() -> None:

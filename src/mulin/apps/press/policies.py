@@ -18,7 +18,9 @@ class ArticlePolicy:
         """Return published articles, plus withdrawn ones for reading; for staff pages, the viewer's places' own."""
         if purpose == "desk":
             return rows.filter(viewer.build_scope_filter("press.write"))
-        return rows.filter(state__in=PUBLIC_STATES) if purpose == "read" else rows.filter(state=State.PUBLISHED)
+        if purpose == "read":
+            return rows.filter(state__in=PUBLIC_STATES)
+        return rows.filter(state=State.PUBLISHED)
 
     def may(self, viewer: Viewer, verb: str, row: Article) -> bool:
         """Allow anybody to read an article once published; anything else needs the permission at its place."""

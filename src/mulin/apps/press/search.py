@@ -17,7 +17,9 @@ ARTICLE = "article"
 
 def _list_article_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     articles = Article.objects.filter(state=State.PUBLISHED).order_by("pk")
-    articles = articles if keys is None else articles.filter(pk__in=keys)
+    if keys is not None:
+        articles = articles.filter(pk__in=keys)
+
     for article in articles.iterator(chunk_size=500):
         text = "\n".join(
             [article.title, article.title_en, article.deck, article.byline, *list_article_text_lines(article.parts)]

@@ -72,13 +72,8 @@ def _list_expiring_permits(viewer: Viewer, now: datetime) -> QuerySet[Permit]:
     permits = Permit.objects.filter(retired_at=None)
     # A permit that already has a successor needs no renewal.
     successors = permits.filter(place=OuterRef("place"), ends_on__gt=OuterRef("ends_on"))
-    return gate.filter_visible(
-        permits.filter(
-            ~Exists(successors), ends_on__lte=to_local_date(now) + RENEWAL_LEAD_TIME + RENEWAL_NOTICE_PERIOD
-        ),
-        viewer,
-        "desk",
-    )
+    latest_end = to_local_date(now) + RENEWAL_LEAD_TIME + RENEWAL_NOTICE_PERIOD
+    return gate.filter_visible(permits.filter(~Exists(successors), ends_on__lte=latest_end), viewer, "desk")
 
 
 def _make_action_url_builder(name: str) -> Callable[[str], str]:

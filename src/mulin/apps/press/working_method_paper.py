@@ -22,7 +22,7 @@ from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 
 def render_working_method_pdf(
-    request: HttpRequest, method: Method, told: Sequence[MethodFigure], *, today: date
+    request: HttpRequest, method: Method, figures: Sequence[MethodFigure], *, today: date
 ) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
     card = method.card
@@ -37,9 +37,9 @@ def render_working_method_pdf(
         typeset.Paragraph(card.result),
     ]
 
-    figure_texts = [f"{figure.title} {figure.value}" for figure in told if figure.value]
+    figure_texts = [f"{figure.title} {figure.value}" for figure in figures if figure.value]
     if figure_texts:
-        period = _("截至%(day)s的一年内") % {"day": format_date(told[0].until)}
+        period = _("截至%(day)s的一年内") % {"day": format_date(figures[0].until)}
         blocks.append(typeset.Facts([(period, " · ".join(figure_texts))]))
     if method.came_from:
         origin = _("借鉴自%(place)s的“%(title)s”。") % {"place": method.came_from.whose, "title": method.came_from}

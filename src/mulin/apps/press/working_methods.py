@@ -39,7 +39,11 @@ class MethodPolicy:
         """Return working methods: the viewer's own for staff pages, own and published to read, else published."""
         writable = viewer.build_scope_filter(WRITE)
         published = Q(state=SHOWN)
-        return rows.filter({"desk": writable, "read": writable | published}.get(purpose, published))
+        if purpose == "desk":
+            return rows.filter(writable)
+        if purpose == "read":
+            return rows.filter(writable | published)
+        return rows.filter(published)
 
     def may(self, viewer: Viewer, verb: str, row: Method) -> bool:
         """Allow anybody to read a published working method; anything else needs the permission at its place."""

@@ -52,11 +52,14 @@ STATES = {
 }
 
 
-def _build_status_cell(row: Sheet) -> Cell:
-    waits = row.approved is None or row.unfiled
-    return Cell(
-        row.standing, style="state state--waiting" if waits else "state state--done" if row.approved else "state"
-    )
+def _build_status_cell(sheet: Sheet) -> Cell:
+    if sheet.approved is None or sheet.unfiled:
+        style = "state state--waiting"
+    elif sheet.approved:
+        style = "state state--done"
+    else:
+        style = "state"
+    return Cell(sheet.standing, style=style)
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
@@ -82,7 +85,7 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
             ChoiceFilter(
                 "state",
                 _("状态"),
-                [(state, one[0]) for state, one in STATES.items()],
+                [(state, label) for state, (label, _rule) in STATES.items()],
                 apply=build_any_choice_filter(lambda state: STATES[state][1]),
             ),
         ],
@@ -223,11 +226,13 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
         default_post="file" if sheet.unfiled and "approved" not in request.POST else "decide",
     )
 
-    form_url = reverse("data_protection:new", args=[sheet.kind])
-    again = Link(_("修改后重新提交"), f"{form_url}?from={sheet.uuid}", "pencil-line")
-    step = again if sheet.approved is False else "file" if sheet.unfiled else "decide"
+    next_step: str | Link = "file" if sheet.unfiled else "decide"
+    if sheet.approved is False:
+        form_url = reverse("data_protection:new", args=[sheet.kind])
+        next_step = Link(_("修改后重新提交"), f"{form_url}?from={sheet.uuid}", "pencil-line")
+
     print_link = Link(_("打印"), reverse("data_protection:sheet_pdf", args=[uuid]), "printer")
-    return serve_record(request, record, sheet_actions, next_step=step, links=[print_link])
+    return serve_record(request, record, sheet_actions, next_step=next_step, links=[print_link])
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION)

@@ -54,28 +54,23 @@ def get_data_controller() -> Controller:
 
 
 def _build_sensitive_data_notice_section() -> DocumentSection:
-    """Build the privacy notice's section on resident tags (marks): purpose, ground, review period."""
+    """Build the privacy notice's section on residents' marks: purpose, ground, review period."""
     kinds = list_mark_kinds_for_places([""])
-    own = {kind.place_path for kind in kinds if not kind.is_shipped}
-    places = {place.path: place.title for place in Place.objects.filter(path__in=own)}
-    said = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
-    return DocumentSection(
-        "marks",
-        _("我们登记的特殊情况"),
-        [
-            _(
-                "上述情况以及民族、身份证号，仅社区和街道的经办人员可以查看，管理员无法查看。"
-                "您可以查询谁查看过、曾提供给哪些单位。"
-            )
-        ],
-        [
-            (
-                kind.title if kind.is_shipped else f"{kind.title} · {places.get(kind.place_path, '')}",
-                said % {"purpose": kind.purpose_text, "ground": kind.ground_text, "months": kind.months},
-            )
-            for kind in kinds
-        ],
+    local_kind_paths = {kind.place_path for kind in kinds if not kind.is_shipped}
+    place_titles = {place.path: place.title for place in Place.objects.filter(path__in=local_kind_paths)}
+
+    template = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
+    facts = []
+    for kind in kinds:
+        label = kind.title if kind.is_shipped else f"{kind.title} · {place_titles.get(kind.place_path, '')}"
+        description = template % {"purpose": kind.purpose_text, "ground": kind.ground_text, "months": kind.months}
+        facts.append((label, description))
+
+    introduction = _(
+        "上述情况以及民族、身份证号，仅社区和街道的经办人员可以查看，管理员无法查看。"
+        "您可以查询谁查看过、曾提供给哪些单位。"
     )
+    return DocumentSection("marks", _("我们登记的特殊情况"), [introduction], facts)
 
 
 def build_privacy_notice(today: date) -> list[DocumentSection]:
@@ -111,7 +106,9 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
     ]
 
     return [
-        DocumentSection("holder", _("谁保管您的信息"), facts=[fact for fact in controller_facts if fact[1]]),
+        DocumentSection(
+            "holder", _("谁保管您的信息"), facts=[(label, value) for label, value in controller_facts if value]
+        ),
         DocumentSection("readers", _("谁可以查看"), readers),
         DocumentSection("rights", _("您的权利"), rights),
         DocumentSection("children", _("未满 %(age)s 周岁的儿童") % {"age": CONSENT_AGE}, children),
@@ -196,23 +193,23 @@ def compute_compliance_sheet_statistics(kind: str, year: int, staff: Sequence[st
     ]
 
 
-def build_compliance_sheet_sections(row: Sheet) -> list[DocumentSection]:
+def build_compliance_sheet_sections(sheet: Sheet) -> list[DocumentSection]:
     """Build the sections of a compliance sheet for display and printing."""
-    names = get_public_actor_names([row.made_by, row.decided_by])
-    answers = json.loads(row.answers)
-    summary_facts = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]
+    names = get_public_actor_names([sheet.made_by, sheet.decided_by])
+    answers = json.loads(sheet.answers)
+    summary_facts = [(_("年份"), str(sheet.year)), *((_(name), value) for name, value in json.loads(sheet.facts))]
 
-    steps = [(_("填表人"), f"{names.get(row.made_by, '')} {to_local_date(row.made_at)}")]
-    if row.decided_at:
-        steps.append((_("审批人"), f"{names.get(row.decided_by, '')} {to_local_date(row.decided_at)} {row.note}"))
-    if row.filed_on:
-        steps.append((_("报送部门"), f"{row.filed_with} {row.filed_on}"))
+    steps = [(_("填表人"), f"{names.get(sheet.made_by, '')} {to_local_date(sheet.made_at)}")]
+    if sheet.decided_at:
+        steps.append((_("审批人"), f"{names.get(sheet.decided_by, '')} {to_local_date(sheet.decided_at)} {sheet.note}"))
+    if sheet.filed_on:
+        steps.append((_("报送部门"), f"{sheet.filed_with} {sheet.filed_on}"))
 
     question_sections = [
-        DocumentSection(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[row.kind].items()
+        DocumentSection(key, str(title), [answers[key]]) for key, title in rules.QUESTIONS[sheet.kind].items()
     ]
     return [
-        DocumentSection("about", row.subject, facts=summary_facts),
+        DocumentSection("about", sheet.subject, facts=summary_facts),
         *question_sections,
-        DocumentSection("steps", row.standing, facts=steps),
+        DocumentSection("steps", sheet.standing, facts=steps),
     ]

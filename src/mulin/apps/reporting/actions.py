@@ -1,4 +1,4 @@
-"""Recording a case for a mandatory report, and that it was reported.
+"""Recording an incident that must be reported to an authority, and that it was reported.
 
 No register entry is written: the register is public and would show who reported. A closed row is never changed.
 Each action raises `Http404` for somebody who may not do it and `Refusal` with the cause otherwise.
@@ -30,66 +30,71 @@ from mulin.core.refusals import require
 def create_mandatory_report(
     *, kind: str, place: Place, text: str, by: Viewer, now: datetime, name: str = "", key: str = ""
 ) -> Report:
-    """Record a case that must be reported, linked to a resident if only one in the community has the name."""
+    """Record an incident that must be reported, linked to a resident if only one in the community has the name."""
     if not by.ref:
         raise Http404
+
     require(kind in ReportKind.values and text.strip(), _("请选择情况类别，并填写具体情况。"))
     with transaction.atomic():
-        if (earlier := idempotency.claim_form_token(key and f"report:{key}", now=now)) is not None:
-            return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier)
-        named = (
-            list(Person.objects.filter(name_key=build_name_key(name), place_path__startswith=place.path)[:2])
-            if name
-            else []
-        )
-        row = Report.objects.create(
+        if (earlier_uuid := idempotency.claim_form_token(key and f"report:{key}", now=now)) is not None:
+            return gate.get_visible_or_404(Report.objects.all(), by, "read", uuid=earlier_uuid)
+
+        namesakes = []
+        if name:
+            residents = Person.objects.filter(name_key=build_name_key(name), place_path__startswith=place.path)
+            namesakes = list(residents[:2])
+
+        report = Report.objects.create(
             kind=kind,
             place=place,
-            person=named[0] if len(named) == 1 else None,
+            person=namesakes[0] if len(namesakes) == 1 else None,
             words=store_sealed_text(f"{name}\n{text}".strip())[0],
             noted_by=by.ref,
             noted_at=now,
         )
-        idempotency.store_form_token_result(key and f"report:{key}", str(row.uuid))
-    return row
+        idempotency.store_form_token_result(key and f"report:{key}", str(report.uuid))
+
+    return report
 
 
 def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
-    row = lock_row_or_404(Report, "place", uuid=uuid)
-    gate.require_permission(by, verb, row)
-    require(row.closed_at is None, _("该记录已登记结果。"))
-    return row
+    report = lock_row_or_404(Report, "place", uuid=uuid)
+    gate.require_permission(by, verb, report)
+    require(report.closed_at is None, _("该记录已登记结果。"))
+    return report
 
 
-def _close_report(row: Report, text: str, by: Viewer, now: datetime) -> None:
+def _close_report(report: Report, text: str, by: Viewer, now: datetime) -> None:
     require(text.strip(), _("请填写接报人，或无需报告的原因。"))
-    row.outcome = store_sealed_text(text.strip())[0]
-    row.closed_by = by.ref
-    row.closed_at = now
-    row.save()
+    report.outcome = store_sealed_text(text.strip())[0]
+    report.closed_by = by.ref
+    report.closed_at = now
+    report.save()
 
 
 def record_report_to_authority(
     *, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer, now: datetime
 ) -> None:
-    """Record which authority was told of a case and when; it must be one that the law names for this kind."""
+    """Record which authority was told of an incident and when; it must be one that the law names for this kind."""
     with transaction.atomic():
-        row = _lock_open_report(uuid, "read", by)
-        allowed = AUTHORITIES[row.kind]
+        report = _lock_open_report(uuid, "read", by)
+        allowed_authorities = AUTHORITIES[report.kind]
         require(
-            authority in allowed,
-            _("此类情况须报告给：%(whom)s。") % {"whom": _("、").join(str(one.label) for one in allowed)},
+            authority in allowed_authorities,
+            _("此类情况须报告给：%(whom)s。")
+            % {"whom": _("、").join(str(allowed.label) for allowed in allowed_authorities)},
         )
         require(at <= now, _("报告时间不能晚于当前时间。请先报告，再登记。"))
-        require(at.year >= row.noted_at.year - 1, _("报告时间过早，请核对年份。"))
-        row.authority = authority
-        row.reported_at = at
-        _close_report(row, text, by, now)
+        require(at.year >= report.noted_at.year - 1, _("报告时间过早，请核对年份。"))
+
+        report.authority = authority
+        report.reported_at = at
+        _close_report(report, text, by, now)
 
 
 def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime) -> None:
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
-        row = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
-        require(row.noted_by != by.ref, _("该记录由您登记，须由其他同事核实后撤销。"))
-        _close_report(row, text, by, now)
+        report = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
+        require(report.noted_by != by.ref, _("该记录由您登记，须由其他同事核实后撤销。"))
+        _close_report(report, text, by, now)

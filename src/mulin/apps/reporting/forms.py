@@ -16,7 +16,7 @@ from mulin.core.places.queries import list_communities
 
 
 class MandatoryReportForm(forms.Form):
-    """The form for recording a case that must be reported: its kind, place, person and what was seen."""
+    """The form for recording an incident that must be reported: its kind, place, person and what was seen."""
 
     kind = forms.ChoiceField(label=_("情况类别"), choices=ReportKind.choices, widget=forms.RadioSelect)
     place = forms.ModelChoiceField(label=_("所在社区或村"), queryset=list_communities(), to_field_name="path")
@@ -30,7 +30,7 @@ class MandatoryReportForm(forms.Form):
 
 
 class ReportMadeForm(forms.Form):
-    """The form for recording which authority was told of a case, and when."""
+    """The form for recording which authority was told of an incident, and when."""
 
     authority = forms.ChoiceField(label=_("接报部门"), widget=forms.RadioSelect)
     at = MomentField(label=_("报告时间"), initial=timezone.localtime)
@@ -38,10 +38,11 @@ class ReportMadeForm(forms.Form):
 
     def __init__(self, *args: Any, kind: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["authority"].choices = [(one.value, one.label) for one in AUTHORITIES[kind]]  # type: ignore[attr-defined]
+        choices = [(authority.value, authority.label) for authority in AUTHORITIES[kind]]
+        self.fields["authority"].choices = choices  # type: ignore[attr-defined]
 
 
 class DismissReportForm(forms.Form):
-    """The form for the reason why a recorded case needs no report."""
+    """The form for the reason why a recorded incident needs no report."""
 
     text = forms.CharField(label=_("核实情况"), max_length=300, help_text=_("情况存疑的，也须报告。"))

@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 
 class ReportKind(models.TextChoices):
-    """The kinds of cases that must be reported: child at risk, domestic violence and hardship."""
+    """The kinds of incident that must be reported: child at risk, domestic violence and hardship."""
 
     CHILD = "child", _("未成年人受到侵害或面临危险")
     VIOLENCE = "violence", _("无民事行为能力人、限制民事行为能力人遭受家庭暴力")
@@ -26,7 +26,7 @@ class Authority(models.TextChoices):
 
 
 class Report(models.Model):
-    """A case that the law requires to be reported to an authority; it is open until `closed_at`.
+    """An incident that the law requires to be reported to an authority; it is open until `closed_at`.
 
     It is closed with the `authority` that was told at `reported_at`, or without one by a second person who found that
     there is nothing to report. `outcome` says who took the report, or why there was none.

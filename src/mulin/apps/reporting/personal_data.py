@@ -33,7 +33,8 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 def _unlink_reports_from_person(person: Person, _by: Viewer, _now: datetime) -> ErasureResult:
     count = Report.objects.filter(person=person).update(person=None)
-    return ErasureResult(0, ((count, str(RETENTION_REASON)),) if count else ())
+    retained = ((count, str(RETENTION_REASON)),) if count else ()
+    return ErasureResult(0, retained)
 
 
 def register_personal_data() -> None:

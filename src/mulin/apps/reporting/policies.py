@@ -18,7 +18,7 @@ CARE_WORK_PERMISSION = "care.work"
 def _build_own_reports_filter(viewer: Viewer) -> Q:
     """Build the filter for the reports that the viewer recorded.
 
-    Reports recorded at work are left out once the viewer has left that place or her last role.
+    Reports recorded at work are left out once the viewer has left that place or given up every role.
     """
     day = OuterRef("noted_at__date")
     grants_at_the_time = RoleGrant.objects.filter(
@@ -40,16 +40,15 @@ def _build_own_reports_filter(viewer: Viewer) -> Q:
 class ReportPolicy:
     """Permissions for mandatory reports: visible to their author and to the workers of the community.
 
-    Nobody reads what others recorded about her own household.
+    Nobody reads what others recorded about their own household.
     """
 
     def visible(self, rows: QuerySet[Report], viewer: Viewer, purpose: str) -> QuerySet[Report]:  # noqa: ARG002
         """Return the reports that the viewer wrote or works on, except others' reports on the viewer's household."""
         at_work = Q(place__in=Place.objects.filter(viewer.build_scope_filter(CARE_WORK_PERMISSION, "path")))
         if viewer.person:
-            at_work &= ~Q(
-                person__in=Person.objects.filter(Q(uuid=viewer.person) | Q(household__people__uuid=viewer.person))
-            )
+            household = Person.objects.filter(Q(uuid=viewer.person) | Q(household__people__uuid=viewer.person))
+            at_work &= ~Q(person__in=household)
         return rows.filter(at_work | _build_own_reports_filter(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Report) -> bool:

@@ -1,4 +1,4 @@
-"""The task of making a mandatory report, due the day the case was noted."""
+"""The task of making a mandatory report, due the day the incident was noted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Pages of mandatory reports: whom to ring, recording a case, and recording that it was reported."""
+"""Pages of mandatory reports: whom to ring, recording an incident, and recording that it was reported."""
 
 from __future__ import annotations
 
@@ -30,16 +30,15 @@ ROWS = 25
 
 @declare_page_access(signed_in=True, post=True)
 def submit_mandatory_report(request: Request) -> HttpResponse:
-    """Show the form for recording a case to report, for workers and for helpers who sign in with a card."""
+    """Show the form for recording an incident to report, for workers and for helpers who sign in with a card."""
     viewer = request.viewer
-    build_form = partial(MandatoryReportForm, initial={"place": next((grant.path for grant in viewer.grants), "")})
+    own_place_path = next((grant.path for grant in viewer.grants), "")
+    build_form = partial(MandatoryReportForm, initial={"place": own_place_path})
     context = {"provisions": PROVISIONS, "rows": list_visible_reports(viewer).filter(noted_by=viewer.ref)[:ROWS]}
 
     def save_report(form: MandatoryReportForm) -> str:
-        return reverse(
-            "reporting:report",
-            args=[actions.create_mandatory_report(by=viewer, now=timezone.now(), **form.cleaned_data).uuid],
-        )
+        report = actions.create_mandatory_report(by=viewer, now=timezone.now(), **form.cleaned_data)
+        return reverse("reporting:report", args=[report.uuid])
 
     if viewer.grants:
         back_url = reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "desk")
@@ -91,8 +90,6 @@ def show_mandatory_report(request: Request, uuid: UUID) -> HttpResponse:
         Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid
     )
     with log_access(subjects=[report.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
-        return (
-            serve_staff_mandatory_report_page(request, report)
-            if viewer.grants
-            else _serve_non_staff_author_page(request, report)
-        )
+        if viewer.grants:
+            return serve_staff_mandatory_report_page(request, report)
+        return _serve_non_staff_author_page(request, report)

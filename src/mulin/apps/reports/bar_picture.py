@@ -21,21 +21,24 @@ def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     """Draw (name, value, filled) rows as a PNG bar chart; comparison bars are only outlined."""
     path, face = FontBook.of_machine().files("sans")[0]
     font = ImageFont.truetype(path, LETTER, index=face)
-    longest = max(font.getlength(name) for name, _n, _filled in rows)
-    small = font.font_variant(size=int(LETTER * min(1, WIDE / 2 / max(longest, 1))))
-    left = round(min(longest, WIDE / 2)) + 2 * GAP
-    room = WIDE - left - 2 * GAP - max(font.getlength(str(n)) for _name, n, _filled in rows)
+    longest_name = max(font.getlength(name) for name, _value, _filled in rows)
+    longest_value = max(font.getlength(str(value)) for _name, value, _filled in rows)
+
+    # The names get at most half of the width, and shrink if they need more.
+    name_font = font.font_variant(size=int(LETTER * min(1, WIDE / 2 / max(longest_name, 1))))
+    left = round(min(longest_name, WIDE / 2)) + 2 * GAP
+    room_for_bars = WIDE - left - 2 * GAP - longest_value
+    widths = compute_bar_widths([value for _name, value, _filled in rows])
+
     image = Image.new("L", (WIDE, ROW * len(rows)), "white")
     draw = ImageDraw.Draw(image)
-    for row, ((name, n, filled), width) in enumerate(
-        zip(rows, compute_bar_widths([one[1] for one in rows]), strict=True)
-    ):
-        middle = row * ROW + ROW // 2
-        right = left + round(room * width / WIDTH)
-        draw.text((left - GAP, middle), name, "black", small, anchor="rm")
+    for index, ((name, value, filled), width) in enumerate(zip(rows, widths, strict=True)):
+        middle = index * ROW + ROW // 2
+        right = left + round(room_for_bars * width / WIDTH)
+        draw.text((left - GAP, middle), name, "black", name_font, anchor="rm")
         box = (left, middle - LETTER // 2, right, middle + LETTER // 2)
-        draw.rectangle(box, fill="black" if filled else "white", outline="black", width=LINE if n else 0)
-        draw.text((right + GAP, middle), str(n), "black", font, anchor="lm")
+        draw.rectangle(box, fill="black" if filled else "white", outline="black", width=LINE if value else 0)
+        draw.text((right + GAP, middle), str(value), "black", font, anchor="lm")
 
     draw.line((left, 0, left, image.height), "black", LINE)
     buffer = io.BytesIO()

@@ -48,8 +48,9 @@ def _list_brief_mismatches(
     if brief.head not in heads:
         yield "台账中找不到公布时记录的校验值"
 
-    now = (brief.answer, str(brief.answered_on)) if brief.state == Brief.State.ANSWERED else None
-    if now != ((answered["text"], answered["on"]) if answered else None):
+    stored_answer = (brief.answer, str(brief.answered_on)) if brief.state == Brief.State.ANSWERED else None
+    registered_answer = (answered["text"], answered["on"]) if answered else None
+    if stored_answer != registered_answer:
         yield "答复与台账不一致"
 
     yield from _list_citation_mismatches(brief)

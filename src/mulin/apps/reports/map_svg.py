@@ -23,18 +23,19 @@ def _render_area_label(area: DrawnArea) -> str:
     return f'{lines}<text class="map__n" x="{area.x}" y="{area.y}">{area.n}</text>'
 
 
-def render_map_svg(drawn: MapLayout, label: str) -> SafeString:
+def render_map_svg(layout: MapLayout, label: str) -> SafeString:
     """Render the community map as SVG with `label` for screen readers; empty if no community has a shape."""
-    if not drawn.areas:
+    if not layout.areas:
         return SafeString()
 
     marks = "".join(
         f'<circle class="map__mark" cx="{mark.x}" cy="{mark.y}" r="{RADIUS}"/>'
         f'<text class="map__digit" x="{mark.x}" y="{mark.y}" dy="14">{mark.number}</text>'
-        for mark in drawn.marks
+        for mark in layout.marks
     )
+    polygons = "".join(map(_render_area_polygon, layout.areas))
+    labels = "".join(map(_render_area_label, layout.areas))
     return mark_safe(
-        f'<svg class="map" role="group" aria-label="{escape(label)}" viewBox="0 0 {WIDTH} {drawn.height}">'
-        f"{''.join(map(_render_area_polygon, drawn.areas))}"
-        f'<g class="map__names" aria-hidden="true">{"".join(map(_render_area_label, drawn.areas))}{marks}</g></svg>'
+        f'<svg class="map" role="group" aria-label="{escape(label)}" viewBox="0 0 {WIDTH} {layout.height}">'
+        f'{polygons}<g class="map__names" aria-hidden="true">{labels}{marks}</g></svg>'
     )

@@ -40,34 +40,39 @@ from mulin.core.places.queries import get_community_title
 from mulin.engines.typeset import NoFont
 
 
-def _add_numbered_heading(document: Document, title: str, n: int) -> None:
-    """Add the numbered heading of the Word report's part `n`, counted from zero."""
+def _add_numbered_heading(document: Document, title: str, index: int) -> None:
+    """Add the numbered heading of the Word report's part `index`, counted from zero."""
+    # Leave a blank line after a table.
     if document.element.body[-2].tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)
-    document.add_heading(
-        f"{n + 1}. {title}" if is_english_active() else f"{format_chinese_numeral(n + 1)}、{title}", level=1
-    )
+
+    number = index + 1
+    heading = f"{number}. {title}" if is_english_active() else f"{format_chinese_numeral(number)}、{title}"
+    document.add_heading(heading, level=1)
 
 
 def _add_summary_section(document: Document, report: MonthReport, where: str) -> None:
     """Add the ten-line summary and the charts; the charts are skipped if no Chinese font is installed."""
     _add_numbered_heading(document, _("本月概要"), 0)
-    for n, line in enumerate(summary.build_summary_sentences(report, where), 1):
-        add_body_paragraph(document, f"{n}. {line}")
-    for n, picture in enumerate(summary.build_summary_charts(report), 1):
+    for number, line in enumerate(summary.build_summary_sentences(report, where), 1):
+        add_body_paragraph(document, f"{number}. {line}")
+
+    for number, chart in enumerate(summary.build_summary_charts(report), 1):
         try:
-            drawn = bar_picture.render_bar_chart_png(
-                [(bar.label, bar.n, bar.month == report.month) for bar in picture.bars]
+            png = bar_picture.render_bar_chart_png(
+                [(bar.label, bar.n, bar.month == report.month) for bar in chart.bars]
             )
         except NoFont:
             return
-        holder = document.add_paragraph(style=IN_TABLES)
-        holder.paragraph_format.keep_with_next = True
-        holder.paragraph_format.space_before = Pt(12)
-        holder.add_run().add_picture(io.BytesIO(drawn), width=Mm(TEXT_WIDTH))
-        for about in holder._p.iter(qn("wp:docPr")):  # noqa: SLF001 - the library has no name for what is read aloud
-            about.set("descr", "; ".join(f"{bar.label} {bar.n}" for bar in picture.bars))
-        caption = document.add_paragraph(_("图%(n)s　%(title)s") % {"n": n, "title": picture.title}, style=IN_TABLES)
+
+        paragraph = document.add_paragraph(style=IN_TABLES)
+        paragraph.paragraph_format.keep_with_next = True
+        paragraph.paragraph_format.space_before = Pt(12)
+        paragraph.add_run().add_picture(io.BytesIO(png), width=Mm(TEXT_WIDTH))
+        for properties in paragraph._p.iter(qn("wp:docPr")):  # noqa: SLF001 - the library has no name for what is read aloud
+            properties.set("descr", "; ".join(f"{bar.label} {bar.n}" for bar in chart.bars))
+
+        caption = document.add_paragraph(_("图%(n)s　%(title)s") % {"n": number, "title": chart.title}, style=IN_TABLES)
         caption.alignment = CENTER
         caption.paragraph_format.space_after = Pt(12)
 
@@ -87,39 +92,40 @@ def add_month_report(document: Document, report: MonthReport, *, where: str, sit
     """Add the monthly report, from its title on, to a document."""
     month = report.month
 
-    def build_figure_cell(line: ReportLine, n: int | None, when: Month) -> DocxCell:
-        return DocxCell("—") if n is None else DocxCell(str(n), site + line.build_rows_url(when))
+    def build_figure_cell(line: ReportLine, index: int | None, line_month: Month) -> DocxCell:
+        return DocxCell("—") if index is None else DocxCell(str(index), site + line.build_rows_url(line_month))
 
     def build_comparison_cells(line: ReportLine) -> list[DocxCell]:
-        return [
-            build_figure_cell(line, *one)
-            for one in zip((line.n, *line.compared), (month, *month.compared), strict=True)
-        ]
+        counts_with_months = zip((line.n, *line.compared), (month, *month.compared), strict=True)
+        return [build_figure_cell(line, count, line_month) for count, line_month in counts_with_months]
 
     def build_stacked_cell(line: ReportLine) -> DocxCell:
-        now, *earlier = build_comparison_cells(line)
-        return DocxCell(now.text, now.link, "/".join(one.text for one in earlier))
+        current, *earlier = build_comparison_cells(line)
+        return DocxCell(current.text, current.link, "/".join(cell.text for cell in earlier))
 
     document.add_heading(_format_report_title(report, where), level=0)
-    made = {"day": _format_full_date(report.made_at)}
-    source = document.add_paragraph(_("数据来源：公开台账（%(day)s统计）") % made, style=IN_TABLES)
+    placeholders = {"day": _format_full_date(report.made_at)}
+    source = document.add_paragraph(_("数据来源：公开台账（%(day)s统计）") % placeholders, style=IN_TABLES)
     source.alignment = CENTER
     source.paragraph_format.space_after = Pt(16)
+
     _add_summary_section(document, report, where)
-    for n, section in enumerate(report.sections, 1):
-        _add_numbered_heading(document, section.title, n)
+
+    for index, section in enumerate(report.sections, 1):
+        _add_numbered_heading(document, section.title, index)
         if section.note and section.note.text:
-            for words in section.note.text.splitlines():
-                add_body_paragraph(document, words)
+            for note_line in section.note.text.splitlines():
+                add_body_paragraph(document, note_line)
         if section.lines:
             lines = [(DocxCell(line.named), *build_comparison_cells(line)) for line in section.lines]
             add_table(document, [_("指标"), *summary.get_comparison_headings()], lines, (7, 2, 2, 2))
         _add_report_section_details(document, report, section.code, site)
+
     if report.across:
         _add_numbered_heading(document, _("各社区"), len(report.sections) + 1)
         document.add_paragraph(_("小字为上月 / 去年同月数据"), style=SMALL).paragraph_format.keep_with_next = True
-        across = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
-        add_table(document, [_("社区"), *report.heads], across, (3, *[1.5] * len(report.heads)))
+        community_rows = [(DocxCell(name), *map(build_stacked_cell, lines)) for name, lines in report.across]
+        add_table(document, [_("社区"), *report.heads], community_rows, (3, *[1.5] * len(report.heads)))
 
 
 def _add_report_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:
@@ -129,8 +135,10 @@ def _add_report_section_details(document: Document, report: MonthReport, code: s
     elif code == "decided":
         _add_meeting_decisions(document, report)
     elif code == "late" and report.late:
-        held = [(DocxCell(one.name), DocxCell(str(one.n)), DocxCell(one.longest.title)) for one in report.holders]
-        add_table(document, [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")], held, (6, 1.4, 7))
+        unit_rows = [
+            (DocxCell(unit.name), DocxCell(str(unit.n)), DocxCell(unit.longest.title)) for unit in report.holders
+        ]
+        add_table(document, [_("承办单位"), pgettext("report", "件数"), _("逾期最久的事项")], unit_rows, (6, 1.4, 7))
         _add_overdue_table(document, report.late, site)
     elif code == "topics":
         _add_hot_topics(document, report, site)
@@ -142,24 +150,22 @@ def _format_full_date(moment: datetime) -> str:
 
 def _add_rates_table(document: Document, report: MonthReport, site: str) -> None:
     month = report.month
-    asked = {"month": str(month.number)} | ({"place": month.place} if month.place else {})
+    scope_query = {"month": str(month.number)} | ({"place": month.place} if month.place else {})
 
-    def build_linked_count_cell(which: RateKind, name: str, n: int) -> DocxCell:
-        return DocxCell(
-            str(n), f"{site}{reverse('voice:rate_rows')}?{urlencode({'rate': which, 'part': name} | asked)}"
-        )
+    def build_linked_count_cell(kind: RateKind, part: str, count: int) -> DocxCell:
+        query = urlencode({"rate": kind, "part": part} | scope_query)
+        return DocxCell(str(count), f"{site}{reverse('voice:rate_rows')}?{query}")
 
+    comparisons = summary.build_rate_comparison_rows(report)
     shares = [
         (
             DocxCell(name),
-            *map(DocxCell, shown),
-            build_linked_count_cell(which, "good", rate.good),
-            build_linked_count_cell(which, "all", rate.n),
-            build_linked_count_cell(which, "silent", rate.silent),
+            *map(DocxCell, formatted_rates),
+            build_linked_count_cell(kind, "good", rate.good),
+            build_linked_count_cell(kind, "all", rate.n),
+            build_linked_count_cell(kind, "silent", rate.silent),
         )
-        for which, (name, shown), rate in zip(
-            RateKind, summary.build_rate_comparison_rows(report), report.three, strict=True
-        )
+        for kind, (name, formatted_rates), rate in zip(RateKind, comparisons, report.three, strict=True)
     ]
     heads = [_("比例"), *summary.get_comparison_headings(), _("达标数"), _("总数"), _("未答复或未评价")]
     add_table(document, heads, shares, (2.2, 3.4, 3.4, 3.4, 1.7, 1.4, 2.2))
@@ -168,22 +174,22 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
 def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
     for item in report.decided:
         day = _format_full_date(item.meeting.starts_at or report.made_at)
-        said = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
+        placeholders = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
         add_body_paragraph(
-            document, _("%(day)s，%(where)s商议“%(title)s”：") % said + " ".join(item.disposition.split())
+            document, _("%(day)s，%(where)s商议“%(title)s”：") % placeholders + " ".join(item.disposition.split())
         )
 
 
 def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) -> None:
     rows = [
         (
-            DocxCell(row.thread.number, site + reverse("voice:matter_desk", args=[row.thread.number])),
-            DocxCell(row.title),
-            DocxCell(" · ".join(filter(None, (row.holder.title, summary.describe_office_follow_up(row))))),
-            DocxCell(_format_full_date(row.due_at)),
+            DocxCell(matter.thread.number, site + reverse("voice:matter_desk", args=[matter.thread.number])),
+            DocxCell(matter.title),
+            DocxCell(" · ".join(filter(None, (matter.holder.title, summary.describe_office_follow_up(matter))))),
+            DocxCell(_format_full_date(matter.due_at)),
         )
-        for row in late
-        if row.due_at
+        for matter in late
+        if matter.due_at
     ]
     add_table(
         document,
@@ -197,10 +203,11 @@ def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) ->
 def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
     for topic in report.topics:
         people = ngettext("%(n)s 人", "%(n)s 人", topic.people) % {"n": topic.people}
-        said = topic.public_title or _("尚未受理的问题")
+        title = topic.public_title or _("尚未受理的问题")
         where = topic.where or _("多个地点")
-        line = document.add_paragraph(f"{said} · {where} · ", style="List Bullet")
+        line = document.add_paragraph(f"{title} · {where} · ", style="List Bullet")
         add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
+
     if not report.topics:
-        over = _("本节为实时数据，仅列入当月月报。")
-        add_body_paragraph(document, over if report.over else _("暂无。"))
+        past_month_note = _("本节为实时数据，仅列入当月月报。")
+        add_body_paragraph(document, past_month_note if report.over else _("暂无。"))

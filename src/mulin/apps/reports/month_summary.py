@@ -41,7 +41,9 @@ def get_comparison_headings() -> tuple[str, str, str]:
 
 def format_rate_for_table(rate: Rate) -> str:
     """Format a rate as a percentage, or say that there are too few cases for one."""
-    return f"{rate.percent}%" if rate.enough else _("样本过少") if rate.n else "—"
+    if rate.enough:
+        return f"{rate.percent}%"
+    return _("样本过少") if rate.n else "—"
 
 
 def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]]]:
@@ -76,12 +78,16 @@ def _build_summary_sentence_values(line: ReportLine, with_unit: str) -> dict[str
 
 
 def _describe_top_category(report: MonthReport) -> str:
-    about = [line for _section, line in report.iter_lines() if line.what == "about" and line.n]
-    if not about:
+    category_lines = [line for _section, line in report.iter_lines() if line.what == "about" and line.n]
+    if not category_lines:
         return _("无诉求归入事项。")
-    most = [line.label for line in about if line.n == about[0].n]
-    said = {"what": _("、").join(most), "n": about[0].n}
-    return (_("反映最多的是%(what)s，各%(n)s条。") if most[1:] else _("反映最多的是%(what)s，%(n)s条。")) % said
+
+    top_count = category_lines[0].n
+    top_labels = [line.label for line in category_lines if line.n == top_count]
+    placeholders = {"what": _("、").join(top_labels), "n": top_count}
+    if len(top_labels) > 1:
+        return _("反映最多的是%(what)s，各%(n)s条。") % placeholders
+    return _("反映最多的是%(what)s，%(n)s条。") % placeholders
 
 
 def _describe_timely_answers(rate: Rate) -> str:
@@ -106,7 +112,7 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
         "title": longest_overdue.title,
         "day": format_short_date(to_local_date(longest_overdue.due_at or report.made_at), report.month.first),
     }
-    if report.holders[3:]:
+    if len(report.holders) > 3:
         return _("逾期较多的单位有%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
 
     return _("其中%(whose)s；逾期最久的是“%(title)s”，自%(day)s起逾期。") % placeholders
@@ -132,28 +138,30 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     def get_totals(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
 
+    heard_values = build_placeholders("heard") | {"when": month_name, "where": where}
+    heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % heard_values
+    if report.over and not any(line.n for _section, line in report.iter_lines()):
+        heard += _("本月无任何记录，0 仅表示未登记。")
+
+    judged = _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % get_totals("solved", "not_solved")
+    if report.get_total_line("unjudged").n:
+        judged += _("另有%(unjudged)s件未评价，不计入解决。") % get_totals("unjudged")
+
+    if report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place):
+        meetings = _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % get_totals("meetings", "decided")
+    else:
+        meetings = _("未启用会议功能，无会议统计数据。")
+
     late = _("截至月底逾期%(n)s件%(then)s。") if report.over else _("截至今日逾期%(n)s件%(then)s。")
-    heard = _("%(when)s，%(where)s收到诉求%(n)s条%(then)s。") % (
-        build_placeholders("heard") | {"when": month_name, "where": where}
-    )
-    unrecorded = report.over and not any(line.n for _section, line in report.iter_lines())
-    met = report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place)
     steering = _("催办%(urged)s次。") if is_community_alone() else _("街道催办%(urged)s次，督办%(watched)s件。")
     return [
-        heard + (_("本月无任何记录，0 仅表示未登记。") if unrecorded else ""),
+        heard,
         _describe_top_category(report),
         _("受理事项%(n)s件%(then)s。") % build_placeholders("opened"),
         _("单位承诺%(promised)s项；办结%(n)s项%(then)s。") % (build_placeholders("delivered") | get_totals("promised")),
         _describe_timely_answers(report.three.answered),
-        _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % get_totals("solved", "not_solved")
-        + (
-            _("另有%(unjudged)s件未评价，不计入解决。") % get_totals("unjudged")
-            if report.get_total_line("unjudged").n
-            else ""
-        ),
-        _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % get_totals("meetings", "decided")
-        if met
-        else _("未启用会议功能，无会议统计数据。"),
+        judged,
+        meetings,
         late % build_placeholders("late"),
         _describe_units_with_overdue_matters(report),
         steering % get_totals("urged", "watched"),
@@ -165,14 +173,14 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
     month = report.month
     names = {"heard": _("收到诉求"), "delivered": _("单位办结"), "late": _("逾期事项")}
 
-    compared = [
-        ChartBar(f"{name} · {head}", n, line, when)
-        for name, line in ((name, report.get_total_line(what)) for what, name in names.items())
-        for head, when, n in zip(
-            get_comparison_headings(), (month, *month.compared), (line.n, *line.compared), strict=True
-        )
-        if n is not None
-    ]
+    comparison_bars = []
+    for what, name in names.items():
+        total = report.get_total_line(what)
+        periods = zip(get_comparison_headings(), (month, *month.compared), (total.n, *total.compared), strict=True)
+        for heading, bar_month, count in periods:
+            if count is not None:
+                comparison_bars.append(ChartBar(f"{name} · {heading}", count, total, bar_month))
+
     if report.across:
         title = _("各社区诉求量")
         labelled_lines = [(name, lines[0]) for name, lines in report.across]
@@ -182,4 +190,4 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
         labelled_lines = [(line.label, line) for line in channel_lines]
 
     bars = sorted((ChartBar(name, line.n, line, month) for name, line in labelled_lines), key=lambda bar: -bar.n)
-    return [chart for chart in (BarChart(_("环比和同比"), compared), BarChart(title, bars)) if chart.bars]
+    return [chart for chart in (BarChart(_("环比和同比"), comparison_bars), BarChart(title, bars)) if chart.bars]

@@ -34,4 +34,7 @@ class OverviewLinks:
 
     def build_building_url(self, path: str, *, late: bool = False) -> str:
         """Return the URL of the matters behind a building's map pin."""
-        return f"{self.rows}pinned/?{urlencode({'building': path} | ({'state': 'late'} if late else {}))}"
+        query = {"building": path}
+        if late:
+            query["state"] = "late"
+        return f"{self.rows}pinned/?{urlencode(query)}"

@@ -33,42 +33,48 @@ def format_building_name(path: str, places: dict[str, Place], *, with_community:
 
 def _find_hot_topic_coordinates(topic: Topic, places: dict[str, Place]) -> Point | None:
     """Return the point of the smallest mapped place around a topic; None if that is the whole sub-district."""
-    above = (places.get(prefix) for prefix in reversed(list_path_prefixes(topic.place_path)[1:]))
-    return next((point for place in above if place and (point := convert_to_degrees(place.lon_e7, place.lat_e7))), None)
+    for prefix in reversed(list_path_prefixes(topic.place_path)[1:]):
+        place = places.get(prefix)
+        if place and (point := convert_to_degrees(place.lon_e7, place.lat_e7)):
+            return point
+    return None
 
 
 def build_overview_map(
     buildings: Sequence[Building], topics: Sequence[Topic], *, communities: Sequence[Place], home: Place | None
 ) -> OverviewMap:
     """Lay out a map of all communities, or of one community's compounds and buildings, never of flats."""
-    paths = {
-        prefix
-        for path in (*(b.path for b in buildings), *(t.place_path for t in topics))
-        for prefix in list_path_prefixes(path)
-    }
-    wanted = Q(path__below=home.path) if home else Q(path__in=paths)
-    places = {place.path: place for place in Place.objects.filter(wanted).exclude(kind=Kind.DOOR).order_by("path")}
-    named = [(format_building_name(one.path, places, with_community=home is None), one) for one in buildings]
-    pins = [
-        Pin(
-            point,
-            _("%(name)s：在办 %(running)s，逾期 %(late)s") % {"name": name, **one._asdict()},
-            one.running,
-            one.late,
-        )
-        for name, one in named
-        if (point := convert_to_degrees(one.lon_e7, one.lat_e7))
+    if home:
+        is_on_map = Q(path__below=home.path)
+    else:
+        paths = [*(building.path for building in buildings), *(topic.place_path for topic in topics)]
+        is_on_map = Q(path__in={prefix for path in paths for prefix in list_path_prefixes(path)})
+    places = {place.path: place for place in Place.objects.filter(is_on_map).exclude(kind=Kind.DOOR).order_by("path")}
+
+    named_buildings = [
+        (format_building_name(building.path, places, with_community=home is None), building) for building in buildings
     ]
-    parts = [place for place in places.values() if place.kind in {Kind.COMPOUND, Kind.HAMLET}] if home else communities
+    pins = []
+    for name, building in named_buildings:
+        if point := convert_to_degrees(building.lon_e7, building.lat_e7):
+            label = _("%(name)s：在办 %(running)s，逾期 %(late)s") % {"name": name, **building._asdict()}
+            pins.append(Pin(point, label, building.running, building.late))
+
+    areas = communities
+    houses: list[Point | None] = []
+    if home:
+        areas = [place for place in places.values() if place.kind in {Kind.COMPOUND, Kind.HAMLET}]
+        houses = [
+            convert_to_degrees(place.lon_e7, place.lat_e7) for place in places.values() if place.kind == Kind.BUILDING
+        ]
+
     regions = [
-        Region(one.title, one.shape, convert_to_degrees(one.lon_e7, one.lat_e7), one.kind in RURAL) for one in parts
-    ]
-    houses = [
-        convert_to_degrees(one.lon_e7, one.lat_e7) for one in places.values() if home and one.kind == Kind.BUILDING
+        Region(area.title, area.shape, convert_to_degrees(area.lon_e7, area.lat_e7), area.kind in RURAL)
+        for area in areas
     ]
     if home and not any(region.shape for region in regions):
         regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
 
-    hot = [point for topic in topics if (point := _find_hot_topic_coordinates(topic, places))]
-    drawing = lay_out_pin_map(regions, pins, houses=[point for point in houses if point], hot=hot)
-    return OverviewMap(drawing, named, sum(pin.running for pin in pins))
+    topic_points = [point for topic in topics if (point := _find_hot_topic_coordinates(topic, places))]
+    drawing = lay_out_pin_map(regions, pins, houses=[house for house in houses if house], hot=topic_points)
+    return OverviewMap(drawing, named_buildings, sum(pin.running for pin in pins))

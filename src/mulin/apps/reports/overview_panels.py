@@ -221,32 +221,34 @@ class OverviewPanels:
 
 
 def list_overview_export_rows(
-    found: Overview, head: Text, groups: Sequence[tuple[str, Text]]
+    overview: Overview, group_heading: Text, groups: Sequence[tuple[str, Text]]
 ) -> Iterator[list[object]]:
     """Yield the overview's table as spreadsheet rows, each rate with the two counts behind it."""
-    period = f"{found.period.first_day}–{found.period.last_day}"
+    period = f"{overview.period.first_day}–{overview.period.last_day}"
     rate_headings = ("应办结", "按时办结", "按时办结率", "有评价", "居民确认解决", "解决率", "未评价")
     yield [
-        str(head),
+        str(group_heading),
         "统计期间",
         "受理",
         "在办",
         "逾期",
         *rate_headings,
-        *(f"{month.text} 受理" for month in found.year.months),
+        *(f"{month.text} 受理" for month in overview.year.months),
     ]
 
     for group, name in groups:
-        completion = found.get_completion_rate(group)
-        solved = found.get_solved_rate(group)
-        shares = [(rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (completion, solved)]
-        counts = found.sum_period("opened", group), found.counts["running", group], found.counts["late", group]
+        completion = overview.get_completion_rate(group)
+        solved = overview.get_solved_rate(group)
+        completion_cells, solved_cells = (
+            (rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (completion, solved)
+        )
+        counts = overview.sum_period("opened", group), overview.counts["running", group], overview.counts["late", group]
         yield [
             str(name),
             period,
             *counts,
-            *shares[0],
-            *shares[1],
+            *completion_cells,
+            *solved_cells,
             solved.silent,
-            *found.list_monthly_counts("opened", group),
+            *overview.list_monthly_counts("opened", group),
         ]

@@ -62,9 +62,11 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
         return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _describe_round_result(attempt.result)}
 
     if promise.delivered_at:
-        done = _("%(day)s办结") % {"day": format_short_date(to_local_date(promise.delivered_at))}
+        progress = _("%(day)s办结") % {"day": format_short_date(to_local_date(promise.delivered_at))}
+    elif promise.dropped_at:
+        progress = _("承诺已取消")
     else:
-        done = _("承诺已取消") if promise.dropped_at else _("尚未办结")
+        progress = _("尚未办结")
 
     if promise.promised_at:
         sentence = _("%(unit)s：%(what)s（%(days)s），%(done)s；%(result)s。")
@@ -75,7 +77,7 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
         "unit": attempt.unit,
         "what": promise.what,
         "days": promise.days,
-        "done": done,
+        "done": progress,
         "result": _("待反映人评价") if attempt.asked else _describe_round_result(attempt.result),
     }
 
@@ -158,7 +160,7 @@ def _format_brief_status_line(brief: Brief) -> str:
     return " · ".join([*parts, str(brief.get_state_display())])
 
 
-def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: datetime) -> typeset.Brief:
+def build_brief_document(brief: Brief, evidence: BriefEvidence, *, link: str, now: datetime) -> typeset.Brief:
     """Build the typesetter's input for a printed brief."""
     addressee = {"asked": brief.asked}
     answer_values = addressee | {"day": _format_full_date(brief.answered_on)} if brief.answered_on else {}
@@ -171,7 +173,7 @@ def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: 
         ask=brief.ask,
         answered=_("%(asked)s %(day)s答复") % answer_values if answer_values else "",
         answer=brief.answer,
-        sections=[*_build_brief_sections(brief, found)],
+        sections=[*_build_brief_sections(brief, evidence)],
         scan=_("扫码查看数据明细"),
         proof=_("数据来自公开台账。公布时台账的校验值为 %(head)s，本建议的校验值为 %(digest)s。")
         % {"head": brief.head[:12], "digest": brief.digest[:12]},
@@ -183,9 +185,9 @@ def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: 
     )
 
 
-def render_brief_pdf(request: HttpRequest, brief: Brief, found: BriefEvidence, *, now: datetime) -> HttpResponse:
+def render_brief_pdf(request: HttpRequest, brief: Brief, evidence: BriefEvidence, *, now: datetime) -> HttpResponse:
     """Return a brief as an A4 PDF response."""
     number = brief.thread.number
     link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
-    document = build_brief_document(brief, found, link=link, now=now)
+    document = build_brief_document(brief, evidence, link=link, now=now)
     return render_pdf_response("brief", document, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)

@@ -119,9 +119,8 @@ def list_published_briefs(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_public_brief(request: Request, number: str) -> HttpResponse:
     """Show a published brief: its request, addressee, evidence, past attempts and answer."""
-    return render(
-        request, "reports/brief.html", build_brief_context(_get_brief_or_404(request, number), now=timezone.now())
-    )
+    brief = _get_brief_or_404(request, number)
+    return render(request, "reports/brief.html", build_brief_context(brief, now=timezone.now()))
 
 
 @declare_page_access(everybody=True)
@@ -146,8 +145,11 @@ def show_records_behind_brief_figure(request: Request, number: str, what: str) -
         raise Http404
 
     filter_labels = [community.title for community in list_communities().filter(path=place)] if place else []
-    filter_labels += [categories.get_category_name(category)] if category else []
-    filter_labels += [format_month_name(month)] if month else []
+    if category:
+        filter_labels.append(categories.get_category_name(category))
+    if month:
+        filter_labels.append(format_month_name(month))
+
     context = {
         "brief": brief,
         "page": Paginator(records, ROWS).get_page(query.get("page")),

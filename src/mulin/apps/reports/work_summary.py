@@ -87,10 +87,11 @@ def compose_work_summary(period: Period, place: Place, viewer: Viewer, now: date
         if part.sentences:
             sentences_by_topic[part.topic] += part.sentences
 
-    whose = "本人" if own_work else {PlaceKind.STREET.value: "我街道", "village": "我村"}.get(place.kind, "我社区")
+    our_place = {PlaceKind.STREET.value: "我街道", "village": "我村"}.get(place.kind, "我社区")
+    subject = "本人" if own_work else our_place
     return WorkSummary(
         title=f"{viewer.name if own_work else place.name}{period.name}工作总结",
-        opening=f"现将{whose}{format_day_range(scope.first_day, scope.last_day)}工作情况总结如下。",
+        opening=f"现将{subject}{format_day_range(scope.first_day, scope.last_day)}工作情况总结如下。",
         paragraphs=[(topic.value, "".join(sentences)) for topic, sentences in sentences_by_topic.items()],
         problems="".join(problem for part in parts for problem in part.problems),
         author=viewer.name if own_work else _get_signing_body(place),

@@ -32,30 +32,31 @@ class HoursField(ParsedTextField):
 
     def describe(self, text: str, value: str) -> str:
         """Return the hours as pages will word them, or nothing if they were typed that way."""
-        words = describe_opening_hours(parse_opening_hours(value))
-        return (
-            ""
-            if _tokenize_opening_hours(text) in (_tokenize_opening_hours(words), _tokenize_opening_hours(value))
-            else words
-        )
+        description = describe_opening_hours(parse_opening_hours(value))
+        typed_tokens = _tokenize_opening_hours(text)
+        if typed_tokens in (_tokenize_opening_hours(description), _tokenize_opening_hours(value)):
+            return ""
+        return description
 
 
 def _tokenize_opening_hours(hours: str) -> list[str]:
     """Return the days and numbers in opening hours, ignoring punctuation and leading zeros."""
-    same = re.sub(r"(?<=\d) ?[至到]|每天", " ", parsing.normalize_input(hours)).replace("到", "至")
-    return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", same.lower())]
+    normalized = re.sub(r"(?<=\d) ?[至到]|每天", " ", parsing.normalize_input(hours)).replace("到", "至")
+    return [part.lstrip("0") for part in re.findall(r"\d+|[^\W\d]", normalized.lower())]
 
 
 class PointsField(forms.CharField):
     """A form field for map points, clicked or typed, that cleans to a list."""
 
     def __init__(self, *, required: bool = True) -> None:
-        wanted = {
+        error_messages = {
             "required": _("请在地图上点选位置，或填写门牌。"),
             "invalid": _("请在地图上点选位置，或按 120.0101,30.0102 的格式填写经纬度。"),
         }
-        words = _("在地图上点选，或填写门牌（如 3幢）、经纬度，多处用分号分隔")
-        super().__init__(label=_("位置"), required=required, max_length=2000, help_text=words, error_messages=wanted)
+        help_text = _("在地图上点选，或填写门牌（如 3幢）、经纬度，多处用分号分隔")
+        super().__init__(
+            label=_("位置"), required=required, max_length=2000, help_text=help_text, error_messages=error_messages
+        )
 
     def clean(self, value: Any) -> Any:
         """Parse the text into a list of points."""
@@ -95,13 +96,12 @@ class FacilityForm(MapItemForm):
     def __init__(self, *args: Any, needs: list[tuple[str, str]], mapped: bool = True, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["need"].choices = needs  # type: ignore[attr-defined]
-        self.fields["points"].help_text = (
-            _("在地图上点选，或填写门牌（如 3幢）、经纬度。不清楚可留空")
-            if mapped
-            else _("暂无地图，可留空，或填写 GPS 经纬度，如 120.0101,30.0102")
-        )
-        if not mapped:
-            self.fields["points"].error_messages["invalid"] = _("请填写经纬度，如 120.0101,30.0102。不清楚可留空。")
+        points_field = self.fields["points"]
+        if mapped:
+            points_field.help_text = _("在地图上点选，或填写门牌（如 3幢）、经纬度。不清楚可留空")
+        else:
+            points_field.help_text = _("暂无地图，可留空，或填写 GPS 经纬度，如 120.0101,30.0102")
+            points_field.error_messages["invalid"] = _("请填写经纬度，如 120.0101,30.0102。不清楚可留空。")
 
 
 class MapCorrectionForm(MapItemForm):

@@ -37,7 +37,11 @@ class MapAreaForm(forms.Form):
         if not re.fullmatch(r"[-\d.,\s]+", text):
             return cleaned_data
 
-        points = parse_map_points(text) or parse_map_points(",".join(reversed(re.split(r"[,\s]+", text))))
+        points = parse_map_points(text)
+        if not points:  # the latitude may have been typed first
+            numbers = re.split(r"[,\s]+", text)
+            points = parse_map_points(",".join(reversed(numbers)))
+
         if not points:
             self.add_error("where", _("经纬度应为两个数字，如 120.1551,30.2741。"))
         elif not coordinate_system:

@@ -145,11 +145,12 @@ class AgendaForm(TokenForm):
 
     def __init__(self, *args: Any, meetings: QuerySet[Meeting], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        known = [
-            (row.thread.number, f"{to_local_date(row.starts_at)} {row}" if row.starts_at else str(row))
-            for row in meetings
-        ]
-        self.fields["meeting"].choices = known  # type: ignore[attr-defined]
+        choices = []
+        for meeting in meetings:
+            label = f"{to_local_date(meeting.starts_at)} {meeting}" if meeting.starts_at else str(meeting)
+            choices.append((meeting.thread.number, label))
+
+        self.fields["meeting"].choices = choices  # type: ignore[attr-defined]
 
 
 class StudyConstraintForm(TokenForm):

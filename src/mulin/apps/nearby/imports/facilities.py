@@ -161,7 +161,11 @@ class FacilitiesImport:
         if row.text(ENDED) and facility_key in self._closed:
             return "same"
 
-        lon, lat = point or (stored.point if stored else None) or (None, None)
+        if not point and stored:
+            point = stored.point
+        lon, lat = point or (None, None)
+
+        # An empty cell keeps what is stored.
         details = FacilityDetails(
             need=need,
             name=name,
@@ -201,9 +205,12 @@ class FacilitiesImport:
 
     def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:
         """Add to the import preview the scheduled events and other plans that depend on a facility."""
-        if titles := [
-            one.title for one in self._arrangements if arrangement_checks.get_dependency_key(facility) in one.rests_on
-        ]:
+        titles = [
+            arrangement.title
+            for arrangement in self._arrangements
+            if arrangement_checks.get_dependency_key(facility) in arrangement.rests_on
+        ]
+        if titles:
             row.note_change(facility.name, _("相关安排"), _("、").join(dict.fromkeys(titles)), _("受影响的将列入待办"))
 
     def write(self, journal: ImportJournal) -> None:
@@ -213,9 +220,9 @@ class FacilitiesImport:
             new_by_community[new_facility.place_path].append(new_facility)
 
         with transaction.atomic():
-            journal.track_changes(
-                Facility, [old.pk for old in (*self._closing, *(old for old, _said in self._changed))]
-            )
+            changed_facilities = [facility for facility, _details in self._changed]
+            journal.track_changes(Facility, [facility.pk for facility in (*self._closing, *changed_facilities)])
+
             for facility in self._closing:
                 close_facility(facility=facility, by=self._by, now=self._now)
 
@@ -229,9 +236,9 @@ class FacilitiesImport:
 
 def _merge_opening_hours(imported: OpeningHours | None, stored: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
-    if imported is None or (
-        stored and describe_opening_hours(parse_opening_hours(stored)) == describe_opening_hours(imported)
-    ):
+    if imported is None:
+        return stored
+    if stored and describe_opening_hours(parse_opening_hours(stored)) == describe_opening_hours(imported):
         return stored
     return imported.text
 

@@ -40,7 +40,7 @@ def format_building_name(building: Place) -> str:
     return f"{building.parent.title} {building.title}" if building.parent else building.title
 
 
-def list_unregistered_facilities(found: Iterable[MapFacility]) -> list[FacilityCandidate]:
+def list_unregistered_facilities(map_facilities: Iterable[MapFacility]) -> list[FacilityCandidate]:
     """List map facilities not yet registered at their point or nearby by name, those nearest to a home first."""
     needs = {need.code: need.title for need in Need.objects.filter(ends_on=None)}
     facilities = Facility.objects.exclude(source=SOURCE, ends_on__isnull=False)  # undoing an import closes its rows
@@ -54,13 +54,19 @@ def list_unregistered_facilities(found: Iterable[MapFacility]) -> list[FacilityC
     doors = [(house.lon_e7 or 0, house.lat_e7 or 0) for house in houses]
 
     candidates = []
-    for one in found:
-        is_known = _find_nearest_point(one, namesakes[one.need, build_name_key(one.name)])[1] <= NEAR_M // 10
-        if one.need in needs and not is_known and (one.need, one.lon7, one.lat7) not in registered_points:
-            at, metres = _find_nearest_point(one, doors)
-            candidates.append(FacilityCandidate(one, needs[one.need], houses[at] if metres <= NEAR_M else None, metres))
+    for facility in map_facilities:
+        namesake_points = namesakes[facility.need, build_name_key(facility.name)]
+        _index, metres_to_namesake = _find_nearest_point(facility, namesake_points)
+        has_namesake_nearby = metres_to_namesake <= NEAR_M // 10
+        is_registered = has_namesake_nearby or (facility.need, facility.lon7, facility.lat7) in registered_points
+        if facility.need not in needs or is_registered:
+            continue
 
-    return sorted(candidates, key=lambda one: (one.metres, one.category, one.facility.name, one.facility.key))
+        house_index, metres = _find_nearest_point(facility, doors)
+        nearest_house = houses[house_index] if metres <= NEAR_M else None
+        candidates.append(FacilityCandidate(facility, needs[facility.need], nearest_house, metres))
+
+    return sorted(candidates, key=lambda offer: (offer.metres, offer.category, offer.facility.name, offer.facility.key))
 
 
 def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]) -> tuple[int, int]:
@@ -73,7 +79,7 @@ def _find_nearest_point(facility: MapFacility, points: Sequence[tuple[int, int]]
     return int(metres.argmin()), int(metres.min())
 
 
-def build_facilities_sheet(chosen: Sequence[FacilityCandidate], community: Place) -> Sheet:
+def build_facilities_sheet(candidates: Sequence[FacilityCandidate], community: Place) -> Sheet:
     """Build an import sheet from map facilities; one already registered without a point gets only the point."""
     registered_facilities = Facility.objects.filter(place_path=community.path, ends_on=None)
     has_point = {
@@ -81,7 +87,7 @@ def build_facilities_sheet(chosen: Sequence[FacilityCandidate], community: Place
     }
 
     sheet_rows = []
-    for number, offer in enumerate(chosen, 1):
+    for number, offer in enumerate(candidates, 1):
         facility = offer.facility
         name = base_name = facility.name or offer.category
         count = 1
@@ -98,9 +104,11 @@ def build_facilities_sheet(chosen: Sequence[FacilityCandidate], community: Place
             geometry.format_degrees(facility.lon7),
         ]
         is_new = (facility.need, build_name_key(name)) not in has_point
-        cells += (
-            [facility.hours, _clean_phone_or_blank(facility.phone), facility.step_free, SOURCE] if is_new else [""] * 4
-        )
+        if is_new:
+            cells += [facility.hours, _clean_phone_or_blank(facility.phone), facility.step_free, SOURCE]
+        else:
+            cells += [""] * 4
+
         has_point[facility.need, build_name_key(name)] = True
         sheet_rows.append(SheetRow(number, tuple(map(SheetCell, cells))))
 
@@ -122,17 +130,18 @@ def describe_map_facility(offer: FacilityCandidate) -> str:
     return " · ".join(parts)
 
 
-def match_map_buildings(found: Iterable[MapBuilding]) -> list[tuple[Place, MapBuilding]]:
+def match_map_buildings(map_buildings: Iterable[MapBuilding]) -> list[tuple[Place, MapBuilding]]:
     """Pair buildings that have no position with map buildings, where estate and number are unique on both sides."""
     map_buildings_by_key = defaultdict(list)
-    for map_building in found:
-        home = parse_home_address(
-            f"{map_building.name}幢" if map_building.name.isdecimal() else map_building.name, [SOURCE]
-        )  # no place name is left off
-        if home and home.number and not home.is_group and (home.estate or map_building.estate):
-            map_buildings_by_key[build_estate_key(home.estate or map_building.estate), home.number.upper()].append(
-                map_building
-            )
+    for map_building in map_buildings:
+        name = f"{map_building.name}幢" if map_building.name.isdecimal() else map_building.name
+        home = parse_home_address(name, [SOURCE])  # no name starts with SOURCE, so no place name is stripped
+        if not home or not home.number or home.is_group:
+            continue
+
+        estate = home.estate or map_building.estate
+        if estate:
+            map_buildings_by_key[build_estate_key(estate), home.number.upper()].append(map_building)
 
     buildings = Place.objects.filter(kind=Kind.BUILDING).select_related("parent").order_by("path")
     key_by_building = {

@@ -43,9 +43,8 @@ class Errand(models.Model):
     @property
     def to_bring(self) -> list[str]:
         """Return the papers to bring, in the visitor's language."""
-        return [
-            line for line in language.choose_localized_name(self.papers, self.papers_en).splitlines() if line.strip()
-        ]
+        papers = language.choose_localized_name(self.papers, self.papers_en)
+        return [line for line in papers.splitlines() if line.strip()]
 
 
 class Picture(models.Model):

@@ -44,10 +44,11 @@ class ErrandPapers:
 
 def list_current_facilities(now: datetime) -> QuerySet[Facility]:
     """Return the publicly visible facilities that exist today."""
-    return gate.filter_visible(Facility.objects.filter(build_in_force_filter(to_local_date(now))), ANONYMOUS, "list")
+    facilities = Facility.objects.filter(build_in_force_filter(to_local_date(now)))
+    return gate.filter_visible(facilities, ANONYMOUS, "list")
 
 
-def list_facility_hours(rows: list[Facility], home: str, now: datetime) -> list[FacilityHours]:
+def list_facility_hours(facilities: list[Facility], home_path: str, now: datetime) -> list[FacilityHours]:
     """Return facilities with their hours, those of the resident's own community first."""
     local_now = timezone.localtime(now)
     is_holiday = is_public_holiday(local_now)
@@ -58,9 +59,9 @@ def list_facility_hours(rows: list[Facility], home: str, now: datetime) -> list[
             community=get_community_title(facility.place_path),
             hours=describe_opening_hours(parse_opening_hours(facility.hours)),
             open=is_facility_open(facility, local_now, holiday=is_holiday),
-            hers=bool(home) and facility.place_path.startswith(home),
+            hers=bool(home_path) and facility.place_path.startswith(home_path),
         )
-        for facility in rows
+        for facility in facilities
     ]
     return sorted(openings, key=lambda opening: (not opening.hers, opening.facility.place_path, opening.facility.pk))
 

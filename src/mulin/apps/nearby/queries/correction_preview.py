@@ -26,11 +26,11 @@ class CorrectionEffect:
     changes: list[tuple[NeedShortfall, NeedShortfall]]
 
 
-def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -> CorrectionEffect:
+def preview_map_correction(walking_map: WalkingMap, correction: WayEdit, *, now: datetime) -> CorrectionEffect:
     """Simulate an unsaved map correction: a ramp for wheelchairs, others for older walkers, timed gates shut."""
-    edit = convert_map_edit_for_engine(mark)
+    edit = convert_map_edit_for_engine(correction)
     is_ramp = isinstance(edit, reach.Ramp)
-    edited_map = preview_walking_map_edit(known, edit)
+    edited_map = preview_walking_map_edit(walking_map, edit)
     if not edited_map.net.outcomes[-1].applied:
         raise Refusal(
             _("所选位置附近没有台阶，请点选台阶所在位置。") if is_ramp else _("所选位置离道路太远，请靠近道路点选。")
@@ -38,30 +38,34 @@ def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -
 
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
-        edited_map = preview_walking_map_edit(known, reach.Gate(edit.at, shut=True))
+        edited_map = preview_walking_map_edit(walking_map, reach.Gate(edit.at, shut=True))
 
-    people = count_residents_by_building(known, now)
+    people = count_residents_by_building(walking_map, now)
     pace = "wheelchair" if is_ramp else "old"
-    pairs = zip(
-        *(
-            count_unserved_people_per_service(compute_walking_times(ground, pace), people, [""])
-            for ground in (known, edited_map)
-        ),
-        strict=True,
+    shortfalls_before, shortfalls_after = (
+        count_unserved_people_per_service(compute_walking_times(ground, pace), people, [""])
+        for ground in (walking_map, edited_map)
     )
+    pairs = zip(shortfalls_before, shortfalls_after, strict=True)
     changes = [(old, new) for old, new in pairs if old.people != new.people]
     if not isinstance(edit, reach.Closed):
         return CorrectionEffect("", 0, changes)
 
-    before = _get_closed_path_segments(known.net)
-    pieces = [piece for ends, piece in _get_closed_path_segments(edited_map.net).items() if ends not in before]
-    return CorrectionEffect(pieces[0][0] if pieces else "", sum(mm for _name, mm in pieces) // 1000, changes)
+    closed_before = _get_closed_path_segments(walking_map.net)
+    closed_after = _get_closed_path_segments(edited_map.net)
+    newly_closed = [segment for ends, segment in closed_after.items() if ends not in closed_before]
+    way_name = next((name for name, _mm in newly_closed), "")
+    metres = sum(mm for _name, mm in newly_closed) // 1000
+    return CorrectionEffect(way_name, metres, changes)
 
 
 def _get_closed_path_segments(net: reach.Network) -> dict[frozenset[int], tuple[str, int]]:
     """Return the name and length in millimetres of each closed segment, keyed by its two end points."""
     raw = net.raw
-    return {
-        frozenset((net.seg_a[at], net.seg_b[at])): (raw.names[raw.name[net.seg_way[at]]], int(net.length_mm[at]))
-        for at in np.flatnonzero(raw.flags[net.seg_way] & reach.Way.CLOSED)
-    }
+    segments: dict[frozenset[int], tuple[str, int]] = {}
+    for segment in np.flatnonzero(raw.flags[net.seg_way] & reach.Way.CLOSED):
+        ends = frozenset((net.seg_a[segment], net.seg_b[segment]))
+        way_name = raw.names[raw.name[net.seg_way[segment]]]
+        segments[ends] = (way_name, int(net.length_mm[segment]))
+
+    return segments

@@ -40,29 +40,31 @@ class Coverage:
         return f"{self.tenths // 10}.{self.tenths % 10}" if self.people else "—"
 
 
-def count_reachable_service_types(known: WalkingTimes) -> Ints:
+def count_reachable_service_types(times: WalkingTimes) -> Ints:
     """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
-    scored_columns = [column for column, need in enumerate(known.ground.needs) if need.counts]
-    seconds = known.doors[0][:, scored_columns]
+    scored_columns = [column for column, need in enumerate(times.ground.needs) if need.counts]
+    seconds = times.doors[0][:, scored_columns]
     service_counts: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
     return service_counts
 
 
-def compute_walking_coverage(served: Ints, people: Ints, which: NDArray[np.bool_] | None = None) -> Coverage:
+def compute_walking_coverage(
+    service_counts: Ints, people: Ints, building_mask: NDArray[np.bool_] | None = None
+) -> Coverage:
     """Compute the walking coverage of the selected buildings, or of all."""
-    counted_people = people if which is None else people * which
-    return Coverage(int(served @ counted_people), int(counted_people.sum()))
+    counted_people = people if building_mask is None else people * building_mask
+    return Coverage(int(service_counts @ counted_people), int(counted_people.sum()))
 
 
 def compute_community_coverage(
-    known: WalkingTimes, served: Ints, people: Ints, paths: Sequence[str]
+    times: WalkingTimes, service_counts: Ints, people: Ints, paths: Sequence[str]
 ) -> dict[str, Coverage]:
     """Compute the walking coverage of each community."""
     # A building's path up to its second slash is the path of its community.
     building_communities = np.array(
-        [path[: path.index("/", path.index("/") + 1) + 1] for path in known.ground.buildings], str
+        [path[: path.index("/", path.index("/") + 1) + 1] for path in times.ground.buildings], str
     )
-    return {path: compute_walking_coverage(served, people, building_communities == path) for path in paths}
+    return {path: compute_walking_coverage(service_counts, people, building_communities == path) for path in paths}
 
 
 @dataclass(frozen=True)
@@ -75,29 +77,25 @@ class CoverageSnapshot:
 
 
 def compute_quarterly_coverage(
-    today: WalkingTimes, people: Ints, paths: Sequence[str], now: datetime
+    times_today: WalkingTimes, people: Ints, paths: Sequence[str], now: datetime
 ) -> list[CoverageSnapshot]:
     """Compute coverage at an older pace for each quarter of the past year, blank before the first facility."""
     snapshots = []
     first_facility_day = Facility.objects.aggregate(day=Min("starts_on"))["day"]
     for quarters_ago in range(4, -1, -1):
-        day = today.ground.day - quarters_ago * QUARTER
-        walking_map = load_walking_map(now, day=day) if quarters_ago else today.ground
+        day = times_today.ground.day - quarters_ago * QUARTER
+        walking_map = load_walking_map(now, day=day) if quarters_ago else times_today.ground
         if walking_map is None:
             continue
 
         times = walking_times.compute_walking_times(walking_map, OLD)
         service_counts = count_reachable_service_types(times)
-        counted_people = (
-            people * 0 if quarters_ago and (first_facility_day is None or day < first_facility_day) else people
-        )
-        snapshots.append(
-            CoverageSnapshot(
-                day,
-                compute_walking_coverage(service_counts, counted_people),
-                compute_community_coverage(times, service_counts, counted_people, paths),
-            )
-        )
+        is_before_records = quarters_ago > 0 and (first_facility_day is None or day < first_facility_day)
+        counted_people = people * 0 if is_before_records else people
+
+        overall = compute_walking_coverage(service_counts, counted_people)
+        by_community = compute_community_coverage(times, service_counts, counted_people, paths)
+        snapshots.append(CoverageSnapshot(day, overall, by_community))
 
     return snapshots
 

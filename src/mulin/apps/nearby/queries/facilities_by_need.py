@@ -21,10 +21,10 @@ class NeedFacilities(NamedTuple):
 
 
 def group_facilities_by_service_type(
-    needs: Iterable[Need], rows: Iterable[Facility], now: datetime
+    needs: Iterable[Need], facilities: Iterable[Facility], now: datetime
 ) -> list[NeedFacilities]:
     """Group facilities and their hours by need, in the order of the needs, omitting unmet needs."""
-    openings = list_facility_hours(list(rows), "", now)
+    openings = list_facility_hours(list(facilities), "", now)
     offers = (
         NeedFacilities(need, [opening for opening in openings if opening.facility.need == need.code]) for need in needs
     )
@@ -34,6 +34,5 @@ def group_facilities_by_service_type(
 def list_community_facilities(path: str, now: datetime) -> list[NeedFacilities]:
     """Return all facilities of the community that contains a place, grouped by need."""
     needs = Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order", "pk")
-    return group_facilities_by_service_type(
-        needs, list_current_facilities(now).filter(place_path__startswith=get_community_path(path)), now
-    )
+    facilities = list_current_facilities(now).filter(place_path__startswith=get_community_path(path))
+    return group_facilities_by_service_type(needs, facilities, now)

@@ -55,51 +55,52 @@ class ServiceGap:
         return 0 <= self.straight_m <= NEAR_M
 
 
-def select_buildings_within(known: WalkingTimes, paths: Sequence[str]) -> NDArray[np.bool_]:
+def select_buildings_within(times: WalkingTimes, paths: Sequence[str]) -> NDArray[np.bool_]:
     """Return a boolean mask of the buildings at or below one of the place paths."""
-    return np.array([path.startswith(tuple(paths)) for path in known.ground.buildings], bool)
+    return np.array([path.startswith(tuple(paths)) for path in times.ground.buildings], bool)
 
 
-def count_unserved_people_per_service(known: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
+def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
-    weights = people.sum(axis=1) * select_buildings_within(known, paths)
-    reached = reach.circle(known.doors[0], weights, WALK_LIMIT_SECONDS)
+    weights = people.sum(axis=1) * select_buildings_within(times, paths)
+    reached = reach.circle(times.doors[0], weights, WALK_LIMIT_SECONDS)
     return [
         NeedShortfall(need, reached.total - int(reached.people[column]), reached.total)
-        for column, need in enumerate(known.ground.needs)
+        for column, need in enumerate(times.ground.needs)
         if need.counts
     ]
 
 
-def find_service_gaps(known: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
+def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
     """Return the compounds in the given places with buildings that lack a service, most people first."""
-    column = next(number for number, mapped_need in enumerate(known.ground.needs) if mapped_need.code == need)
-    seconds = known.doors[0][:, column]
-    straight_metres = _compute_straight_distances(known, need)
-    lacking = np.flatnonzero(
-        ((seconds < 0) | (seconds > WALK_LIMIT_SECONDS))
-        & select_buildings_within(known, paths)
-        & (people.sum(axis=1) > 0)
-    )
+    column = next(number for number, mapped_need in enumerate(times.ground.needs) if mapped_need.code == need)
+    seconds = times.doors[0][:, column]
+    straight_metres = _compute_straight_distances(times, need)
+    is_out_of_reach = (seconds < 0) | (seconds > WALK_LIMIT_SECONDS)
+    is_inhabited = people.sum(axis=1) > 0
+    unserved_buildings = np.flatnonzero(is_out_of_reach & select_buildings_within(times, paths) & is_inhabited)
+
     buildings_by_compound: dict[str, list[int]] = {}
-    for number in lacking.tolist():
-        buildings_by_compound.setdefault(
-            known.ground.buildings[number].rstrip("/").rpartition("/")[0] + "/", []
-        ).append(number)
+    for number in unserved_buildings.tolist():
+        compound_path = times.ground.buildings[number].rstrip("/").rpartition("/")[0] + "/"
+        buildings_by_compound.setdefault(compound_path, []).append(number)
 
     gaps = []
     for compound_path, numbers in buildings_by_compound.items():
         walk_seconds = seconds[numbers]
         reached_seconds = walk_seconds[walk_seconds >= 0]
+        nearest = round_up_minutes(int(reached_seconds.min())) if len(reached_seconds) else None
+        all_reached = len(reached_seconds) == len(walk_seconds)
+        farthest = round_up_minutes(int(reached_seconds.max())) if all_reached else None
         gaps.append(
             ServiceGap(
-                compound_path,
-                tuple(numbers),
-                int(people[numbers].sum()),
-                int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
-                round_up_minutes(int(reached_seconds.min())) if len(reached_seconds) else None,
-                round_up_minutes(int(reached_seconds.max())) if len(reached_seconds) == len(walk_seconds) else None,
-                int(straight_metres[numbers].min()) if len(straight_metres) else -1,
+                part=compound_path,
+                buildings=tuple(numbers),
+                people=int(people[numbers].sum()),
+                old=int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
+                nearest=nearest,
+                farthest=farthest,
+                straight_m=int(straight_metres[numbers].min()) if len(straight_metres) else -1,
             )
         )
 
@@ -114,6 +115,8 @@ def _compute_straight_distances(times: WalkingTimes, need: str) -> Ints:
 
     doors = times.ground.net.project(times.ground.doors.lon7, times.ground.doors.lat7)
     facility_points = times.ground.net.project(facilities.lon7, facilities.lat7)
-    far = np.hypot(*(doors[:, None, :] - facility_points[None, :, :]).transpose(2, 0, 1)).min(axis=1)
-    metres: Ints = far.astype(np.int64)
+    # The offsets of every door from every facility, as an east and a north matrix.
+    offsets = (doors[:, None, :] - facility_points[None, :, :]).transpose(2, 0, 1)
+    nearest_distances = np.hypot(*offsets).min(axis=1)
+    metres: Ints = nearest_distances.astype(np.int64)
     return metres

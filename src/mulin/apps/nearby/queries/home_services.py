@@ -13,6 +13,5 @@ from mulin.core.places.walking_network import build_in_force_filter
 
 def list_home_services(path: str, day: date) -> QuerySet[HomeService]:
     """Return the home services that cover a place, or a place above it, on a given day."""
-    return HomeService.objects.filter(build_in_force_filter(day), place_path__in=list_path_prefixes(path)).order_by(
-        "need", "pk"
-    )
+    services = HomeService.objects.filter(build_in_force_filter(day), place_path__in=list_path_prefixes(path))
+    return services.order_by("need", "pk")

@@ -27,15 +27,17 @@ NAMES_SHOWN = 8
 
 def build_bounding_box(middle: Point, radius_km: float) -> Box:
     """Return the square that extends a given distance to each side of a point."""
-    north = round(radius_km * UNITS_PER_KM)
-    east = round(north / math.cos(math.radians(middle[1] / 1e7)))
-    return middle[0] - east, middle[1] - north, middle[0] + east, middle[1] + north
+    lon, lat = middle
+    half_height = round(radius_km * UNITS_PER_KM)
+    half_width = round(half_height / math.cos(math.radians(lat / 1e7)))
+    return lon - half_width, lat - half_height, lon + half_width, lat + half_height
 
 
 def add_box_margin(box: Box) -> Box:
     """Widen a bounding box by about 300 m on each side, since doors lie beside the outermost paths."""
-    more = UNITS_PER_KM // 3
-    return box[0] - more, box[1] - more, box[2] + more, box[3] + more
+    west, south, east, north = box
+    margin = UNITS_PER_KM // 3
+    return west - margin, south - margin, east + margin, north + margin
 
 
 def list_place_and_facility_coordinates() -> list[Point]:
@@ -49,8 +51,11 @@ def _build_box_around_points(points: Sequence[Point], radius_km: int) -> Box:
     """Return a box around the points with at least the given radius, ignoring far-off mistyped points."""
     lon, lat = (int(axis) for axis in np.median(np.array(points), axis=0))
     west, south, east, north = build_bounding_box((lon, lat), WIDEST_KM)
-    near = [build_bounding_box(at, MARGIN_KM) for at in points if west <= at[0] <= east and south <= at[1] <= north]
-    wests, souths, easts, norths = zip(build_bounding_box((lon, lat), radius_km), *near, strict=True)
+    point_boxes = [
+        build_bounding_box((x, y), MARGIN_KM) for x, y in points if west <= x <= east and south <= y <= north
+    ]
+
+    wests, souths, easts, norths = zip(build_bounding_box((lon, lat), radius_km), *point_boxes, strict=True)
     return min(wests), min(souths), max(easts), max(norths)
 
 
@@ -63,26 +68,30 @@ def _strip_place_name_suffix(name: str) -> str:
 
 
 def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
-    found = [one for one in settlements if build_name_key(one.name) == build_name_key(name)]
-    found = found or [
-        one for one in settlements if _strip_place_name_suffix(one.name) == _strip_place_name_suffix(name)
-    ]
-    found = list({one[1:]: one for one in found}.values())  # two names of one place
-    if len(found) == 1:
-        return found[0].lon7, found[0].lat7
+    short_name = _strip_place_name_suffix(name)
+    matches = [settlement for settlement in settlements if build_name_key(settlement.name) == build_name_key(name)]
+    if not matches:
+        matches = [settlement for settlement in settlements if _strip_place_name_suffix(settlement.name) == short_name]
 
-    if found:
-        points = _("、").join(format_map_points([(one.lon7, one.lat7)]) for one in found[:4])
-        said = _("文件中有多处名为“%(name)s”：%(points)s。请填写其中一处的 GPS 经纬度，或换用其他地名。")
-        raise Refusal(said % {"name": name, "points": points})
+    # One place may be listed under two names.
+    matches = list({(match.lon7, match.lat7): match for match in matches}.values())
+    if len(matches) == 1:
+        return matches[0].lon7, matches[0].lat7
 
-    alike = sorted(
-        settlements, key=lambda one: -len(set(build_name_key(one.name)) & set(_strip_place_name_suffix(name)))
-    )[:NAMES_SHOWN]
-    said = _("文件中未找到“%(name)s”。请填写附近的镇、村或街道名称，或中心点经纬度。") % {"name": name}
-    raise Refusal(
-        said + (_("文件中的地名有：%(names)s。") % {"names": _("、").join(one.name for one in alike)} if alike else "")
-    )
+    if matches:
+        points = _("、").join(format_map_points([(match.lon7, match.lat7)]) for match in matches[:4])
+        message = _("文件中有多处名为“%(name)s”：%(points)s。请填写其中一处的 GPS 经纬度，或换用其他地名。")
+        raise Refusal(message % {"name": name, "points": points})
+
+    def count_shared_characters(settlement: Settlement) -> int:
+        return len(set(build_name_key(settlement.name)) & set(short_name))
+
+    suggestions = sorted(settlements, key=count_shared_characters, reverse=True)[:NAMES_SHOWN]
+    message = _("文件中未找到“%(name)s”。请填写附近的镇、村或街道名称，或中心点经纬度。") % {"name": name}
+    if suggestions:
+        names = _("、").join(settlement.name for settlement in suggestions)
+        message += _("文件中的地名有：%(names)s。") % {"names": names}
+    raise Refusal(message)
 
 
 class _TooLargeError(Exception):
@@ -104,15 +113,16 @@ def _read_unclipped_map(path: Path) -> reach.RawWays | None:
         raise Refusal(_("文件中没有可步行的道路，请重新框选有道路的范围并下载。")) from error
 
     west, south, east, north = measure_map_extent(ways)
-    widest = build_bounding_box((west, south), WIDEST_KM)
-    return ways if east <= widest[2] and north <= widest[3] else None
+    _west, _south, max_east, max_north = build_bounding_box((west, south), WIDEST_KM)
+    return ways if east <= max_east and north <= max_north else None
 
 
 def measure_map_extent(raw: reach.RawWays) -> Box:
     """Return the box that holds nearly all walkable paths; a few run far beyond the edge of an export."""
     steps = raw.steps()
     points = raw.refs[np.concatenate([steps, steps + 1])]
-    (west, east), (south, north) = (np.percentile(axis[points], [0.5, 99.5]) for axis in (raw.lon7, raw.lat7))
+    west, east = np.percentile(raw.lon7[points], [0.5, 99.5])
+    south, north = np.percentile(raw.lat7[points], [0.5, 99.5])
     return int(west), int(south), int(east), int(north)
 
 
@@ -125,18 +135,21 @@ def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: st
         Somebody has to say where the street lies, or the file has no ways there.
     """
     if where:
-        box = build_bounding_box((parse_map_points(where) or [_locate_settlement(where, settlements)])[0], radius_km)
+        points = parse_map_points(where) or [_locate_settlement(where, settlements)]
+        box = build_bounding_box(points[0], radius_km)
     elif known_points := list_place_and_facility_coordinates():
         box = _build_box_around_points(known_points, radius_km)
     elif whole_map := _read_unclipped_map(path):
         return whole_map
     else:
         subdistrict = find_subdistrict()
-        box = build_bounding_box(_locate_settlement(subdistrict.name if subdistrict else "", settlements), radius_km)
+        point = _locate_settlement(subdistrict.name if subdistrict else "", settlements)
+        box = build_bounding_box(point, radius_km)
 
     try:
         return reach.read_osm(path, box)
     except reach.NoWays as error:
-        middle = format_map_points([((box[0] + box[2]) // 2, (box[1] + box[3]) // 2)])
+        west, south, east, north = box
+        middle = format_map_points([((west + east) // 2, (south + north) // 2)])
         message = _("文件中 %(point)s 附近没有道路。请检查下载的区域和所填位置是否正确。")
         raise Refusal(message % {"point": middle}) from error

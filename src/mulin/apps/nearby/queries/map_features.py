@@ -47,20 +47,25 @@ class MapFeatures(NamedTuple):
 
 
 def _get_map_feature_name(feature: Feature) -> str:
-    return collapse_whitespace(
-        feature.tags.get("name:zh") or feature.tags.get("name") or feature.tags.get("addr:housename", "")
-    )[:LONGEST_NAME]
+    name = feature.tags.get("name:zh") or feature.tags.get("name") or feature.tags.get("addr:housename", "")
+    return collapse_whitespace(name)[:LONGEST_NAME]
 
 
 def _find_enclosing_housing_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
     """Return the name of the smallest residential area that contains a building."""
     x = house.lon7
     y = house.lat7
-    near = (area for (west, south, east, north), area in estates if west <= x <= east and south <= y <= north)
-    return next(
-        (_get_map_feature_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))),
-        "",
-    )
+    for (west, south, east, north), estate in estates:
+        is_in_box = west <= x <= east and south <= y <= north
+        if is_in_box and geometry.is_point_in_polygons([[list(estate.outline)]], (x, y)):
+            return _get_map_feature_name(estate)
+
+    return ""
+
+
+def _measure_estate_box(estate: tuple[Box, Feature]) -> int:
+    (west, south, east, north), _feature = estate
+    return (east - west) * (north - south)
 
 
 def extract_map_features(path: Path, box: Box) -> str:
@@ -74,21 +79,17 @@ def extract_map_features(path: Path, box: Box) -> str:
             continue
 
         if need := osm_tags.get_service_type_from_osm_tags(feature.tags):
-            facts = (
-                osm_tags.get_hours_from_osm_tags(feature.tags)[:200],
-                feature.tags.get("phone", "")[:40],
-                osm_tags.get_wheelchair_access_from_osm(feature.tags),
+            facility = MapFacility(
+                key=f"{feature.kind}/{feature.osm_id}",
+                need=need,
+                name=_get_map_feature_name(feature),
+                lon7=feature.lon7,
+                lat7=feature.lat7,
+                hours=osm_tags.get_hours_from_osm_tags(feature.tags)[:200],
+                phone=feature.tags.get("phone", "")[:40],
+                step_free=osm_tags.get_wheelchair_access_from_osm(feature.tags),
             )
-            facilities.append(
-                MapFacility(
-                    f"{feature.kind}/{feature.osm_id}",
-                    need,
-                    _get_map_feature_name(feature),
-                    feature.lon7,
-                    feature.lat7,
-                    *facts,
-                )
-            )
+            facilities.append(facility)
         elif _get_map_feature_name(feature) and osm_tags.is_residential_building(feature.tags):
             houses.append(feature)
         elif feature.tags.get("landuse") == "residential" and len(feature.outline) > 3:
@@ -96,7 +97,7 @@ def extract_map_features(path: Path, box: Box) -> str:
             estates.append(((min(xs), min(ys), max(xs), max(ys)), feature))
 
     # Smallest area first, so that a building gets the innermost estate that contains it.
-    estates.sort(key=lambda pair: (pair[0][2] - pair[0][0]) * (pair[0][3] - pair[0][1]))
+    estates.sort(key=_measure_estate_box)
     buildings = [
         MapBuilding(
             _get_map_feature_name(house), _find_enclosing_housing_estate(house, estates), house.lon7, house.lat7

@@ -30,17 +30,23 @@ def list_buildings_without_coordinates(viewer: Viewer) -> QuerySet[Place]:
     ).order_by("path")
 
 
-def list_disconnected_places(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
+def list_disconnected_places(walking_map: WalkingMap, viewer: Viewer) -> list[MapFault]:
     """Return the buildings and facilities that no mapped path leads to, with the engine's reason."""
-    houses = [MapFault(why, ground.buildings[number]) for number, why in ground.doors.report()]
-    places = [(ground.facilities[number], why) for number, why in ground.places.report()]
-    found = [fault for fault in houses if viewer.can("map.edit", fault.path)]
-    return found + [MapFault(why, facility=row) for row, why in places if viewer.can("map.edit", row.place_path)]
+    building_faults = [MapFault(reason, walking_map.buildings[number]) for number, reason in walking_map.doors.report()]
+    facilities = [(walking_map.facilities[number], reason) for number, reason in walking_map.places.report()]
+
+    faults = [fault for fault in building_faults if viewer.can("map.edit", fault.path)]
+    faults += [
+        MapFault(reason, facility=facility)
+        for facility, reason in facilities
+        if viewer.can("map.edit", facility.place_path)
+    ]
+    return faults
 
 
-def list_unapplied_map_corrections(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
+def list_unapplied_map_corrections(walking_map: WalkingMap, viewer: Viewer) -> list[MapFault]:
     """Return the map corrections that had no effect because they lie too far from any path."""
-    corrections_with_outcomes = zip(ground.edits, ground.net.outcomes, strict=True)
+    corrections_with_outcomes = zip(walking_map.edits, walking_map.net.outcomes, strict=True)
     return [
         MapFault(outcome.sentence, correction.place_path)
         for correction, outcome in corrections_with_outcomes

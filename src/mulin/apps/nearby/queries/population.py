@@ -21,21 +21,21 @@ CACHE_SECONDS = 600
 
 
 def _query_resident_counts(today: date) -> dict[str, list[int]]:
-    found: dict[str, list[int]] = {}
-    for column, rows in (
+    counts_by_building: dict[str, list[int]] = {}
+    for path_column, residents in (
         ("place__parent__path", list_current_residents().filter(place__kind=Kind.DOOR)),
         ("place_path", list_current_residents().filter(place__kind=Kind.BUILDING)),
     ):
-        counts = rows.values(home=F(column), age=build_age_column(today)).annotate(n=Count("pk")).order_by()
-        for home, age, n in counts.values_list("home", "age", "n"):
-            found.setdefault(home, [0] * (UNKNOWN_AGE_GROUP + 1))[
-                get_age_group(None if age is None else max(0, age))
-            ] += n
+        counts = residents.values(home=F(path_column), age=build_age_column(today)).annotate(n=Count("pk")).order_by()
+        for building_path, age, count in counts.values_list("home", "age", "n"):
+            age_group = get_age_group(None if age is None else max(0, age))
+            building_counts = counts_by_building.setdefault(building_path, [0] * (UNKNOWN_AGE_GROUP + 1))
+            building_counts[age_group] += count
 
-    return found
+    return counts_by_building
 
 
-def count_residents_by_building(ground: WalkingMap, now: datetime) -> NDArray[np.int64]:
+def count_residents_by_building(walking_map: WalkingMap, now: datetime) -> NDArray[np.int64]:
     """Return resident counts as a (buildings, age groups) array, in the order of the map's buildings."""
     counts_by_building: dict[str, list[int]] | None = cache.get(CACHE_KEY)
     if counts_by_building is None:
@@ -43,6 +43,5 @@ def count_residents_by_building(ground: WalkingMap, now: datetime) -> NDArray[np
         cache.set(CACHE_KEY, counts_by_building, CACHE_SECONDS)
 
     zero_counts = [0] * (UNKNOWN_AGE_GROUP + 1)
-    return np.array([counts_by_building.get(path, zero_counts) for path in ground.buildings], np.int64).reshape(
-        -1, UNKNOWN_AGE_GROUP + 1
-    )
+    counts = [counts_by_building.get(path, zero_counts) for path in walking_map.buildings]
+    return np.array(counts, np.int64).reshape(-1, UNKNOWN_AGE_GROUP + 1)

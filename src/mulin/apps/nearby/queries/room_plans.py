@@ -55,34 +55,37 @@ def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting
 
 
 def compute_community_centre_room_plan(
-    ground: WalkingMap, people: Ints, place_path: str, asked: RoomPlanQuestion
+    walking_map: WalkingMap, people: Ints, place_path: str, question: RoomPlanQuestion
 ) -> tuple[dict[str, Any], bytes]:
     """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
-    centre = reach.snap(ground.net, np.array(asked.at[:1], np.int64), np.array(asked.at[1:], np.int64))
+    centre = reach.snap(walking_map.net, np.array(question.at[:1], np.int64), np.array(question.at[1:], np.int64))
     require(centre.edge[0] >= 0 and not centre.island[0], _("该位置无路可达，请在道路旁点选。"))
 
-    seconds = compute_walking_seconds(
-        ground, walking_times.compute_walking_times(ground, asked.pace).reach.cost, centre
-    )[:, 0]
-    in_place = np.array([path.startswith(place_path) for path in ground.buildings], bool)
+    cost = walking_times.compute_walking_times(walking_map, question.pace).reach.cost
+    seconds = compute_walking_seconds(walking_map, cost, centre)[:, 0]
+    in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
     in_catchment = in_place & (seconds <= CATCHMENT_SECONDS)
     visitors: Ints = people[in_catchment].sum(axis=0)
     registered_count = int(people[in_place].sum())
     # Where not everybody is registered, scale the counts up to the population that was entered.
-    if asked.people:
-        visitors = visitors * asked.people // max(registered_count, 1)
+    if question.people:
+        visitors = visitors * question.people // max(registered_count, 1)
 
-    rooms = _convert_wanted_rooms_for_solver(asked)
+    rooms = _convert_wanted_rooms_for_solver(question)
     wishes = _estimate_room_demand(rooms, visitors)
     require(bool(wishes), _("步行 15 分钟范围内的居民过少，无法测算。"))
 
-    sites = {SITE: asked.area_m2 * USABLE_AREA_PERCENT // 100}
+    sites = {SITE: question.area_m2 * USABLE_AREA_PERCENT // 100}
     try:
         plan = siting.programme(sites, rooms, wishes, time_s=SOLVER_TIME_LIMIT)
     except siting.Impossible as error:
         raise Refusal(_("面积不足以容纳所有优先设置的功能室，请增加面积或减少优先项。")) from error
 
     residents_per_building = people.sum(axis=1) * in_place
+    inhabited = residents_per_building > 0
+    walk_summary = summarize_walking_times(
+        seconds[inhabited].clip(max=UNREACHABLE_SECONDS), residents_per_building[inhabited]
+    )
     answer = {
         "value": plan.unmet,
         "bound": plan.lower_bound,
@@ -90,10 +93,7 @@ def compute_community_centre_room_plan(
         "usable": sites[SITE],
         "comers": int(visitors.sum()),
         "registered": registered_count,
-        "after": summarize_walking_times(
-            seconds[residents_per_building > 0].clip(max=UNREACHABLE_SECONDS),
-            residents_per_building[residents_per_building > 0],
-        ),
+        "after": walk_summary,
         "area": {share: area for (_site, share), area in plan.area.items()},
         "open": [
             [code, int(slot), area, _count_people_served(plan, wishes, code, slot)]
@@ -128,20 +128,21 @@ def _serialize_room_plan_proof(
     return canon.to_canonical_json(proof).encode()
 
 
-def is_room_plan_valid(data: bytes, told: str) -> bool:
+def is_room_plan_valid(data: bytes, check_code: str) -> bool:
     """Return whether a room plan matches its check code and is feasible; optimality is left to the solver."""
-    if siting_proof.compute_proof_check_code(data) != told:
+    if siting_proof.compute_proof_check_code(data) != check_code:
         return False
 
     proof = json.loads(data)
+    unmet, lower_bound, proven = proof["figures"]
     plan = siting.Programme(
         sites=tuple(proof["sites"]),
         area={(site, share): area for site, share, area in proof["area"]},
         offered={(site, code, slot): area for site, code, slot, area in proof["offered"]},
         served={(number, site): people for number, site, people in proof["served"]},
-        unmet=proof["figures"][0],
-        lower_bound=proof["figures"][1],
-        proven=proof["figures"][2],
+        unmet=unmet,
+        lower_bound=lower_bound,
+        proven=proven,
     )
     rooms = [siting.Room(*values) for values in proof["rooms"]]
     wishes = [siting.Wish(*values) for values in proof["wishes"]]

@@ -29,33 +29,35 @@ def _snap_points_to_walking_network(walking_map: WalkingMap, points: list[Point]
 
 
 def evaluate_moved_site(
-    ground: WalkingMap, study: Study, number: int, to: Point, now: datetime
+    walking_map: WalkingMap, study: Study, number: int, to: Point, now: datetime
 ) -> dict[str, int] | None:
     """Return a plan's figures with the site at index `number` moved; None if the new point is unreachable.
 
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.
     """
-    new_site = _snap_points_to_walking_network(ground, [to])
+    new_site = _snap_points_to_walking_network(walking_map, [to])
     if new_site.edge[0] < 0 or new_site.island[0]:
         return None
 
     question = rules.parse_siting_study_input(json.loads(study.asked))
-    people = count_residents_by_building(ground, now)
+    people = count_residents_by_building(walking_map, now)
     sites = [tuple(site["at"]) for site in json.loads(study.answer)["sites"]]
 
     def compute_walks_to_other_sites() -> tuple[SitingBaseline, Ints, Ints]:
-        baseline = compute_siting_baseline(ground, people, study.place_path, question)
-        seconds_per_site = np.minimum(
-            compute_walking_seconds(ground, baseline.cost, _snap_points_to_walking_network(ground, sites)),
-            baseline.kept[:, None],
+        baseline = compute_siting_baseline(walking_map, people, study.place_path, question)
+        site_seconds = compute_walking_seconds(
+            walking_map, baseline.cost, _snap_points_to_walking_network(walking_map, sites)
         )
+        seconds_per_site = np.minimum(site_seconds, baseline.kept[:, None])
         seconds_to_other_sites = np.delete(seconds_per_site, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
         return baseline, np.minimum(seconds_to_other_sites, baseline.kept), seconds_per_site.min(axis=1)
 
-    baseline, seconds_without_site, planned_seconds = ground.memoize(
+    baseline, seconds_without_site, planned_seconds = walking_map.memoize(
         ("moved", study.pk, number, people.tobytes()), compute_walks_to_other_sites
     )
 
     is_counted = (baseline.weight > 0) & (planned_seconds < UNREACHABLE_SECONDS)
-    seconds_after = np.minimum(seconds_without_site, compute_walking_seconds(ground, baseline.cost, new_site)[:, 0])
+    seconds_after = np.minimum(
+        seconds_without_site, compute_walking_seconds(walking_map, baseline.cost, new_site)[:, 0]
+    )
     return summarize_walking_times(seconds_after[is_counted], baseline.weight[is_counted])

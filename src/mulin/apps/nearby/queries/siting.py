@@ -78,47 +78,56 @@ def _build_candidate_sites(
     require(len(connected) <= MOST_SITES, _("候选位置过多，请在地图上点选合适的位置。"))
 
     snap = snap.take(connected)
-    return _CandidateSites(
-        tuple(keys[number] for number in connected.tolist()), snap, compute_walking_seconds(walking_map, cost, snap)
-    )
+    connected_keys = tuple(keys[number] for number in connected.tolist())
+    return _CandidateSites(connected_keys, snap, compute_walking_seconds(walking_map, cost, snap))
 
 
-def compute_walking_seconds(ground: WalkingMap, cost: reach.Costs, there: reach.Snap) -> Ints:
+def compute_walking_seconds(walking_map: WalkingMap, cost: reach.Costs, destinations: reach.Snap) -> Ints:
     """Return walking seconds as a (buildings, destinations) array, with `UNREACHABLE_SECONDS` where unreachable."""
     return (
-        reach.many_to_many(cost, ground.doors, there, UNREACHABLE_SECONDS - 1)
+        reach.many_to_many(cost, walking_map.doors, destinations, UNREACHABLE_SECONDS - 1)
         .dense(UNREACHABLE_SECONDS)
         .astype(np.int64)
     )
 
 
-def list_facilities_kept_in_siting(known: walking_times.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
+def list_facilities_kept_in_siting(times: walking_times.WalkingTimes, question: SitingQuestion) -> tuple[int, ...]:
     """Return the indices of a need's existing facilities that the study does not remove."""
-    existing_numbers = known.numbers.get(asked.need, ())
-    return tuple(number for number in existing_numbers if str(known.ground.facilities[number].uuid) not in asked.gone)
-
-
-def compute_siting_baseline(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingBaseline:
-    """Compute the walking times of a place's residents without any new facility."""
-    times = walking_times.compute_walking_times(ground, asked.pace)
-    cost = times.reach.cost
-    existing_numbers = times.numbers.get(asked.need, ())
-    kept_numbers = list_facilities_kept_in_siting(times, asked)
-    today, kept = (
-        compute_walking_seconds(ground, cost, ground.places.take(np.array(those, np.int64))).min(
-            axis=1, initial=UNREACHABLE_SECONDS
-        )
-        for those in (existing_numbers, kept_numbers)
+    existing_numbers = times.numbers.get(question.need, ())
+    return tuple(
+        number for number in existing_numbers if str(times.ground.facilities[number].uuid) not in question.gone
     )
-    in_place = np.array([path.startswith(place_path) for path in ground.buildings], bool)
-    weight = people[:, list(TARGET_GROUPS[asked.who][1])].sum(axis=1) * in_place
-    return SitingBaseline(cost, today, kept, weight, len(existing_numbers), in_place)
 
 
-def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingResult:
+def compute_siting_baseline(
+    walking_map: WalkingMap, people: Ints, place_path: str, question: SitingQuestion
+) -> SitingBaseline:
+    """Compute the walking times of a place's residents without any new facility."""
+    times = walking_times.compute_walking_times(walking_map, question.pace)
+    cost = times.reach.cost
+    existing_numbers = times.numbers.get(question.need, ())
+    kept_numbers = list_facilities_kept_in_siting(times, question)
+
+    def compute_seconds_to_nearest(numbers: tuple[int, ...]) -> Ints:
+        facilities = walking_map.places.take(np.array(numbers, np.int64))
+        seconds: Ints = compute_walking_seconds(walking_map, cost, facilities).min(axis=1, initial=UNREACHABLE_SECONDS)
+        return seconds
+
+    seconds_today = compute_seconds_to_nearest(existing_numbers)
+    seconds_to_kept = compute_seconds_to_nearest(kept_numbers)
+
+    in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
+    _label, age_groups = TARGET_GROUPS[question.who]
+    weight = people[:, list(age_groups)].sum(axis=1) * in_place
+    return SitingBaseline(cost, seconds_today, seconds_to_kept, weight, len(existing_numbers), in_place)
+
+
+def compute_best_sites(
+    walking_map: WalkingMap, people: Ints, place_path: str, question: SitingQuestion
+) -> SitingResult:
     """Compute the best sites for a place's residents, keeping existing facilities except removed ones."""
-    baseline = compute_siting_baseline(ground, people, place_path, asked)
-    sites = _build_candidate_sites(ground, baseline.cost, place_path, asked)
+    baseline = compute_siting_baseline(walking_map, people, place_path, question)
+    sites = _build_candidate_sites(walking_map, baseline.cost, place_path, question)
     seconds_today = baseline.today
     weight = baseline.weight
     in_place = baseline.mine
@@ -128,38 +137,38 @@ def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked:
     is_counted = (weight > 0) & (seconds_per_site.min(axis=1) < UNREACHABLE_SECONDS)
     require(is_counted.any(), _("该范围内没有符合条件的居民，或其所在楼栋未接入路网。"))
 
-    required_columns = tuple(sites.keys.index(key) for key in asked.must if key in sites.keys)
-    require(len(required_columns) == len(asked.must), _("部分指定位置未接入路网。"))
+    required_columns = tuple(sites.keys.index(key) for key in question.must if key in sites.keys)
+    require(len(required_columns) == len(question.must), _("部分指定位置未接入路网。"))
 
-    problem = SitingProblem(asked.aim, asked.count, seconds_per_site[is_counted], weight[is_counted], required_columns)
+    problem = SitingProblem(
+        question.aim, question.count, seconds_per_site[is_counted], weight[is_counted], required_columns
+    )
     plan = problem.solve()
     seconds_after = seconds_per_site[:, list(plan.sites)].min(axis=1)
 
+    site_summaries = []
+    for column in plan.sites:
+        is_served = (seconds_after < baseline.kept) & (seconds_per_site[:, column] == seconds_after)
+        site_summaries.append(_build_site_summary(walking_map, sites, column, int(weight[is_served].sum())))
+
+    counted_weight = weight[is_counted]
+    newly_served = in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
+    still_unserved = in_place & (seconds_after > WALK_LIMIT_SECONDS)
     answer = {
         "value": plan.value,
         "bound": plan.lower_bound,
         "proven": plan.proven and problem.verify(plan),
         "cases": plan.certificate.cases if plan.certificate else 0,
-        "sites": [
-            _build_site_summary(
-                ground,
-                sites,
-                column,
-                int(weight[(seconds_after < baseline.kept) & (seconds_per_site[:, column] == seconds_after)].sum()),
-            )
-            for column in plan.sites
-        ],
+        "sites": site_summaries,
         "choices": len(sites.keys),
         "there": baseline.there,
-        "left_out": int(weight.sum() - weight[is_counted].sum()),
-        "before": summarize_walking_times(seconds_today[is_counted], weight[is_counted]) if baseline.there else None,
-        "after": summarize_walking_times(seconds_after[is_counted], weight[is_counted]),
-        "communities": _summarize_coverage_by_community(ground, weight * is_counted, seconds_today, seconds_after),
-        "others": _list_alternative_sites(ground, sites, problem, plan),
-        "gained": _list_building_paths(
-            ground, in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
-        ),
-        "still": _list_building_paths(ground, in_place & (seconds_after > WALK_LIMIT_SECONDS)),
+        "left_out": int(weight.sum() - counted_weight.sum()),
+        "before": summarize_walking_times(seconds_today[is_counted], counted_weight) if baseline.there else None,
+        "after": summarize_walking_times(seconds_after[is_counted], counted_weight),
+        "communities": _summarize_coverage_by_community(walking_map, weight * is_counted, seconds_today, seconds_after),
+        "others": _list_alternative_sites(walking_map, sites, problem, plan),
+        "gained": _list_building_paths(walking_map, newly_served),
+        "still": _list_building_paths(walking_map, still_unserved),
     }
     return SitingResult(answer, problem, plan)
 
@@ -221,21 +230,19 @@ def _list_alternative_sites(
 
     alternatives: list[dict[str, Any]] = []
     for swap in problem.list_site_swaps(plan.sites):
-        if (
-            abs(problem.to_comparable_value(swap.value) - best_value) * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT
-            or len(alternatives) == MAX_ALTERNATIVES
-        ):
+        loss = abs(problem.to_comparable_value(swap.value) - best_value)
+        if loss * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT or len(alternatives) == MAX_ALTERNATIVES:
             break
 
         site = _build_site_summary(walking_map, sites, swap.column)
-        if _get_parent_path(site["near"]) in seen_compounds:
+        compound = _get_parent_path(site["near"])
+        if compound in seen_compounds:
             continue
 
-        seen_compounds.add(_get_parent_path(site["near"]))
-        time = problem.seconds[:, [*swap.rest, swap.column]].min(axis=1)
-        alternatives.append(
-            {**site, "instead": plan.sites.index(swap.gone), "after": summarize_walking_times(time, problem.weight)}
-        )
+        seen_compounds.add(compound)
+        seconds = problem.seconds[:, [*swap.rest, swap.column]].min(axis=1)
+        walk_summary = summarize_walking_times(seconds, problem.weight)
+        alternatives.append({**site, "instead": plan.sites.index(swap.gone), "after": walk_summary})
 
     return alternatives
 

@@ -108,19 +108,20 @@ class SitingProblem:
         return siting.verify(self._build_cost_matrix(), self.count, plan, weight=self.weight, fixed=self.must)
 
 
-def pack_siting_proof(task: SitingProblem, plan: siting.Siting) -> bytes:
+def pack_siting_proof(problem: SitingProblem, plan: siting.Siting) -> bytes:
     """Serialise a siting problem and its plan with everything needed to verify it again."""
     certificate = plan.certificate
     buffer = io.BytesIO()
     np.savez_compressed(
         buffer,
-        aim=np.frombuffer(task.aim.encode(), np.uint8),
+        aim=np.frombuffer(problem.aim.encode(), np.uint8),
         figures=np.array(
-            [task.count, plan.value, plan.lower_bound, plan.proven, certificate.scale if certificate else 0], np.int64
+            [problem.count, plan.value, plan.lower_bound, plan.proven, certificate.scale if certificate else 0],
+            np.int64,
         ),
-        seconds=task.seconds.astype(np.int32),
-        weight=task.weight,
-        must=np.array(task.must, np.int64),
+        seconds=problem.seconds.astype(np.int32),
+        weight=problem.weight,
+        must=np.array(problem.must, np.int64),
         sites=np.array(plan.sites, np.int64),
         assign=plan.assign,
         branch=certificate.branch if certificate else np.empty(0, np.int64),
@@ -134,9 +135,9 @@ def unpack_siting_proof(data: bytes) -> tuple[SitingProblem, siting.Siting]:
     with np.load(io.BytesIO(data), allow_pickle=False) as arrays:
         count, value, bound, proven, scale = arrays["figures"].tolist()
         seconds = arrays["seconds"].astype(np.int64)
-        problem = SitingProblem(
-            arrays["aim"].tobytes().decode(), count, seconds, arrays["weight"], tuple(arrays["must"].tolist())
-        )
+        aim = arrays["aim"].tobytes().decode()
+        problem = SitingProblem(aim, count, seconds, arrays["weight"], tuple(arrays["must"].tolist()))
+
         certificate = siting.Certificate(scale, arrays["branch"], arrays["price"]) if scale else None
         sites = tuple(arrays["sites"].tolist())
         plan = siting.Siting(
@@ -155,6 +156,6 @@ def compute_proof_check_code(data: bytes) -> str:
     return canon.compute_check_code(sha256(data).hexdigest(), 16)
 
 
-def is_siting_proof_valid(data: bytes, told: str) -> bool:
+def is_siting_proof_valid(data: bytes, check_code: str) -> bool:
     """Return whether a stored proof has the register's check code and proves its plan optimal."""
-    return compute_proof_check_code(data) == told and SitingProblem.verify(*unpack_siting_proof(data))
+    return compute_proof_check_code(data) == check_code and SitingProblem.verify(*unpack_siting_proof(data))

@@ -24,10 +24,10 @@ def attach_siting_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]
     """Pair each facility siting study with its title in the visitor's language."""
     need_titles = {need.code: need.title for need in Need.objects.order_by("starts_on")}
 
-    def format_study_title(row: Study) -> str:
-        if row.thread.kind == rules.ROOMS:
-            return _("%(place)s服务中心功能配置") % {"place": row.place.title}
-        need = json.loads(row.asked)["need"]
+    def format_study_title(study: Study) -> str:
+        if study.thread.kind == rules.ROOMS:
+            return _("%(place)s服务中心功能配置") % {"place": study.place.title}
+        need = json.loads(study.asked)["need"]
         return _("%(what)s选址测算") % {"what": need_titles.get(need, need)}
 
     return [(study, format_study_title(study)) for study in rows]
@@ -80,11 +80,7 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
         site["instead"] = site["instead"] + 1
 
     min_people = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
-    walking_map = load_walking_map(now)
-    times = walking_times.compute_walking_times(walking_map, question.pace) if walking_map else None
-    existing_numbers = times.numbers.get(question.need, ()) if times else ()
-    kept_numbers = list_facilities_kept_in_siting(times, question) if times else ()
-    return context | {
+    context |= {
         "before": convert_walking_times_to_minutes(answer["before"]),
         "after": convert_walking_times_to_minutes(answer["after"]),
         "communities": [
@@ -92,15 +88,23 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
             for path, people, before, after in answer["communities"]
             if people >= min_people and path in places_by_path
         ],
-        "map": map_svg.draw_siting_study_map(walking_map, answer, kept_numbers, label=_("新设施的位置及步行可达的楼栋"))
-        if walking_map
-        else "",
-        "corners": map_svg.format_siting_map_corners(walking_map, answer) if walking_map else "",
-        "stays": [walking_map.facilities[number] for number in kept_numbers] if walking_map else [],
-        "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers]
-        if walking_map
-        else [],
         "checked": None,
-        "credit": walking_map.credit if walking_map else "",
-        "source": walking_map.source if walking_map else "",
+    }
+
+    walking_map = load_walking_map(now)
+    if not walking_map:
+        return context | {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}
+
+    times = walking_times.compute_walking_times(walking_map, question.pace)
+    existing_numbers = times.numbers.get(question.need, ())
+    kept_numbers = list_facilities_kept_in_siting(times, question)
+    return context | {
+        "map": map_svg.draw_siting_study_map(
+            walking_map, answer, kept_numbers, label=_("新设施的位置及步行可达的楼栋")
+        ),
+        "corners": map_svg.format_siting_map_corners(walking_map, answer),
+        "stays": [walking_map.facilities[number] for number in kept_numbers],
+        "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers],
+        "credit": walking_map.credit,
+        "source": walking_map.source,
     }

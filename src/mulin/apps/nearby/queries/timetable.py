@@ -21,15 +21,15 @@ from mulin.core.places.walking_network import load_walking_map
 MAP_HALF_WIDTH_M = 700  # from the centre to each edge of the map
 
 
-def convert_walking_times_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
+def convert_walking_times_to_minutes(summary: Mapping[str, int] | None) -> dict[str, Any] | None:
     """Convert walking time statistics to whole minutes; `far` means somebody cannot reach the facility at all."""
-    if found is None:
+    if summary is None:
         return None
 
-    longest = found["longest"]
+    longest = summary["longest"]
     return {
-        **found,
-        "mean": round_up_minutes(found["mean"]),
+        **summary,
+        "mean": round_up_minutes(summary["mean"]),
         "longest": round_up_minutes(longest),
         "far": longest >= UNREACHABLE_SECONDS,
     }
@@ -48,8 +48,11 @@ def _build_shared_space_timetable_rows(answer: Mapping[str, Any]) -> list[dict[s
 
 def _build_room_demand_rows(question: rules.RoomPlanQuestion, answer: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each requested room with its expected and served visitors, most wanted first."""
+    wishes = [(code, priority) for code, priority in question.wishes if priority]
+    wishes.sort(key=lambda code_and_priority: -code_and_priority[1])
+
     rows = []
-    for code, priority in sorted((one for one in question.wishes if one[1]), key=lambda one: -one[1]):
+    for code, priority in wishes:
         expected_visitors = sum(people for room, _slot, people in answer["wanted"] if room == code)
         served_visitors = sum(people for room, _slot, _area, people in answer["open"] if room == code)
         rows.append(
@@ -79,7 +82,11 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
         return context
 
     walking_map = load_walking_map(now)
-    shown = Frame(*map_svg.project_to_metres(walking_map, *question.at), MAP_HALF_WIDTH_M) if walking_map else None
+    picture = ""
+    if walking_map:
+        frame = Frame(*map_svg.project_to_metres(walking_map, *question.at), MAP_HALF_WIDTH_M)
+        picture = map_svg.draw_picker_map(walking_map, frame, [question.at], label=_("中心位置"))
+
     used_area = sum(answer["area"].values())
     return context | {
         "slots": rules.SLOTS,
@@ -88,9 +95,7 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
         "used": used_area,
         "left": answer["usable"] - used_area,
         "after": convert_walking_times_to_minutes(answer["after"]),
-        "map": map_svg.draw_picker_map(walking_map, shown, [question.at], label=_("中心位置"))
-        if walking_map and shown
-        else "",
+        "map": picture,
         "credit": walking_map.credit if walking_map else "",
         "checked": None,
     }

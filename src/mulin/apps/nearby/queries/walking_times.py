@@ -36,9 +36,9 @@ class WalkingTimes:
         time, facility_indexes = self.reach.at(self.ground.doors)
         return round_up_to_seconds(time), facility_indexes
 
-    def get_facility(self, need: str, which: int) -> Facility:
+    def get_facility(self, need: str, index: int) -> Facility:
         """Return the facility with the given index among those of one kind of service."""
-        return self.ground.facilities[self.numbers[need][which]]
+        return self.ground.facilities[self.numbers[need][index]]
 
 
 @dataclass(frozen=True)
@@ -81,15 +81,15 @@ class FacilityRoute:
         return round_up_minutes(self.route.seconds)
 
 
-def is_facility_open(facility: Facility, local: datetime, *, holiday: bool) -> bool | None:
+def is_facility_open(facility: Facility, local_time: datetime, *, holiday: bool) -> bool | None:
     """Return whether a facility is open at a local time, or None if its hours are unknown."""
     hours = parse_opening_hours(facility.hours)
-    return None if hours is None else hours.is_open_at(local, holiday=holiday)
+    return None if hours is None else hours.is_open_at(local_time, holiday=holiday)
 
 
-def is_public_holiday(local: datetime) -> bool:
+def is_public_holiday(local_time: datetime) -> bool:
     """Return whether a day is a public holiday: a weekday on which offices are closed."""
-    return local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
+    return local_time.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local_time.date())
 
 
 def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None = None) -> WalkingTimes:
@@ -137,33 +137,43 @@ def _search_nearest_facilities(
     return WalkingTimes(walking_map, nearest, {code: tuple(need_numbers) for code, need_numbers in numbers.items()})
 
 
-def list_nearest_facilities(known: WalkingTimes, building: int) -> list[NearestFacility]:
+def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestFacility]:
     """Return the nearest facility of every need from one building, in the order of the needs."""
-    seconds, which = known.doors
-    unplaced = known.ground.list_unmapped_facilities(known.ground.buildings[building])
-    found = []
-    for column, need in enumerate(known.ground.needs):
-        item = int(which[building, column])
-        at = known.numbers[need.code][item] if item >= 0 else -1
-        facility = known.ground.facilities[at] if item >= 0 else None
-        near = NearestFacility(column + 1, need, int(seconds[building, column]), at, facility)
-        rival = None if near.within else next((row for row in unplaced if row.need == need.code), None)
-        found.append(replace(near, unplaced=rival))
+    seconds, facility_indexes = times.doors
+    unmapped_facilities = times.ground.list_unmapped_facilities(times.ground.buildings[building])
 
-    return found
+    nearest_facilities = []
+    for column, need in enumerate(times.ground.needs):
+        index_within_need = int(facility_indexes[building, column])
+        number = -1
+        facility = None
+        if index_within_need >= 0:
+            number = times.numbers[need.code][index_within_need]
+            facility = times.ground.facilities[number]
+
+        nearest = NearestFacility(column + 1, need, int(seconds[building, column]), number, facility)
+        if not nearest.within:
+            unplaced = next((unmapped for unmapped in unmapped_facilities if unmapped.need == need.code), None)
+            nearest = replace(nearest, unplaced=unplaced)
+        nearest_facilities.append(nearest)
+
+    return nearest_facilities
 
 
-def find_route_to_nearest_facility(known: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
+def find_route_to_nearest_facility(times: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
     """Return the route from a building to the nearest facility of a need; None for an unknown need."""
-    wanted_need = next((mapped_need for mapped_need in known.ground.needs if mapped_need.code == need), None)
+    wanted_need = next((mapped_need for mapped_need in times.ground.needs if mapped_need.code == need), None)
     if wanted_need is None:
         return None
 
-    route = reach.explain(known.reach, known.ground.doors.take([building]), need, name=wanted_need.title)
-    return FacilityRoute(wanted_need, route, known.get_facility(need, route.facility) if route.facility >= 0 else None)
+    route = reach.explain(times.reach, times.ground.doors.take([building]), need, name=wanted_need.title)
+    facility = times.get_facility(need, route.facility) if route.facility >= 0 else None
+    return FacilityRoute(wanted_need, route, facility)
 
 
-def compute_ten_minute_walking_area(known: WalkingTimes, building: int) -> reach.Area | None:
+def compute_ten_minute_walking_area(times: WalkingTimes, building: int) -> reach.Area | None:
     """Compute the area within a ten-minute walk of a building; None if it is not on the network."""
-    door = known.ground.doors.take([building])
-    return reach.isochrone(known.reach.cost, door, [WALK_LIMIT_SECONDS])[0] if door.edge[0] >= 0 else None
+    door = times.ground.doors.take([building])
+    if door.edge[0] < 0:
+        return None
+    return reach.isochrone(times.reach.cost, door, [WALK_LIMIT_SECONDS])[0]

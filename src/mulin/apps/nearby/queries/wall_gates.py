@@ -30,30 +30,33 @@ class ProposedGate:
     gains: int
 
 
-def simulate_new_wall_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
+def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
     """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
-    walking_map = known.ground
-    numbers = known.numbers[need]
+    walking_map = times.ground
+    numbers = times.numbers[need]
     if not gap.walled or not numbers:
         return None
 
     doors = walking_map.doors.take(gap.buildings)
     places = walking_map.places.take(np.array(numbers, np.int64))
-    from_, to = (walking_map.net.project(points.lon7, points.lat7) for points in (doors, places))
-    distances = np.hypot(*(from_[:, None, :] - to[None, :, :]).transpose(2, 0, 1))
+    door_points = walking_map.net.project(doors.lon7, doors.lat7)
+    place_points = walking_map.net.project(places.lon7, places.lat7)
+    offsets = (door_points[:, None, :] - place_points[None, :, :]).transpose(2, 0, 1)
+    distances = np.hypot(*offsets)
     # A passage needs both of its ends on the walking network.
     distances[(doors.edge < 0)[:, None] | (places.edge < 0)[None, :]] = np.inf
     door, place = divmod(int(distances.argmin()), len(places))
     if distances[door, place] > NEAR_M:
         return None
 
-    cost_with_gate = reach.link(known.reach.cost, doors.take([door]), places.take([place]))
-    seconds_after = round_up_to_seconds(
-        reach.what_if(known.reach, cost=cost_with_gate).reach().at(walking_map.doors)[0]
-    )
+    cost_with_gate = reach.link(times.reach.cost, doors.take([door]), places.take([place]))
+    reach_with_gate = reach.what_if(times.reach, cost=cost_with_gate).reach()
+    time_after, _facility_indexes = reach_with_gate.at(walking_map.doors)
+    seconds_after = round_up_to_seconds(time_after)
+
     scored_columns = [column for column, mapped_need in enumerate(walking_map.needs) if mapped_need.counts]
     gained_needs = _is_within_ten_minutes(seconds_after[:, scored_columns]) & ~_is_within_ten_minutes(
-        known.doors[0][:, scored_columns]
+        times.doors[0][:, scored_columns]
     )
     weights = people.sum(axis=1)
     people_helped = int(weights[gained_needs.any(axis=1)].sum())
@@ -61,11 +64,11 @@ def simulate_new_wall_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, n
         return None
 
     return ProposedGate(
-        gap.buildings[door],
-        numbers[place],
-        int(distances[door, place]),
-        people_helped,
-        int(weights @ gained_needs.sum(axis=1)),
+        building=gap.buildings[door],
+        facility=numbers[place],
+        metres=int(distances[door, place]),
+        people=people_helped,
+        gains=int(weights @ gained_needs.sum(axis=1)),
     )
 
 

@@ -22,4 +22,6 @@ def get_age_group(age: int | None) -> int:
     >>> [get_age_group(age) for age in (0, 6, 7, 59, 60, 80, 101, None)]
     [0, 0, 1, 2, 3, 4, 4, 5]
     """
-    return UNKNOWN_AGE_GROUP if age is None else sum(age >= youngest for youngest, _name in AGE_GROUPS) - 1
+    if age is None:
+        return UNKNOWN_AGE_GROUP
+    return sum(age >= youngest for youngest, _name in AGE_GROUPS) - 1

@@ -11,6 +11,13 @@ from mulin.engines.reach import Leg
 SHORT_M = 25  # shorter pieces without a name are corners and crossings
 
 
+def _continues_leg(leg: Leg, previous: Leg) -> bool:
+    """Return whether a leg is only a corner or crossing, or goes straight on along the same street."""
+    is_corner = not leg.name and leg.kind in {"path", "way"} and leg.metres < SHORT_M
+    is_same_street = leg.name == previous.name and leg.kind == previous.kind
+    return is_corner or (is_same_street and leg.turn in {"", "直行"})
+
+
 def merge_route_legs(legs: Sequence[Leg]) -> list[Leg]:
     """Merge a route's legs, absorbing corners and crossings and joining legs along the same street.
 
@@ -20,9 +27,7 @@ def merge_route_legs(legs: Sequence[Leg]) -> list[Leg]:
     merged_legs: list[Leg] = []
     for leg in legs:
         previous = merged_legs[-1] if merged_legs else None
-        if (previous and not leg.name and leg.kind in {"path", "way"} and leg.metres < SHORT_M) or (
-            previous and leg.name == previous.name and leg.kind == previous.kind and leg.turn in {"", "直行"}
-        ):
+        if previous and _continues_leg(leg, previous):
             merged_legs[-1] = Leg(previous.name, previous.kind, previous.metres + leg.metres, previous.turn)
         else:
             merged_legs.append(leg)
@@ -30,14 +35,14 @@ def merge_route_legs(legs: Sequence[Leg]) -> list[Leg]:
     return merged_legs
 
 
-def round_walking_distance(number: int) -> int:
+def round_walking_distance(metres: int) -> int:
     """Round a distance to ten metres, or to fifty from one kilometre up.
 
     >>> round_walking_distance(3), round_walking_distance(147), round_walking_distance(1234)
     (10, 150, 1250)
     """
-    step = 50 if number >= 1000 else 10
-    return max(step, (number + step // 2) // step * step)
+    step = 50 if metres >= 1000 else 10
+    return max(step, (metres + step // 2) // step * step)
 
 
 def describe_route_steps(legs: Sequence[Leg]) -> list[str]:
@@ -55,6 +60,8 @@ def describe_route_steps(legs: Sequence[Leg]) -> list[str]:
         else:
             text = _("走小路 %(metres)s 米") % placeholders
 
-        sentences.append(_("%(turn)s，%(walk)s") % {"turn": turns[leg.turn], "walk": text} if leg.turn else text)
+        if leg.turn:
+            text = _("%(turn)s，%(walk)s") % {"turn": turns[leg.turn], "walk": text}
+        sentences.append(text)
 
     return sentences

@@ -9,7 +9,7 @@ from mulin.core.places.models import Facility
 RECORDED_FIELDS = ("need", "name", "lat_e7", "lon_e7", "hours", "step_free", "capacity")
 
 
-def build_facility_payload(row: Facility) -> dict[str, Any]:
+def build_facility_payload(facility: Facility) -> dict[str, Any]:
     """Return a facility's details for a register entry; `ends` is its last day."""
-    details = {name: getattr(row, name) for name in RECORDED_FIELDS}
-    return {"place": str(row.uuid), **details, "ends": row.ends_on.isoformat() if row.ends_on else ""}
+    details = {name: getattr(facility, name) for name in RECORDED_FIELDS}
+    return {"place": str(facility.uuid), **details, "ends": facility.ends_on.isoformat() if facility.ends_on else ""}

@@ -31,17 +31,19 @@ class Frame(NamedTuple):
 
     def to_drawing_units(self, at: Metres) -> Spot:
         """Convert local metres to a position on the drawing; north is up."""
+        x, y = at
         scale = SIZE / (2 * self.half)
-        return round((at[0] - self.x + self.half) * scale), round((self.y + self.half - at[1]) * scale)
+        return round((x - self.x + self.half) * scale), round((self.y + self.half - y) * scale)
 
     def to_local_metres(self, spot: Spot) -> Metres:
         """Convert a position on the drawing to local metres."""
+        x, y = spot
         scale = 2 * self.half / SIZE
-        return spot[0] * scale + self.x - self.half, self.y + self.half - spot[1] * scale
+        return x * scale + self.x - self.half, self.y + self.half - y * scale
 
-    def contains_point(self, at: Metres, beyond: float = 1.0) -> bool:
+    def contains_point(self, point: Metres, beyond: float = 1.0) -> bool:
         """Return whether a point lies inside the frame, scaled by the factor `beyond`."""
-        return abs(at[0] - self.x) <= self.half * beyond and abs(at[1] - self.y) <= self.half * beyond
+        return abs(point[0] - self.x) <= self.half * beyond and abs(point[1] - self.y) <= self.half * beyond
 
     @staticmethod
     def around_door(door: Metres, others: Iterable[Metres]) -> Frame:
@@ -74,21 +76,29 @@ class StreetLabel(NamedTuple):
 
 def place_street_labels(frame: Frame, streets: Iterable[tuple[str, Sequence[Metres]]]) -> list[StreetLabel]:
     """Position each street name once, on the street's longest straight segment that has room for it."""
-    best: dict[str, tuple[float, Spot, Spot]] = {}
+    longest_segments: dict[str, tuple[float, Spot, Spot]] = {}
     for text, course in streets:
-        for one, other in pairwise([frame.to_drawing_units(at) for at in course if frame.contains_point(at)]):
-            length = hypot(other[0] - one[0], other[1] - one[1])
-            if length > best.get(text, (LABEL_FONT_SIZE * (len(text) + 1), one, other))[0]:
-                best[text] = (length, one, other)
+        spots = [frame.to_drawing_units(point) for point in course if frame.contains_point(point)]
+        for (x1, y1), (x2, y2) in pairwise(spots):
+            length_to_beat: float = LABEL_FONT_SIZE * (len(text) + 1)
+            if text in longest_segments:
+                length_to_beat, _start, _end = longest_segments[text]
 
-    found = []
-    for text, (_length, one, other) in best.items():
-        angle = round(degrees(atan2(other[1] - one[1], other[0] - one[0])))
+            length = hypot(x2 - x1, y2 - y1)
+            if length > length_to_beat:
+                longest_segments[text] = (length, (x1, y1), (x2, y2))
+
+    labels = []
+    for text, (_length, (x1, y1), (x2, y2)) in longest_segments.items():
+        angle = round(degrees(atan2(y2 - y1, x2 - x1)))
         # Turn the label by 180 degrees where it would otherwise be upside down.
-        turned = angle - 180 if angle > 90 else angle + 180 if angle <= -90 else angle
-        found.append(StreetLabel(text, (one[0] + other[0]) // 2, (one[1] + other[1]) // 2, turned))
+        if angle > 90:
+            angle -= 180
+        elif angle <= -90:
+            angle += 180
+        labels.append(StreetLabel(text, (x1 + x2) // 2, (y1 + y2) // 2, angle))
 
-    return found
+    return labels
 
 
 class MapMarker(NamedTuple):

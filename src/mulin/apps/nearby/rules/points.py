@@ -22,9 +22,14 @@ def parse_map_points(text: str) -> list[Point] | None:
             continue
 
         match = _POINT.fullmatch(part)
-        if match is None or abs(float(match[1])) > 180 or abs(float(match[2])) > 85:
+        if match is None:
             return None
-        points.append((round(float(match[1]) * E7), round(float(match[2]) * E7)))
+
+        lon = float(match[1])
+        lat = float(match[2])
+        if abs(lon) > 180 or abs(lat) > 85:
+            return None
+        points.append((round(lon * E7), round(lat * E7)))
 
     return points
 

@@ -90,19 +90,19 @@ class RoomPlanQuestion:
         return {**asdict(self), "at": list(self.at), "wishes": dict(self.wishes)}
 
 
-def parse_room_plan_input(plain: dict[str, Any]) -> RoomPlanQuestion:
+def parse_room_plan_input(stored: dict[str, Any]) -> RoomPlanQuestion:
     """Build the input of a community centre's room plan from its stored dictionary.
 
     >>> asked = RoomPlanQuestion(5000, (1200000000, 300000000), (("reading", FIRST),))
     >>> parse_room_plan_input(asked.to_dict()) == asked
     True
     """
-    lon, lat = plain["at"]
-    return RoomPlanQuestion(**{**plain, "at": (lon, lat), "wishes": tuple(plain["wishes"].items())})
+    lon, lat = stored["at"]
+    return RoomPlanQuestion(**{**stored, "at": (lon, lat), "wishes": tuple(stored["wishes"].items())})
 
 
-def require_valid_room_plan_input(asked: RoomPlanQuestion) -> None:
+def require_valid_room_plan_input(question: RoomPlanQuestion) -> None:
     """Refuse a room plan's input with an impossible area or population, or without any room."""
-    require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积应在 100 至 30000 平方米之间。"))
-    require(0 <= asked.people <= MOST_PEOPLE, _("实有人口不能超过 100 万。"))
-    require(any(priority for code, priority in asked.wishes if code in ROOMS), _("请至少选择一种功能室。"))
+    require(LEAST_M2 <= question.area_m2 <= MOST_M2, _("面积应在 100 至 30000 平方米之间。"))
+    require(0 <= question.people <= MOST_PEOPLE, _("实有人口不能超过 100 万。"))
+    require(any(priority for code, priority in question.wishes if code in ROOMS), _("请至少选择一种功能室。"))

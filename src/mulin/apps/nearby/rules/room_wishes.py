@@ -20,7 +20,7 @@ def _map_room_names_to_codes() -> dict[str, str]:
     return codes_by_name
 
 
-def derive_room_priorities_from_poll(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
+def derive_room_priorities_from_poll(options: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
     """Return each room's priority from the rows of a vote or survey, and the options that are no room.
 
     A chosen option is most wanted, a ticked one is wanted, and one that nobody ticked is left out.
@@ -28,11 +28,18 @@ def derive_room_priorities_from_poll(rows: Iterable[BudgetOptionRow]) -> tuple[d
     codes_by_name = _map_room_names_to_codes()
     priorities: dict[str, int] = {}
     unknown_names = []
-    for option in rows:
-        if code := codes_by_name.get(build_name_key(option.name)):
-            wish = FIRST if option.state == State.CHOSEN else LEFT_OUT if option.ticks == 0 else WANTED
-            priorities[code] = max(wish, priorities.get(code, wish))
-        else:
+    for option in options:
+        code = codes_by_name.get(build_name_key(option.name))
+        if not code:
             unknown_names.append(option.name)
+            continue
+
+        if option.state == State.CHOSEN:
+            priority = FIRST
+        elif option.ticks == 0:
+            priority = LEFT_OUT
+        else:
+            priority = WANTED
+        priorities[code] = max(priority, priorities.get(code, priority))
 
     return priorities, unknown_names

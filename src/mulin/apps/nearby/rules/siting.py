@@ -26,9 +26,8 @@ TARGET_GROUPS: dict[str, tuple[str | Promise, tuple[int, ...]]] = {  # the group
     **{f"age{number}": (name, (number,)) for number, (_youngest, name) in enumerate(AGE_GROUPS)},
 }
 MAX_NEW_SITES = 5
-MIN_PEOPLE_TO_PUBLISH = (
-    10  # people: a study for fewer is shown to nobody, a community with fewer is not listed for everybody
-)
+# A study for fewer people is not published, and a community with fewer is left off the public page.
+MIN_PEOPLE_TO_PUBLISH = 10
 
 # The kinds of study: where to put a facility, and which rooms a centre gets (`rules.room_plans`).
 SITING = "siting"
@@ -65,7 +64,7 @@ class SitingQuestion:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
-def parse_siting_study_input(plain: dict[str, Any]) -> SitingQuestion:
+def parse_siting_study_input(stored: dict[str, Any]) -> SitingQuestion:
     """Build the input of a facility siting study from its stored dictionary.
 
     >>> asked = SitingQuestion("canteen", must=("BG/GH/3/",))
@@ -74,24 +73,23 @@ def parse_siting_study_input(plain: dict[str, Any]) -> SitingQuestion:
     """
     names = {field.name for field in fields(SitingQuestion)}
     values: dict[str, Any] = {
-        name: tuple(value) if isinstance(value, list) else value for name, value in plain.items() if name in names
+        name: tuple(value) if isinstance(value, list) else value for name, value in stored.items() if name in names
     }
     return SitingQuestion(**values)
 
 
-def require_valid_siting_study_input(asked: SitingQuestion) -> None:
+def require_valid_siting_study_input(question: SitingQuestion) -> None:
     """Refuse a siting study's input with unknown options or contradictory constraints."""
     require(
-        asked.aim in OBJECTIVES and asked.who in TARGET_GROUPS and asked.pace in PACES,
+        question.aim in OBJECTIVES and question.who in TARGET_GROUPS and question.pace in PACES,
         _("请选择服务对象、步速和优化目标。"),
     )
-    require(1 <= asked.count <= MAX_NEW_SITES, _("每次可测算 1 至 5 处。"))
+    require(1 <= question.count <= MAX_NEW_SITES, _("每次可测算 1 至 5 处。"))
 
-    require(len(asked.must) <= asked.count, _("指定位置的数量不能多于新增设施的数量。"))
-    require(not set(asked.must) & set(asked.never), _("同一位置不能既指定又排除。"))
-    require(
-        not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("候选位置不足，请在地图上增加。")
-    )
+    require(len(question.must) <= question.count, _("指定位置的数量不能多于新增设施的数量。"))
+    require(not set(question.must) & set(question.never), _("同一位置不能既指定又排除。"))
+    usable_points = set(question.only) - set(question.never)
+    require(not question.only or len(usable_points) >= question.count, _("候选位置不足，请在地图上增加。"))
 
 
 def compute_next_siting_study_state(state: str, verb: str) -> str:

@@ -23,9 +23,5 @@ def show_siting_study_report(request: Request, number: str) -> HttpResponse:
     if request.GET.get("check") == "1":
         context["checked"] = is_stored_siting_study_verified(study)
 
-    return render_printout(
-        request,
-        "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html",
-        context,
-        discloses=NOBODY,
-    )
+    template = "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html"
+    return render_printout(request, template, context, discloses=NOBODY)

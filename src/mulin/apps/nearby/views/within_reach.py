@@ -71,12 +71,12 @@ def choose_home_building(request: Request) -> HttpResponse:
         door = form.cleaned_data["door"]
         if door:
             with refusal_as_form_error(form, "door"):
-                return redirect("nearby:building", resolve_address(community.path, door)[0].uuid)
+                building = resolve_address(community.path, door)[0]
+                return redirect("nearby:building", building.uuid)
 
         buildings = Place.objects.filter(kind=Kind.BUILDING, path__startswith=community.path, lat_e7__isnull=False)
-        houses = Paginator(buildings.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE).get_page(
-            request.GET.get("page")
-        )
+        paginator = Paginator(buildings.select_related("parent").order_by("parent__path", "pk"), HOUSES_PER_PAGE)
+        houses = paginator.get_page(request.GET.get("page"))
         # Without a map or any building on it, list the community's facilities instead.
         if not (has_map and houses):
             now = timezone.now()
@@ -96,12 +96,10 @@ def choose_home_building(request: Request) -> HttpResponse:
         "houses": houses,
         "known": has_map,
         "studies": attach_siting_study_titles(public_studies.order_by("-found_at")[:MAX_STUDIES]),
+        **facility_context,
+        "hers": _find_viewer_building(request) if has_map else None,
     }
-    return render(
-        request,
-        "nearby/where.html",
-        {**context, **facility_context, "hers": _find_viewer_building(request) if has_map else None},
-    )
+    return render(request, "nearby/where.html", context)
 
 
 def _find_viewer_building(request: Request) -> Place | None:
@@ -118,7 +116,9 @@ def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap 
     """Return a building, and the map if walking times can be computed from that building."""
     place = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING)
     walking_map = load_walking_map(now)
-    return place, walking_map if walking_map and walking_map.is_connected(place.path) else None
+    if walking_map and walking_map.is_connected(place.path):
+        return place, walking_map
+    return place, None
 
 
 def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, Any]:
@@ -149,13 +149,8 @@ def _draw_ten_minute_walk_map(
 ) -> SafeString:
     markers = [(nearest.number, nearest.at) for nearest in nearest_facilities if nearest.within]
     label = _("从家步行十分钟可达的设施，编号与列表一致")
-    return map_svg.draw_building_surroundings(
-        times.ground,
-        building_number,
-        markers,
-        walking_times.compute_ten_minute_walking_area(times, building_number),
-        label=label,
-    )
+    area = walking_times.compute_ten_minute_walking_area(times, building_number)
+    return map_svg.draw_building_surroundings(times.ground, building_number, markers, area, label=label)
 
 
 @declare_page_access(everybody=True)
@@ -171,6 +166,11 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     times = _get_walking_times(walking_map, options, now)
     nearest_facilities = walking_times.list_nearest_facilities(times, building_number)
     within_reach = [nearest for nearest in nearest_facilities if nearest.within]
+    beyond_reach = [
+        nearest
+        for nearest in nearest_facilities
+        if not nearest.within and nearest.need.counts and (nearest.facility or not nearest.unplaced)
+    ]
     unmapped_facilities = walking_map.list_unmapped_facilities(place.path)
 
     context = {
@@ -179,11 +179,7 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
         "want": options,
         "paces": PACES.items(),
         "near": within_reach,
-        "far": [
-            nearest
-            for nearest in nearest_facilities
-            if not nearest.within and nearest.need.counts and (nearest.facility or not nearest.unplaced)
-        ],
+        "far": beyond_reach,
         "counted": sum(nearest.need.counts for nearest in nearest_facilities),
         "reached": sum(nearest.need.counts for nearest in within_reach),
         "offers": group_facilities_by_service_type(walking_map.needs, unmapped_facilities, now)
@@ -206,13 +202,17 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
         return redirect("nearby:building", uuid)
 
     building_number = walking_map.number[place.path]
-    way = walking_times.find_route_to_nearest_facility(
-        _get_walking_times(walking_map, options, now), building_number, need
-    )
+    times = _get_walking_times(walking_map, options, now)
+    way = walking_times.find_route_to_nearest_facility(times, building_number, need)
     if way is None:
         raise Http404
     if not way.facility and any(facility.need == need for facility in walking_map.list_unmapped_facilities(place.path)):
         return redirect("nearby:building", uuid)
+
+    route_map = ""
+    if way.facility:
+        label = _("从家出发的步行路线，文字说明见下方")
+        route_map = map_svg.draw_walking_route(walking_map, building_number, way.route.points, label=label)
 
     context = {
         "place": place,
@@ -220,11 +220,7 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
         "want": options,
         "way": way,
         "steps": describe_route_steps(way.route.legs),
-        "map": map_svg.draw_walking_route(
-            walking_map, building_number, way.route.points, label=_("从家出发的步行路线，文字说明见下方")
-        )
-        if way.facility
-        else "",
+        "map": route_map,
         "credit": walking_map.credit,
     }
     return render(request, "nearby/way.html", context)
@@ -263,11 +259,9 @@ def download_stairwell_poster_pdf(request: Request, uuid: UUID) -> HttpResponse:
     place, walking_map = _get_building_and_map(uuid, now)
     services = list(home_services.list_home_services(place.path, to_local_date(now)))
     if walking_map is None:
-        return paper.render_facility_poster(
-            request, place, list_community_facilities(place.path, now), services, today=to_local_date(now)
-        )
+        offers = list_community_facilities(place.path, now)
+        return paper.render_facility_poster(request, place, offers, services, today=to_local_date(now))
 
-    found = walking_times.list_nearest_facilities(
-        walking_times.compute_walking_times(walking_map, OLD), walking_map.number[place.path]
-    )
-    return paper.render_stairwell_poster(request, place, found, services, today=walking_map.day)
+    times = walking_times.compute_walking_times(walking_map, OLD)
+    nearest_facilities = walking_times.list_nearest_facilities(times, walking_map.number[place.path])
+    return paper.render_stairwell_poster(request, place, nearest_facilities, services, today=walking_map.day)

@@ -142,15 +142,18 @@ def _keep_article_words_hidden(article: Article, earlier_words: str) -> None:
     for name in ("title", "title_en", "deck", "byline", "blocks"):
         text = rewrite_value(getattr(article, name), keep_hidden)
         if text != getattr(article, name):
-            setattr(article, name, text[: getattr(Article._meta.get_field(name), "max_length", None)])  # noqa: SLF001 - documented
+            max_length = getattr(Article._meta.get_field(name), "max_length", None)  # noqa: SLF001 - documented
+            setattr(article, name, text[:max_length])
 
 
 def _apply_article_content_changes(article: Article, content: ArticleContent, based_on: int) -> bool:
     """Copy new content onto an article and return whether it differs; refuse a concurrent edit."""
-    before = (article.words, article.expire_at)
+    earlier_words = article.words
+    earlier_expiry = article.expire_at
     _set_article_content(article, content)
-    _keep_article_words_hidden(article, before[0])
-    if (article.words, article.expire_at) == before:
+    _keep_article_words_hidden(article, earlier_words)
+
+    if (article.words, article.expire_at) == (earlier_words, earlier_expiry):
         return False
     if article.version != based_on:
         raise Changed(_("内容已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
@@ -165,7 +168,7 @@ def update_article_draft(*, uuid: UUID, said: ArticleContent, based_on: int, by:
     Raises
     ------
     Changed
-        Somebody else wrote in it after the form was opened; `based_on` is the version she saw.
+        Somebody else edited it after the form was opened; `based_on` is the version the form showed.
     """
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)

@@ -18,9 +18,9 @@ from mulin.engines import identity
 PUBLISH_PERMISSION = "press.publish"
 
 
-def build_logo_payload(row: Identity) -> dict[str, Any]:
+def build_logo_payload(logo: Identity) -> dict[str, Any]:
     """Return a logo's name, colour, motif and version as a register entry records them."""
-    return {name: getattr(row, name) for name in ("name", "name_en", "hue", "motif", "version")}
+    return {name: getattr(logo, name) for name in ("name", "name_en", "hue", "motif", "version")}
 
 
 def choose_logo(

@@ -32,17 +32,18 @@ def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
         issue.name, issue.number, issue.day, issue.pieces, phone=paper.phone, publisher=paper.publisher
     )
     legal_lines = [typeset.Paragraph(line) for line in f"{paper.licence}　{paper.imprint}".split("　") if line]
-    text = replace(text, title=text.title if paper.numbered else issue.name, blocks=[*legal_lines, *text.blocks])
+    title = text.title if paper.numbered else issue.name
+    text = replace(text, title=title, blocks=[*legal_lines, *text.blocks])
     return typeset.sheet("large_print", text, look=find_print_theme(issue.place_path)).pdf
 
 
 def store_newspaper_issue_pdfs(
-    issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now: datetime
+    issue: Issue, thread: Thread, pdfs: dict[Output.Kind, bytes], now: datetime
 ) -> dict[str, str]:
     """Store the PDF editions of an issue and return their SHA-256 hashes by kind."""
     audience = Attachment.STAFF if issue.internal else Attachment.PUBLIC
     hashes = {}
-    for kind, pdf in made.items():
+    for kind, pdf in pdfs.items():
         caption = f"{issue.name}{issue.number}{kind.label}"
         file = attachments.create_attachment(thread, pdf, role=KIND, audience=audience, caption=caption, now=now)
         Output.objects.create(issue=issue, kind=kind, file=file)
@@ -60,7 +61,10 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
         require(not slot.stale, _("《%(title)s》改写后，相关情况已有变化。请打开核对并重新保存。") % placeholders)
         require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders)
 
-    for piece in issue.pieces if issue.internal else ():
+    if not issue.internal:
+        return
+
+    for piece in issue.pieces:
         words = " ".join((piece.title, piece.deck, *piece.text))
         require(
             not permits.SELF_REFERENCE_PATTERN.search(words),
@@ -84,9 +88,9 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
         require(issue.fresh and bytes(issue.sheet), _("版面尚未排好。"))
         _require_newspaper_ready_to_print(issue, by, now)
 
-        hashes = store_newspaper_issue_pdfs(
-            issue, writer.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large_print_pdf}, now
-        )
+        pdfs = {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large_print_pdf}
+        hashes = store_newspaper_issue_pdfs(issue, writer.thread, pdfs, now)
+
         issue.state = Issue.State.PRINTED
         issue.printed_at = now
         issue.sheet = b""

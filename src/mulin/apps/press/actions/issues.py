@@ -126,14 +126,15 @@ def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
         elif any(getattr(slot, name) != value for name, value in offered_values.items()):
             source_changed = (slot.offered_deck, slot.offered_text) != (piece.deck, offered_values["offered_text"])
             # An editor's rewrite goes stale when its source changes; printing is refused until it is saved again.
-            is_stale = slot.stale or bool(source_changed and piece.number and (slot.title or slot.deck or slot.text))
+            is_rewritten = bool(slot.title or slot.deck or slot.text)
+            is_stale = slot.stale or bool(source_changed and piece.number and is_rewritten)
             Slot.objects.filter(pk=slot.pk).update(stale=is_stale, **offered_values)
 
     Slot.objects.bulk_create(new_slots)
 
-    Slot.objects.filter(pk__in=[slot.pk for slot in slots_by_key.values() if not slot.gone]).update(
-        gone=True, stands=None
-    )
+    # The slots that were not popped above are no longer offered.
+    gone_ids = [slot.pk for slot in slots_by_key.values() if not slot.gone]
+    Slot.objects.filter(pk__in=gone_ids).update(gone=True, stands=None)
 
 
 def _lock_unprinted_issue(uuid: UUID, by: Viewer) -> Issue:
@@ -222,11 +223,12 @@ class LayoutResult:
 def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
     photos = queries.read_photo_files(pieces)
-    refusal_reasons = {}
-    stories = []
     pinned_pages = {key: page for key, page in issue.slots.values_list("key", "page") if page}
     ranked_pieces = sorted(pieces, key=lambda piece: (piece.key not in pinned_pages, not piece.must, -piece.weight))
     chosen_keys = {piece.key for piece in ranked_pieces[: PIECES_PER_PAGE * issue.most_pages]}
+
+    refusal_reasons = {}
+    stories = []
     for piece in pieces:
         if piece.key not in chosen_keys:
             refusal_reasons[piece.key] = "稿件过多，版面已被权重更高的稿件排满。可提高权重、指定版面或设为必登。"
@@ -301,11 +303,10 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     pictures = [compress_page_image(png) for png in render_issue_pngs(paper, fitted.layout, ppi=PPI)]
     pages = map_pieces_to_start_pages(fitted.layout)
 
-    font_remarks = (
-        [_("以下字符缺少字体，将印为编码：%(signs)s") % {"signs": "，".join(rendered.missing)}]
-        if rendered.missing
-        else []
-    )
+    font_remarks = []
+    if rendered.missing:
+        font_remarks.append(_("以下字符缺少字体，将印为编码：%(signs)s") % {"signs": "，".join(rendered.missing)})
+
     with transaction.atomic():
         # The layout was computed without a lock, so check again that the issue has not changed meanwhile.
         locked_issue = lock_row(Issue, uuid=uuid)
@@ -327,9 +328,8 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
         locked_issue.state = Issue.State.PROOF
         locked_issue.save()
 
-        _record_newspaper_piece_pages(
-            locked_issue, pages, [*fitted.layout.dropped, *(DroppedStory(*one) for one in fitted.refused.items())]
-        )
+        refused_stories = [DroppedStory(key, reason) for key, reason in fitted.refused.items()]
+        _record_newspaper_piece_pages(locked_issue, pages, [*fitted.layout.dropped, *refused_stories])
         replace_page_images(locked_issue, pictures)
 
     return True

@@ -155,10 +155,8 @@ def update_photo_details(
         if article.state == State.PUBLISHED:
             gate.require_permission(by, PUBLISH, article)
 
-        if (
-            not Photo.objects.filter(pk=photo.pk, alt=photo.alt, credit=photo.credit).exists()
-            and article.state != State.DRAFT
-        ):
+        is_text_unchanged = Photo.objects.filter(pk=photo.pk, alt=photo.alt, credit=photo.credit).exists()
+        if not is_text_unchanged and article.state != State.DRAFT:
             mark_article_unreviewed(article, [by.ref], now)
 
         photo.save(update_fields=["alt", "credit", "focus_x", "focus_y"])
@@ -204,9 +202,8 @@ def remove_person_name_from_articles(person: Person, *, now: datetime, subject: 
     consent_subjects = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
     numbers = consent_subjects & {subject} if subject else consent_subjects
     if numbers:
-        redact_newspaper_issues(
-            names=[person.name], keys=[f"article:{one}" if one else news.THANKS for one in numbers], now=now
-        )
+        piece_keys = [f"article:{number}" if number else news.THANKS for number in numbers]
+        redact_newspaper_issues(names=[person.name], keys=piece_keys, now=now)
 
     for article in Article.objects.filter(thread__number__in=numbers):
         redact_article(uuid=article.uuid, photos=(), names=[person.name], now=now)
@@ -216,9 +213,9 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
     """Remove the praise, names or photos that were published under a withdrawn consent."""
     if event.purpose == Purpose.NEWS:
         praise = Praise.objects.filter(person__uuid=event.person)
-        take_down_praise_articles(
-            praise.filter(article__thread__number=event.subject) if event.subject else praise, now=event.at
-        )
+        if event.subject:
+            praise = praise.filter(article__thread__number=event.subject)
+        take_down_praise_articles(praise, now=event.at)
         remove_person_name_from_articles(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
     elif event.purpose == Purpose.PHOTO:
         photos = Photo.objects.filter(shown__uuid=event.person).select_related("file__thread", "article")

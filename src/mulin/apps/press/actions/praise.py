@@ -78,10 +78,11 @@ def create_praise_article(
 
 
 def _lock_praise_record_of_article(uuid: UUID, by: Viewer) -> Praise:
-    found = Praise.objects.select_related("article__thread", "person").filter(article=lock_article(uuid, by)).first()
-    if found is None:
+    article = lock_article(uuid, by)
+    praise = Praise.objects.select_related("article__thread", "person").filter(article=article).first()
+    if praise is None:
         raise Http404
-    return found
+    return praise
 
 
 def record_praise_consent(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None) -> None:
@@ -110,12 +111,12 @@ def decline_praise_article(*, uuid: UUID, by: Viewer, now: datetime) -> None:
         withdraw_consent(person=praise.person, purpose=Purpose.NEWS, subject=number, by=by, now=now)
 
 
-def take_down_praise_articles(rows: QuerySet[Praise], *, now: datetime) -> None:
+def take_down_praise_articles(praise_records: QuerySet[Praise], *, now: datetime) -> None:
     """Withdraw or drop praise articles and remove the person's name from them and the newspaper.
 
     Removing the name is not enough: the article would still be about that person.
     """
-    for praise in rows.filter(declined=False).select_related("article", "person").order_by("pk"):
+    for praise in praise_records.filter(declined=False).select_related("article", "person").order_by("pk"):
         with write_to_register(by=SYSTEM, now=now) as writer:
             uuid = praise.article.uuid
             names = [praise.person.name]

@@ -98,7 +98,8 @@ def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite:
     for name in fields:
         text = rewrite_value(getattr(row, name), rewrite)
         if text != getattr(row, name):
-            setattr(row, name, text[: getattr(row._meta.get_field(name), "max_length", None)])  # noqa: SLF001 - documented
+            max_length = getattr(row._meta.get_field(name), "max_length", None)  # noqa: SLF001 - documented
+            setattr(row, name, text[:max_length])
             changed_fields.append(name)
 
     if changed_fields:
@@ -203,9 +204,9 @@ def reprint_newspaper_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     recalled_content = issue.content
     paper = queries.build_masthead(issue, laid_at)
     layout = _redo_printed_newspaper_layout(issue, pages, laid_at)
-    issue.content = issue_composition.dump_newspaper_pieces(
-        queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
-    )
+    placed_pieces = queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
+    issue.content = issue_composition.dump_newspaper_pieces(placed_pieces)
+
     pdfs = {
         Output.Kind.PAPER: render_issue_pdf(paper, layout).pdf,
         Output.Kind.LARGE: render_large_print_edition(issue, paper),

@@ -75,9 +75,8 @@ def create_working_method(*, card: MethodCard, place: Place, by: Viewer, now: da
         if earlier_number is not None:
             return _get_working_method_by_number(earlier_number)
 
-        method = _open_working_method_thread(
-            writer, Method(place=place, content=canon.to_canonical_json(card.to_dict())), "method_written", {}
-        )
+        method = Method(place=place, content=canon.to_canonical_json(card.to_dict()))
+        _open_working_method_thread(writer, method, "method_written", {})
         idempotency.store_form_token_result(key, method.thread.number)
 
     return method
@@ -119,7 +118,7 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
     Raises
     ------
     Changed
-        Somebody else wrote in it after the form was opened; `based_on` is the revision she saw.
+        Somebody else edited it after the form was opened; `based_on` is the revision the form showed.
     """
     rules.require_valid_working_method(card)
     with write_to_register(by=by, now=now) as writer:
@@ -169,21 +168,26 @@ def withdraw_working_method(*, number: str, by: Viewer, now: datetime) -> Method
 def import_working_method_file(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
     """Import a working method and its ancestors from another installation's file, all or nothing."""
     require_permission_at(by, PUBLISH, place.path)
-    sent = working_method_file.parse_working_method_file(data)
-    with write_to_register(by=by, now=now) as writer:
-        known = {str(row.uuid): row for row in _lock_existing_working_methods(sent)}
-        first = known.get(sent[0].uuid)
-        require(
-            first is None or (first.home and first.revision < sent[0].revision),
-            _("该工作法已存在：%(number)s。") % {"number": first.thread.number if first else ""},
-        )
-        above = None
-        # Oldest ancestor first, so that each card can point to the one it was copied from.
-        for one in reversed(sent):
-            above = _store_imported_working_method(writer, one, known.get(one.uuid), above, place)
+    exported_methods = working_method_file.parse_working_method_file(data)
 
-    assert above is not None  # noqa: S101  a file holds at least one card
-    return above
+    with write_to_register(by=by, now=now) as writer:
+        stored_methods = {str(method.uuid): method for method in _lock_existing_working_methods(exported_methods)}
+        newest = exported_methods[0]
+        stored_newest = stored_methods.get(newest.uuid)
+        require(
+            stored_newest is None or (stored_newest.home and stored_newest.revision < newest.revision),
+            _("该工作法已存在：%(number)s。") % {"number": stored_newest.thread.number if stored_newest else ""},
+        )
+
+        last_stored = None
+        # Oldest ancestor first, so that each card can point to the one it was copied from.
+        for exported in reversed(exported_methods):
+            last_stored = _store_imported_working_method(
+                writer, exported, stored_methods.get(exported.uuid), last_stored, place
+            )
+
+    assert last_stored is not None  # noqa: S101  a file holds at least one card
+    return last_stored
 
 
 def _lock_existing_working_methods(exported_methods: list[ExportedMethod]) -> list[Method]:
@@ -207,12 +211,9 @@ def _store_imported_working_method(
     method.copied = canon.to_canonical_json(exported.copied.to_dict()) if exported.copied else ""
     method.brought = canon.to_canonical_json([asdict(figure) for figure in exported.figures])
 
+    payload = _build_working_method_revision_payload(method) | {"home": exported.home}
     if stored is None:
-        return _open_working_method_thread(
-            writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": exported.home}
-        )
+        return _open_working_method_thread(writer, method, "method_brought", payload)
 
-    _apply_working_method_transition(
-        writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": exported.home}
-    )
+    _apply_working_method_transition(writer, method, "method_brought", payload)
     return method

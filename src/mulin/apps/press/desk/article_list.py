@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -44,16 +46,26 @@ def build_article_list_link() -> Link:
     return Link(_("文章公告"), reverse("press:desk"))
 
 
-def build_article_state_cell(row: Article) -> Cell:
+def build_article_state_cell(article: Article) -> Cell:
     """Build the table cell that shows an article's state and any pending review."""
-    label, style = STATES.get(row.state, ("", ""))
-    tags = ((_("待补审"), "gold"),) if row.state == State.PUBLISHED and row.unreviewed_at else ()
+    label, style = STATES.get(article.state, ("", ""))
+    tags = ((_("待补审"), "gold"),) if article.state == State.PUBLISHED and article.unreviewed_at else ()
     return Cell(label, style=style, tags=tags)
 
 
-def _attach_writer_names(rows: list[Article]) -> list[tuple[Article, str]]:
-    names = actor_names.get_public_actor_names(row.made_by for row in rows)
-    return [(row, names.get(row.made_by, "")) for row in rows]
+class _ArticleRow(NamedTuple):
+    article: Article
+    writer_name: str
+
+
+def _attach_writer_names(articles: list[Article]) -> list[_ArticleRow]:
+    names = actor_names.get_public_actor_names(article.made_by for article in articles)
+    return [_ArticleRow(article, names.get(article.made_by, "")) for article in articles]
+
+
+def _build_article_title_cell(row: _ArticleRow) -> Cell:
+    number = row.article.thread.number
+    return Cell(row.article.title, reverse("press:write", args=[number]), number)
 
 
 @declare_page_access(verb=WRITE)
@@ -68,10 +80,11 @@ def list_articles(request: Request) -> HttpResponse:
     all_articles = gate.filter_visible(Article.objects.select_related("thread", "place"), viewer, "desk").order_by(
         "-thread__changed_at", "-pk"
     )
-    state_tabs = [
-        ListTab(label, "?" if code == state != requested_state else f"?state={code}", state_counts.get(State(code)))
-        for code, (label, _style) in STATES.items()
-    ]
+    state_tabs = []
+    for code, (label, _style) in STATES.items():
+        is_shown_by_default = code == state and state != requested_state
+        query = "?" if is_shown_by_default else f"?state={code}"
+        state_tabs.append(ListTab(label, query, state_counts.get(State(code))))
 
     listing = Listing(
         title=gettext_lazy("文章公告"),
@@ -85,18 +98,12 @@ def list_articles(request: Request) -> HttpResponse:
             DateFilter(_("发布日期"), "publish_at__date"),
         ],
         columns=[
-            Column(
-                _("标题"),
-                lambda one: Cell(
-                    one[0].title, reverse("press:write", args=[one[0].thread.number]), one[0].thread.number
-                ),
-                sort="title",
-            ),
-            Column(_("类别"), lambda one: one[0].get_kind_display(), sort="kind"),
-            Column(_("发布范围"), lambda one: one[0].place.title, sort="place_path"),
-            Column(_("拟稿人"), lambda one: one[1]),
-            Column(_("状态"), lambda one: build_article_state_cell(one[0])),
-            Column(_("最近更新"), lambda one: one[0].thread.changed_at, sort="thread__changed_at"),
+            Column(_("标题"), _build_article_title_cell, sort="title"),
+            Column(_("类别"), lambda row: row.article.get_kind_display(), sort="kind"),
+            Column(_("发布范围"), lambda row: row.article.place.title, sort="place_path"),
+            Column(_("拟稿人"), lambda row: row.writer_name),
+            Column(_("状态"), lambda row: build_article_state_cell(row.article)),
+            Column(_("最近更新"), lambda row: row.article.thread.changed_at, sort="thread__changed_at"),
         ],
         export=Export(NOBODY, build_article_export_rows),
         links=[

@@ -70,30 +70,31 @@ def _build_article_timeline(article: Article, viewer: Viewer) -> list[TimelineIt
         else:
             items.append(TimelineItem(review.at, pgettext("history", "审核通过"), actor_name, review.note))
 
-    items += build_register_timeline(
+    register_items = build_register_timeline(
         article.thread, STEPS, keep=lambda line: line.verb in STEPS, describe=lambda line: line.payload.get("why", "")
-    )[::-1]
+    )
+    items += reversed(register_items)
     return sorted(items, key=attrgetter("at"))[::-1]
 
 
-def build_article_staff_page(request: Request, row: Article) -> Record:
+def build_article_staff_page(request: Request, article: Article) -> Record:
     """Build the staff record page of an article, which its action pages also use."""
     return Record(
-        title=row.title,
-        number=row.thread.number,
-        url=reverse("press:write", args=[row.thread.number]),
+        title=article.title,
+        number=article.thread.number,
+        url=reverse("press:write", args=[article.thread.number]),
         parent=build_article_list_link(),
         layout=LAYOUT,
         template="press/write.html",
-        group_post=row.thread.number if row.state == State.PUBLISHED else "",
+        group_post=article.thread.number if article.state == State.PUBLISHED else "",
         facts="press/article_facts.html",
         context=lambda: {
-            "article": row,
-            "state": build_article_state_cell(row),
-            "parts": article_display.build_article_display_blocks(row),
-            "photos": row.photos.select_related("file"),
-            "history": partial(_build_article_timeline, row, request.viewer),
-            **drafts.get_praise_consent_context(row, timezone.localdate()),
+            "article": article,
+            "state": build_article_state_cell(article),
+            "parts": article_display.build_article_display_blocks(article),
+            "photos": article.photos.select_related("file"),
+            "history": partial(_build_article_timeline, article, request.viewer),
+            **drafts.get_praise_consent_context(article, timezone.localdate()),
         },
     )
 
@@ -171,6 +172,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     }
 
     if may_publish:
+        awaits_review = state == State.PUBLISHED and bool(article.unreviewed_at)
         actions["publish"] = Action(
             _("审核发布"),
             approve_and_report,
@@ -186,9 +188,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             lambda _form: article_review.confirm_published_article(**action_kwargs),
             icon="check",
             intro="press/preview.html",
-            offered=state == State.PUBLISHED
-            and bool(article.unreviewed_at)
-            and viewer.ref not in article.unreviewed_by.split(),
+            offered=awaits_review and viewer.ref not in article.unreviewed_by.split(),
             note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
         actions["withdraw"] = Action(
@@ -211,7 +211,9 @@ def show_article_record(request: Request, number: str) -> HttpResponse:
     is_draft = article.state == State.DRAFT
     may_publish = request.viewer.can(PUBLISH, article.place_path)
     if action_name == "edit":
-        return edit_article_draft(request, article) if is_draft or request.method == "POST" else redirect(request.path)
+        if is_draft or request.method == "POST":
+            return edit_article_draft(request, article)
+        return redirect(request.path)
 
     actions = _build_article_actions(request, article)
     edit_link = Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
@@ -219,7 +221,8 @@ def show_article_record(request: Request, number: str) -> HttpResponse:
     if is_draft or (may_publish and article.state in {State.REVIEW, State.PUBLISHED}):
         links.append(Link(_("上传照片"), reverse("press:photo", args=[number]), "camera"))
     if article.state == State.PUBLISHED:
-        links += [Link(_("更正"), reverse("press:correct", args=[number]), "pencil-line")] if may_publish else []
+        if may_publish:
+            links.append(Link(_("更正"), reverse("press:correct", args=[number]), "pencil-line"))
         links.append(Link(_("预览公开页面"), reverse("press:article", args=[number]), "eye"))
 
     next_action = next(

@@ -72,11 +72,9 @@ def list_community_logos(request: Request) -> HttpResponse:
             )
         )
 
-    links = (
-        [Link(_("指路牌和导览图"), reverse("press:signs"), "map-pin")]
-        if request.viewer.can_somewhere("map.edit")
-        else []
-    )
+    links = []
+    if request.viewer.can_somewhere("map.edit"):
+        links.append(Link(_("指路牌和导览图"), reverse("press:signs"), "map-pin"))
     if subdistrict and request.viewer.can(PUBLISH_PERMISSION, subdistrict.path):
         links.append(Link(_("街道首页照片"), reverse("press:home_photo", args=[subdistrict.code]), "image"))
 

@@ -78,10 +78,11 @@ def start_article(request: Request) -> HttpResponse:
     """Show the editor for a new article and save it as a draft."""
     viewer = request.viewer
     places = list_permitted_places(viewer, WRITE)
-    initial = {"kind": request.GET["kind"]} if request.GET.get("kind") in dict(SELECTABLE_KINDS) else {}
-    vocabulary = article_display.build_markup_vocabulary(
-        request.POST.get("place") or next(iter(places.values_list("path", flat=True)), "")
-    )
+    requested_kind = request.GET.get("kind")
+    initial = {"kind": requested_kind} if requested_kind in dict(SELECTABLE_KINDS) else {}
+    place_path = request.POST.get("place") or next(iter(places.values_list("path", flat=True)), "")
+    vocabulary = article_display.build_markup_vocabulary(place_path)
+
     form = NewArticleForm(request.POST or None, places=places, names=vocabulary, initial=initial)
     if request.method == "POST" and form.is_valid():
         cleaned = form.cleaned_data
@@ -106,31 +107,31 @@ def start_article(request: Request) -> HttpResponse:
     )
 
 
-def edit_article_draft(request: Request, row: Article) -> HttpResponse:
+def edit_article_draft(request: Request, article: Article) -> HttpResponse:
     """Show or save a draft article in the editor; the `send` button also submits it for review."""
-    number = row.thread.number
-    vocabulary = article_display.build_markup_vocabulary(row.place_path)
-    form = _build_edit_form(request, ArticleForm, row, vocabulary)
+    number = article.thread.number
+    vocabulary = article_display.build_markup_vocabulary(article.place_path)
+    form = _build_edit_form(request, ArticleForm, article, vocabulary)
     if form.is_valid():
         by = request.viewer
         now = timezone.now()
         based_on = form.cleaned_data["based_on"] or 0
         with refusal_as_form_error(form) as caught:
             articles.update_article_draft(
-                uuid=row.uuid, said=form.to_article_content(), based_on=based_on, by=by, now=now
+                uuid=article.uuid, said=form.to_article_content(), based_on=based_on, by=by, now=now
             )
             if "send" in request.POST:
-                article_review.submit_article_for_review(uuid=row.uuid, by=by, now=now)
+                article_review.submit_article_for_review(uuid=article.uuid, by=by, now=now)
             message = _("已提交，等待其他同事审核。") if "send" in request.POST else _("草稿已保存。")
             messages.success(request, message, extra_tags=f"draft-article-{number}")
             return redirect("press:write", number=number)
 
-        _prepare_to_save_again(form, row, vocabulary, caught)
+        _prepare_to_save_again(form, article, vocabulary, caught)
 
-    review = row.reviews.order_by("-pk").first()
+    review = article.reviews.order_by("-pk").first()
     return_note = review.note if review and review.verdict == Review.Verdict.RETURNED else ""
     return _render_editor(
-        request, row, vocabulary, form=form, returned=return_note, title=_("编辑稿件"), draft=f"article-{number}"
+        request, article, vocabulary, form=form, returned=return_note, title=_("编辑稿件"), draft=f"article-{number}"
     )
 
 

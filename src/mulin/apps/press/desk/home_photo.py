@@ -39,7 +39,9 @@ def edit_home_photo(request: Request, code: str) -> HttpResponse:
     """Show, replace or remove the photo of a community or of the sub-district."""
     by = request.viewer
     subdistrict = find_subdistrict()
-    place = find_community_by_code(code) or (subdistrict if subdistrict and subdistrict.code == code else None)
+    place = find_community_by_code(code)
+    if not place and subdistrict and subdistrict.code == code:
+        place = subdistrict
     if place is None or not by.can(PUBLISH_PERMISSION, place.path):
         raise Http404
 

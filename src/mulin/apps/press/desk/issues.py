@@ -214,7 +214,12 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
         IssueSettingsForm, initial={name: getattr(issue, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
 
-    readers = _("出版后工作人员可见，并记入公开台账。") if issue.internal else _("出版后所有人可见，并记入公开台账。")
+    if issue.internal:
+        audience_note = _("出版后工作人员可见，并记入公开台账。")
+        published_message = _("已出版。本期为内部资料，仅工作人员可见。")
+    else:
+        audience_note = _("出版后所有人可见，并记入公开台账。")
+        published_message = _("已出版。PDF 可送印，网页版已公开。")
     undo_note = _("十分钟内可撤回；此后只能刊登更正，或删除本人撤回同意的照片和姓名。")
     relayout_note = _("将重新排版，各稿件的设置保留。")
 
@@ -231,11 +236,9 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             ),
             partial(PrintIssueForm, initial={"version": issue.version}),
             offered=issue.state == Issue.State.PROOF,
-            note=f"{readers} {undo_note}",
+            note=f"{audience_note} {undo_note}",
             icon="newspaper",
-            success=_("已出版。本期为内部资料，仅工作人员可见。")
-            if issue.internal
-            else _("已出版。PDF 可送印，网页版已公开。"),
+            success=published_message,
         ),
         "shape": Action(
             _("版面设置"),
@@ -296,12 +299,15 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
         return response
 
     issue_actions = _build_issue_actions(request, issue)
-    links = (
-        [Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye")]
-        if issue.printed_at
-        else []
-    )
-    next_step = next((name for name in ("print", "sample") if issue_actions[name].offered), links[0] if links else "")
+    links = []
+    if issue.printed_at:
+        links.append(Link(_("查看本期"), reverse("press:issue", args=[issue.place.code, issue.number]), "eye"))
+
+    pending_action = next((name for name in ("print", "sample") if issue_actions[name].offered), "")
+    next_step: str | Link = pending_action
+    if not pending_action and links:
+        next_step = links[0]
+
     links.append(Link(_("出版许可"), reverse("press:permits"), "shield-check"))
     return serve_record(request, _build_issue_staff_page(issue), issue_actions, next_step=next_step, links=links)
 

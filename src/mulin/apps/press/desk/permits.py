@@ -96,10 +96,7 @@ def confirm_permit_retirement(request: Request, uuid: UUID) -> HttpResponse:
         lambda _form: actions.retire_printing_permit(uuid=uuid, by=request.viewer, now=timezone.now()),
         note=_("使用该许可且尚未出版的报纸须重新排版。"),
     )
-    return serve_action(
-        request,
-        ActionSubject(
-            title=_("出版许可"), number=permit.number, url=reverse("press:permits"), parent=_build_issue_list_link()
-        ),
-        action,
+    subject = ActionSubject(
+        title=_("出版许可"), number=permit.number, url=reverse("press:permits"), parent=_build_issue_list_link()
     )
+    return serve_action(request, subject, action)

@@ -90,15 +90,10 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
         note=_("在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": article_photo.number},
         edits=True,
     )
-    return serve_action(
-        request,
-        replace(
-            build_article_staff_page(request, article),
-            facts="press/cuts.html",
-            context=lambda: {"photo": article_photo},
-        ),
-        action,
+    subject = replace(
+        build_article_staff_page(request, article), facts="press/cuts.html", context=lambda: {"photo": article_photo}
     )
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -112,12 +107,7 @@ def confirm_photo_removal(request: Request, number: str, photo: int) -> HttpResp
         success=_("已删除。"),
         note=_("照片及其文件将被删除，无法恢复。"),
     )
-    return serve_action(
-        request,
-        replace(
-            build_article_staff_page(request, article),
-            facts="press/cuts.html",
-            context=lambda: {"photo": article_photo},
-        ),
-        action,
+    subject = replace(
+        build_article_staff_page(request, article), facts="press/cuts.html", context=lambda: {"photo": article_photo}
     )
+    return serve_action(request, subject, action)

@@ -25,9 +25,8 @@ def start_praise_article(request: Request, number: str) -> HttpResponse:
 
     def save_praise_draft(form: PraiseForm) -> str:
         cleaned = form.cleaned_data
-        blocks = article_markup.parse_article_markup(
-            cleaned["text"], article_display.build_markup_vocabulary(voice.place_path)
-        )
+        vocabulary = article_display.build_markup_vocabulary(voice.place_path)
+        blocks = article_markup.parse_article_markup(cleaned["text"], vocabulary)
         content = ArticleContent(cleaned["title"], blocks, section=cleaned["section"], byline=viewer.name[:60])
         article = praise.create_praise_article(
             voice=number,

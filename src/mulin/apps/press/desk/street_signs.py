@@ -89,11 +89,11 @@ def list_street_signs(request: Request) -> HttpResponse:
     }
     listed_signs = signs_by_view.get(request.GET.get("view", ""), signs.exclude(state=SignState.GONE))
 
-    def build_name_cell(row: Sign) -> Cell:
-        reasons = outdated_reasons.get(row.pk, ())
+    def build_name_cell(sign: Sign) -> Cell:
+        reasons = outdated_reasons.get(sign.pk, ())
         return Cell(
-            row.name,
-            reverse("press:sign", args=[row.uuid]),
+            sign.name,
+            reverse("press:sign", args=[sign.uuid]),
             " ".join(reasons),
             tags=((_("需更换"), "warm"),) if reasons else (),
         )
@@ -173,6 +173,11 @@ def _build_sign_timeline(sign: Sign) -> list[TimelineItem]:
     return [TimelineItem(entry.at, STEPS[entry.verb], actor_names_by_ref.get(entry.actor, "")) for entry in entries]
 
 
+def _list_outdated_reasons(sign: Sign) -> list[str]:
+    outdated_signs = list_outdated_signs(Sign.objects.filter(pk=sign.pk), timezone.now())
+    return [reason for outdated in outdated_signs for reason in outdated.reasons]
+
+
 def _build_sign_record(sign: Sign) -> Record:
     return Record(
         title=sign.name,
@@ -186,11 +191,7 @@ def _build_sign_record(sign: Sign) -> Record:
             "mapped": has_walking_network,
             "state": _build_sign_state_cell(sign),
             "community": get_community_title(sign.place_path),
-            "reasons": [
-                reason
-                for one in list_outdated_signs(Sign.objects.filter(pk=sign.pk), timezone.now())
-                for reason in one.reasons
-            ],
+            "reasons": _list_outdated_reasons(sign),
             "history": partial(_build_sign_timeline, sign),
         },
     )

@@ -226,11 +226,9 @@ def show_working_method_record(request: Request, number: str) -> HttpResponse:
     ]
 
     # A copied method should say why it was changed before it is published.
-    next_step = (
-        "show"
-        if "show" in method_actions and method_actions["show"].offered and not (method.copied and not method.card.why)
-        else "edit"
-    )
+    lacks_reason = method.copied and not method.card.why
+    can_publish = "show" in method_actions and method_actions["show"].offered
+    next_step = "show" if can_publish and not lacks_reason else "edit"
     return serve_record(
         request, _build_working_method_staff_page(method), method_actions, next_step=next_step, links=links
     )

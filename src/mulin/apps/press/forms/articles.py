@@ -137,11 +137,10 @@ class PraiseConsentForm(forms.Form):
         guardian_choices = [
             (guardian.uuid, _("%(name)s代为同意刊登") % {"name": guardian.name}) for guardian in guardians
         ]
-        self.fields["given_by"].widget = (
-            forms.RadioSelect(choices=[("", _("本人同意刊登")), *guardian_choices])
-            if guardian_choices
-            else forms.HiddenInput()
-        )
+        if guardian_choices:
+            self.fields["given_by"].widget = forms.RadioSelect(choices=[("", _("本人同意刊登")), *guardian_choices])
+        else:
+            self.fields["given_by"].widget = forms.HiddenInput()
 
 
 class ReviewNoteForm(forms.Form):
@@ -215,11 +214,14 @@ class PhotoCropForm(PhotoDescriptionForm):
 
         Activating the photo by keyboard sends 0, 0, which counts as no click.
         """
-        wide = photo.file.width or 1
-        high = photo.file.height or 1
-        for width in FOCUS_PICKER_WIDTHS:
-            across, down = (self.data.get(f"at{width}.{axis}", "")[:5] for axis in "xy")
-            if across.isdecimal() and down.isdecimal() and int(across) + int(down):
-                return min(100 * int(across) // width, 100), min(100 * int(down) * wide // (width * high), 100)
-        across, _dash, down = self.cleaned_data["spot"].partition("-")
-        return (int(across), int(down)) if down else (photo.focus_x, photo.focus_y)
+        photo_width = photo.file.width or 1
+        photo_height = photo.file.height or 1
+        for picker_width in FOCUS_PICKER_WIDTHS:
+            x, y = (self.data.get(f"at{picker_width}.{axis}", "")[:5] for axis in "xy")
+            if x.isdecimal() and y.isdecimal() and int(x) + int(y):
+                x_percent = 100 * int(x) // picker_width
+                y_percent = 100 * int(y) * photo_width // (picker_width * photo_height)
+                return min(x_percent, 100), min(y_percent, 100)
+
+        x, _dash, y = self.cleaned_data["spot"].partition("-")
+        return (int(x), int(y)) if y else (photo.focus_x, photo.focus_y)

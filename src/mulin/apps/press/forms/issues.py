@@ -105,10 +105,8 @@ class SlotForm(forms.Form):
         self.fields["page"].choices = page_choices  # type: ignore[attr-defined]
 
         default_label = _("默认：%(n)s") % {"n": slot.offered_weight}
-        self.fields["weight"].choices = [
-            ("", default_label),
-            *((weight, weight) for weight in range(LEAD_WEIGHT, 0, -1)),
-        ]  # type: ignore[attr-defined]
+        weight_choices = [("", default_label), *((weight, weight) for weight in range(LEAD_WEIGHT, 0, -1))]
+        self.fields["weight"].choices = weight_choices  # type: ignore[attr-defined]
 
     def to_piece_edit(self) -> PieceEdit:
         """Return the editor's changes to a newspaper piece; unedited text still follows the original story."""

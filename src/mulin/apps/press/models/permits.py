@@ -40,6 +40,6 @@ class Permit(models.Model):
     @property
     def licence(self) -> str:
         """Return the permit line printed on the front page."""
-        return (
-            f"准印证号：{self.number}　内部资料，免费交流" if self.internal else f"国内统一连续出版物号：{self.number}"
-        )
+        if self.internal:
+            return f"准印证号：{self.number}　内部资料，免费交流"
+        return f"国内统一连续出版物号：{self.number}"

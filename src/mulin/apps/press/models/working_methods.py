@@ -64,5 +64,9 @@ class Method(models.Model):
     @property
     def address(self) -> str:
         """Return the name of the working method's community for export, preceded by the sub-district's name."""
-        whole = find_subdistrict()
-        return self.home or (whole.name if whole and whole.pk != self.place_id else "") + self.place.name
+        subdistrict = find_subdistrict()
+        if self.home:
+            return self.home
+
+        prefix = subdistrict.name if subdistrict and subdistrict.pk != self.place_id else ""
+        return prefix + self.place.name

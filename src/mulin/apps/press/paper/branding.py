@@ -16,7 +16,9 @@ GROUPS = ("logo", "paper", "wall", "house", "stairs", "street")  # one PDF each;
 def load_logo_fonts() -> identity.Type:
     """Load the machine's fonts for logos and signs, once per process."""
     book = typeset.FontBook.of_machine()
-    serif, bold, plain = (book.files(*each) for each in (("serif", 700), ("sans", 700), ("sans", 400)))
+    serif = book.files("serif", 700)
+    bold = book.files("sans", 700)
+    plain = book.files("sans", 400)
     return identity.Type(identity.Letters(serif), identity.Letters(bold), identity.Letters(plain))
 
 
@@ -37,15 +39,16 @@ def build_drawing_page(drawing: identity.Drawing, *, cut: bool = False) -> types
     return typeset.Drawn(svg=svg, wide_mm=drawing.wide + margins, high_mm=drawing.high + margins, title=drawing.title)
 
 
-def pack_drawings_as_zip(face: identity.Face, drawn: Mapping[str, identity.Drawing]) -> bytes:
+def pack_drawings_as_zip(face: identity.Face, drawings: Mapping[str, identity.Drawing]) -> bytes:
     """Pack a community's drawings into the ZIP for the print shop."""
-    files = {"README.txt": identity.told(face, drawn).encode("utf-8-sig")}
+    files = {"README.txt": identity.told(face, drawings).encode("utf-8-sig")}
     for group in GROUPS:
-        if pages := [
-            build_drawing_page(drawing, cut=True) for name, drawing in drawn.items() if name.startswith(f"{group}/")
-        ]:
+        pages = [
+            build_drawing_page(drawing, cut=True) for name, drawing in drawings.items() if name.startswith(f"{group}/")
+        ]
+        if pages:
             files[f"{group}.pdf"] = typeset.sheet("drawn", pages).pdf
 
-    files |= {f"{name}.svg": drawing.svg().encode() for name, drawing in drawn.items()}
+    files |= {f"{name}.svg": drawing.svg().encode() for name, drawing in drawings.items()}
     files |= {"web/theme.css": identity.theme(face).encode(), "web/favicon.svg": identity.favicon(face).encode()}
     return identity.parcel(files)

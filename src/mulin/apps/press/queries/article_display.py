@@ -52,7 +52,7 @@ class DisplayBlock:
 def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
     """Compute the current value of a statistic embedded in an article, cached for a minute."""
     figure = figures.find_quotable_figure(block.figure)
-    (since, until) = block.days
+    since, until = block.days
     cache_key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
 
     number = None
@@ -87,7 +87,8 @@ def build_article_display_blocks(article: Article) -> list[DisplayBlock]:
     display_blocks = []
     for block in article.parts:
         if isinstance(block, Picture):
-            display_blocks += [DisplayBlock("photo", block, photo=photos[block.photo])] if block.photo in photos else []
+            if block.photo in photos:
+                display_blocks.append(DisplayBlock("photo", block, photo=photos[block.photo]))
         else:
             figure = compute_article_live_statistic(block) if isinstance(block, LiveFigure) else None
             display_blocks.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, counted=figure))
@@ -100,19 +101,19 @@ def list_article_corrections(article: Article) -> QuerySet[Revision]:
     return article.revisions.exclude(correction="").order_by("-number")
 
 
-def build_markup_vocabulary(here: str) -> MarkupVocabulary:
+def build_markup_vocabulary(place_path: str) -> MarkupVocabulary:
     """Return the Chinese names of the figures and places that article markup may refer to."""
     place_rows: Sequence[tuple[str, str]] = Place.objects.filter(kind__in=[PlaceKind.STREET, *COMMUNITIES]).values_list(
         "name", "path"
     )  # type: ignore[assignment]
     with translation.override("zh-hans"):
         figure_keys = {str(figure.title): figure.key for figure in figures.list_quotable_figures()}
-    return MarkupVocabulary(figure_keys, dict(place_rows), here)
+    return MarkupVocabulary(figure_keys, dict(place_rows), place_path)
 
 
-def list_largest_article_sections(rows: QuerySet[Article]) -> list[str]:
+def list_largest_article_sections(articles: QuerySet[Article]) -> list[str]:
     """Return the newspaper sections of the given articles, those with the most articles first."""
-    section_counts = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
+    section_counts = dict(articles.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
     return sorted(section_counts, key=lambda section: (-section_counts[section], section))[:MAX_SECTIONS]
 
 
@@ -135,7 +136,15 @@ def build_text_only_blocks(article: Article) -> list[DisplayBlock]:
 
 def get_first_photo_per_article(articles: Sequence[Article]) -> dict[int, Photo]:
     """Return the first photo shown in each article, keyed by the article's id."""
-    wanted = {row.pk: next((block.photo for block in row.parts if isinstance(block, Picture)), 0) for row in articles}
+    first_numbers = {
+        article.pk: next((block.photo for block in article.parts if isinstance(block, Picture)), 0)
+        for article in articles
+    }
+    illustrated_ids = [article_id for article_id, number in first_numbers.items() if number]
+
     public_photos = Photo.objects.filter(file__audience=Attachment.PUBLIC).select_related("file")
-    rows = public_photos.filter(article__in=[key for key, number in wanted.items() if number])
-    return {row.article_id: row for row in rows if row.article_id and row.number == wanted[row.article_id]}
+    return {
+        photo.article_id: photo
+        for photo in public_photos.filter(article__in=illustrated_ids)
+        if photo.article_id and photo.number == first_numbers[photo.article_id]
+    }

@@ -44,7 +44,11 @@ def list_published_articles(
 
     if place:
         in_place = Q(place_path__below=place)
-        articles = articles.filter(in_place | Q(place_path=place.split("/", 1)[0] + "/") if above else in_place)
+        if above:
+            subdistrict_path = place.split("/", 1)[0] + "/"
+            in_place |= Q(place_path=subdistrict_path)
+        articles = articles.filter(in_place)
+
     if kinds:
         articles = articles.filter(kind__in=kinds)
     if since:

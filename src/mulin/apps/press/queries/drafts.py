@@ -43,11 +43,11 @@ def get_article_history(article: Article, viewer: Viewer) -> dict[str, Any]:
     """Return an article's revisions and reviews with their authors' names, newest first."""
     revisions = list(article.revisions.order_by("-number"))
     reviews = list(article.reviews.order_by("-pk"))
-    names = get_public_actor_names({row.by for row in revisions} | {row.by for row in reviews})
+    names = get_public_actor_names({revision.by for revision in revisions} | {review.by for review in reviews})
     return {
-        "revisions": [(row, names.get(row.by, "")) for row in revisions],
-        "reviews": [(row, names.get(row.by, "")) for row in reviews],
-        "wrote": any(row.by == viewer.ref for row in revisions),
+        "revisions": [(revision, names.get(revision.by, "")) for revision in revisions],
+        "reviews": [(review, names.get(review.by, "")) for review in reviews],
+        "wrote": any(revision.by == viewer.ref for revision in revisions),
     }
 
 
@@ -64,9 +64,8 @@ def _format_revision_text(words: str, vocabulary: MarkupVocabulary) -> str:
     """Format a stored revision as text: its header fields, then its blocks in editor markup."""
     fields = json.loads(words)
     header_lines = [f"【{label}】{fields[field]}" for field, label in HEADER_LABELS.items() if fields[field]]
-    return "\n".join(
-        [*header_lines, article_markup.format_article_markup(load_article_blocks(fields["blocks"]), vocabulary)]
-    )
+    body = article_markup.format_article_markup(load_article_blocks(fields["blocks"]), vocabulary)
+    return "\n".join([*header_lines, body])
 
 
 def diff_article_version(article: Article, version: int) -> list[DiffLine] | None:
@@ -82,15 +81,15 @@ def diff_article_version(article: Article, version: int) -> list[DiffLine] | Non
     return diff_texts(previous_text, _format_revision_text(words_by_version[version], vocabulary))
 
 
-def list_markup_examples(known: MarkupVocabulary, today: date) -> list[tuple[str, str]]:
+def list_markup_examples(vocabulary: MarkupVocabulary, today: date) -> list[tuple[str, str]]:
     """Return sample markup with explanations, including a line for each live figure of last month."""
     last_month_end = today.replace(day=1) - timedelta(days=1)
     # The markup names figures by their Chinese titles, whatever the interface language.
     with translation.override("zh-hans"):
         last_month = (last_month_end.replace(day=1).isoformat(), last_month_end.isoformat())
         figure_lines = [
-            article_markup.format_article_markup([LiveFigure(key, known.here, *last_month)], known)
-            for key in known.figures.values()
+            article_markup.format_article_markup([LiveFigure(key, vocabulary.here, *last_month)], vocabulary)
+            for key in vocabulary.figures.values()
         ]
 
     examples = [

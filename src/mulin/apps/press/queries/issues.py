@@ -115,23 +115,24 @@ def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]
 def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[ComposedPiece]:
     """Return the pieces that go into an issue, with the editors' changes applied."""
     edits = {slot.key: slot.edit for slot in slots}
-    pictures = get_newspaper_piece_photos(pieces)
-    homes = dict(
-        Place.objects.filter(path__in={get_community_path(p.place_path) for p in pieces if p.place_path}).values_list(
-            "path", "name"
-        )
-    )
-    found = []
+    photos_by_file = get_newspaper_piece_photos(pieces)
+    community_paths = {get_community_path(piece.place_path) for piece in pieces if piece.place_path}
+    community_names = dict(Place.objects.filter(path__in=community_paths).values_list("path", "name"))
+
+    composed_pieces = []
     for piece in pieces:
         edit = edits.get(piece.key)
-        if edit and not edit.out:
-            home = homes.get(get_community_path(piece.place_path), "") if piece.place_path else ""
-            byline = "　".join(part for part in (home if home != issue.place.name else "", piece.number) if part)
-            found.append(
-                issue_composition.apply_piece_edit(piece, edit, byline=byline, photo=pictures.get(piece.photo))
-            )
+        if not edit or edit.out:
+            continue
 
-    return issue_composition.choose_lead_story(found)
+        community = community_names.get(get_community_path(piece.place_path), "") if piece.place_path else ""
+        if community == issue.place.name:
+            community = ""  # a community's own newspaper does not name it in every byline
+        byline = "　".join(part for part in (community, piece.number) if part)
+        photo = photos_by_file.get(piece.photo)
+        composed_pieces.append(issue_composition.apply_piece_edit(piece, edit, byline=byline, photo=photo))
+
+    return issue_composition.choose_lead_story(composed_pieces)
 
 
 def read_photo_files(pieces: Iterable[ComposedPiece]) -> dict[str, bytes]:
@@ -225,10 +226,11 @@ def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ..
 
 def list_printed_issues(place: str = "") -> QuerySet[Issue]:
     """Return the public printed issues, newest first, with their large fields deferred."""
-    rows = gate.filter_visible(
-        Issue.objects.select_related("place").defer("content", "sheet", "remarks"), ANONYMOUS, "read"
-    )
-    return (rows.filter(place_path=place) if place else rows).order_by("-printed_at", "-pk")
+    issues = Issue.objects.select_related("place").defer("content", "sheet", "remarks")
+    issues = gate.filter_visible(issues, ANONYMOUS, "read")
+    if place:
+        issues = issues.filter(place_path=place)
+    return issues.order_by("-printed_at", "-pk")
 
 
 def list_editable_issues(viewer: Viewer) -> QuerySet[Issue]:

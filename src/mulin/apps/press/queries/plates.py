@@ -14,20 +14,29 @@ DOOR = re.compile(r"(?:.*-)?(\d{1,2})\d\d")  # 201 and 2-1203: the storey is wha
 
 def list_building_plates(place: Place) -> list[identity.House]:
     """Return a number plate for each of a community's buildings whose name is a number."""
-    rows = Place.objects.filter(kind=Kind.BUILDING, path__below=place.path).select_related("parent")
-    found = []
-    for row in rows.order_by("path"):
-        if (written := NUMBERED.fullmatch(row.name)) and row.parent:
-            number, kind = written.groups()
-            estate, estate_en = ("", place.name_en) if row.parent == place else (row.parent.name, row.parent.name_en)
-            plate = identity.House(number, kind, estate, estate_en, address.translate_address_name(f"{number}{kind}"))
-            found.append((estate, int(re.sub(r"\D", "", number)), plate))
+    buildings = Place.objects.filter(kind=Kind.BUILDING, path__below=place.path).select_related("parent")
+    sortable_plates = []
+    for building in buildings.order_by("path"):
+        match = NUMBERED.fullmatch(building.name)
+        if not match or not building.parent:
+            continue
 
-    return [plate for *_order, plate in sorted(found)]
+        number, kind = match.groups()
+        if building.parent == place:
+            estate, estate_en = "", place.name_en
+        else:
+            estate, estate_en = building.parent.name, building.parent.name_en
+
+        plate = identity.House(number, kind, estate, estate_en, address.translate_address_name(f"{number}{kind}"))
+        digits = re.sub(r"\D", "", number)
+        sortable_plates.append((estate, int(digits), plate))
+
+    return [plate for _estate, _number, plate in sorted(sortable_plates)]
 
 
 def list_floor_plates(place: Place, phone: str) -> list[identity.Floor]:
     """Return a floor-number sign for each storey up to a community's highest; a village of houses has none."""
     codes = Place.objects.filter(kind=Kind.DOOR, path__below=place.path).order_by("code").values_list("code", flat=True)
-    highest = max((int(door[1]) for code in codes.distinct() if (door := DOOR.fullmatch(code))), default=0)
+    storeys = [int(match[1]) for match in map(DOOR.fullmatch, codes.distinct()) if match]
+    highest = max(storeys, default=0)
     return [identity.Floor(number, phone=phone) for number in range(1, highest + 1)]

@@ -18,15 +18,8 @@ from mulin.engines import identity, reach
 
 OLD = "old"
 WHEELS = "wheelchair"
-DEFAULT_DESTINATIONS = (
-    "service",
-    "clinic",
-    "market",
-    "canteen",
-    "library",
-    "toilet",
-    "bus",
-)  # what a new sign points to
+# What a new sign points to.
+DEFAULT_DESTINATIONS = ("service", "clinic", "market", "canteen", "library", "toilet", "bus")
 
 
 class SignPosition(NamedTuple):
@@ -73,21 +66,22 @@ def _assess_step_free_route(walking_map: WalkingMap, door: reach.Snap, need: str
     wheelchair_reach, numbers = _compute_nearest_facilities(walking_map, WHEELS)
     route = reach.explain(wheelchair_reach, door, need)
 
-    same = route.facility >= 0 and numbers[need][route.facility] == number
+    facility = walking_map.facilities[number]
+    is_same_facility = route.facility >= 0 and numbers[need][route.facility] == number
     if (
-        same
-        and walking_map.facilities[number].step_free == StepFree.YES
+        is_same_facility
+        and facility.step_free == StepFree.YES
         and _compute_arrow_direction(walking_map, route, 0) == turn
     ):
         return "yes"
 
-    return "no" if walking_map.facilities[number].step_free == StepFree.NO else ""
+    return "no" if facility.step_free == StepFree.NO else ""
 
 
-def compute_sign_arrows(known: WalkingMap, spot: SignPosition, needs: Sequence[str]) -> tuple[Arrow, ...]:
+def compute_sign_arrows(walking_map: WalkingMap, spot: SignPosition, needs: Sequence[str]) -> tuple[Arrow, ...]:
     """Compute arrows to the nearest facility of each need within twenty minutes at an older person's pace."""
-    door = reach.snap(known.net, [spot.lon_e7], [spot.lat_e7])
-    walking_reach, numbers = _compute_nearest_facilities(known, OLD)
+    door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
+    walking_reach, numbers = _compute_nearest_facilities(walking_map, OLD)
 
     arrows = []
     for need in needs:
@@ -96,25 +90,27 @@ def compute_sign_arrows(known: WalkingMap, spot: SignPosition, needs: Sequence[s
             continue
 
         number = numbers[need][route.facility]
-        facility = known.facilities[number]
-        turn_from_north = _compute_arrow_direction(known, route, 0)
+        facility = walking_map.facilities[number]
+        turn_from_north = _compute_arrow_direction(walking_map, route, 0)
         if turn_from_north is None:
             continue  # the sign stands at the facility
 
-        step_free = "no" if route.stairs_m else _assess_step_free_route(known, door, need, number, turn_from_north)
-        turn = _compute_arrow_direction(known, route, spot.heading)
+        step_free = (
+            "no" if route.stairs_m else _assess_step_free_route(walking_map, door, need, number, turn_from_north)
+        )
+        turn = _compute_arrow_direction(walking_map, route, spot.heading)
         minutes = max(1, -(-route.seconds // 60))
         arrows.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, turn or 0, minutes, step_free))
 
     return tuple(arrows[:MAX_ARROWS])
 
 
-def compute_current_sign_arrows(known: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
+def compute_current_sign_arrows(walking_map: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
     """Compute the arrows an existing sign would have if it were made today."""
-    return compute_sign_arrows(known, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), sign.needs.split())
+    return compute_sign_arrows(walking_map, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), sign.needs.split())
 
 
-def list_outdated_signs(rows: QuerySet[Sign], now: datetime) -> list[OutdatedSign]:
+def list_outdated_signs(signs: QuerySet[Sign], now: datetime) -> list[OutdatedSign]:
     """Return the installed signs whose arrows are no longer correct.
 
     Only signs made on an older map version are recomputed, each once per version.
@@ -123,14 +119,19 @@ def list_outdated_signs(rows: QuerySet[Sign], now: datetime) -> list[OutdatedSig
     if walking_map is None:
         return []
 
-    old = rows.filter(state=SignState.STANDING).exclude(network=walking_map.version).order_by("place_path", "pk")
-    found: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = walking_map.memoize("signs", dict)
-    wrongs = []
-    for sign in old:
-        asked = f"{sign.heading} {sign.needs}"
-        if sign.uuid not in found or found[sign.uuid][0] != asked:
-            found[sign.uuid] = asked, compute_current_sign_arrows(walking_map, sign)
-        if reasons := describe_outdated_arrows(sign.printed, found[sign.uuid][1]):
-            wrongs.append(OutdatedSign(sign, reasons))
+    older_signs = (
+        signs.filter(state=SignState.STANDING).exclude(network=walking_map.version).order_by("place_path", "pk")
+    )
+    cached_arrows: dict[uuid.UUID, tuple[str, tuple[Arrow, ...]]] = walking_map.memoize("signs", dict)
 
-    return wrongs
+    outdated_signs = []
+    for sign in older_signs:
+        inputs = f"{sign.heading} {sign.needs}"
+        cached_inputs, arrows = cached_arrows.get(sign.uuid, ("", ()))
+        if cached_inputs != inputs:
+            arrows = compute_current_sign_arrows(walking_map, sign)
+            cached_arrows[sign.uuid] = inputs, arrows
+        if reasons := describe_outdated_arrows(sign.printed, arrows):
+            outdated_signs.append(OutdatedSign(sign, reasons))
+
+    return outdated_signs

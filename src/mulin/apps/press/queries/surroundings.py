@@ -28,10 +28,12 @@ def _classify_map_line(flags: int) -> Course:
     return "path" if flags & reach.Way.FOOTPATH else "way"
 
 
-def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Sequence[Arrow]) -> identity.Surroundings:
+def build_sign_surroundings(
+    walking_map: WalkingMap, spot: SignPosition, arrows: Sequence[Arrow]
+) -> identity.Surroundings:
     """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
-    net = known.net
-    raw = known.net.raw
+    net = walking_map.net
+    raw = walking_map.net.raw
     sign_point: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
 
     def to_metres_from_sign(points: NDArray[np.float64]) -> list[Metres]:
@@ -40,20 +42,18 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
     is_node_near: NDArray[np.bool_] = np.all(np.abs(net.xy - sign_point) <= FAR_M, axis=1)
     near_refs = np.flatnonzero(is_node_near[raw.refs])
     lines = []
-    for way in np.unique(np.searchsorted(raw.start, near_refs, side="right") - 1).tolist():
+    near_ways = np.unique(np.searchsorted(raw.start, near_refs, side="right") - 1)
+    for way in near_ways.tolist():
         points = net.xy[raw.refs[raw.start[way] : raw.start[way + 1]]]
-        lines.append(
-            identity.Line(
-                _classify_map_line(int(raw.flags[way])), to_metres_from_sign(points), raw.names[int(raw.name[way])]
-            )
-        )
+        kind = _classify_map_line(int(raw.flags[way]))
+        lines.append(identity.Line(kind, to_metres_from_sign(points), raw.names[int(raw.name[way])]))
 
-    houses = to_metres_from_sign(net.project(known.doors.lon7, known.doors.lat7))
-    facility_numbers = {str(facility.uuid): number for number, facility in enumerate(known.facilities)}
+    houses = to_metres_from_sign(net.project(walking_map.doors.lon7, walking_map.doors.lat7))
+    facility_numbers = {str(facility.uuid): number for number, facility in enumerate(walking_map.facilities)}
     goals = []
     for arrow in arrows:
         if (number := facility_numbers.get(arrow.facility)) is not None:
-            facility_point = net.project(known.places.lon7[[number]], known.places.lat7[[number]])
+            facility_point = net.project(walking_map.places.lon7[[number]], walking_map.places.lat7[[number]])
             goals.append(
                 identity.Goal(
                     to_metres_from_sign(facility_point)[0],
@@ -69,7 +69,7 @@ def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Seque
         lines,
         [house for house in houses if max(map(abs, house)) <= FAR_M],
         goals,
-        _compute_walking_area(known, spot, to_metres_from_sign),
+        _compute_walking_area(walking_map, spot, to_metres_from_sign),
         MINUTES,
     )
 
@@ -83,8 +83,9 @@ def _compute_walking_area(
 
     cost = reach.costs(walking_map.net, reach.walkers()[OLD])
     shape = reach.isochrone(cost, door, [MINUTES * 60])[0].shape
+    polygons = [shape] if shape.geom_type == "Polygon" else list(getattr(shape, "geoms", []))
     rings = []
-    for polygon in [shape] if shape.geom_type == "Polygon" else list(getattr(shape, "geoms", [])):
+    for polygon in polygons:
         degrees: NDArray[np.int64] = np.rint(np.array(polygon.exterior.coords)[:, :2] * 1e7).astype(np.int64)
         rings.append(to_metres(walking_map.net.project(degrees[:, 0], degrees[:, 1])))
 

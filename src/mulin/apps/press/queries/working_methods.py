@@ -38,9 +38,10 @@ def list_published_working_methods(viewer: Viewer = ANONYMOUS) -> QuerySet[Metho
 
 def order_working_methods_as_tree(methods: Iterable[Method]) -> list[tuple[int, Method]]:
     """Return working methods with their depth, each after the one it was copied from."""
-    known = {str(row.pk): row for row in methods}
-    tree = rules.flatten_working_method_tree({name: str(row.came_from_id or "") for name, row in known.items()})
-    return [(depth, known[name]) for depth, name in tree]
+    methods_by_id = {str(method.pk): method for method in methods}
+    original_ids = {method_id: str(method.came_from_id or "") for method_id, method in methods_by_id.items()}
+    tree = rules.flatten_working_method_tree(original_ids)
+    return [(depth, methods_by_id[method_id]) for depth, method_id in tree]
 
 
 def group_working_methods_by_original(methods: Iterable[Method]) -> list[list[tuple[int, Method]]]:
@@ -55,19 +56,10 @@ def group_working_methods_by_original(methods: Iterable[Method]) -> list[list[tu
 
 def list_related_working_methods(method: Method) -> list[tuple[int, Method]]:
     """Return the tree of published originals and copies that a working method belongs to."""
-    tree = order_working_methods_as_tree(list_published_working_methods())
-    if all(row.pk != method.pk for _depth, row in tree):
-        return []
-
-    start = end = next(place for place, (_depth, row) in enumerate(tree) if row.pk == method.pk)
-    while tree[start][0]:
-        start -= 1
-
-    end += 1
-    while end < len(tree) and tree[end][0]:
-        end += 1
-
-    return tree[start:end]
+    for tree in group_working_methods_by_original(list_published_working_methods()):
+        if any(related.pk == method.pk for _depth, related in tree):
+            return tree
+    return []
 
 
 @dataclass(frozen=True)
@@ -102,16 +94,16 @@ def list_working_method_statistics(
             for imported in method.figures
         ]
 
+    if keys is None:
+        keys = method.card.figures
+
     statistics = []
-    for key in method.card.figures if keys is None else keys:
+    for key in keys:
         figure = figures.find_quotable_figure(key)
         if figure is not None:
             number = _compute_cached_yearly_statistic(figure, method.place_path, today)
-            statistics.append(
-                MethodFigure(
-                    key, figure.title, "" if number is None else str(number), get_past_year_date_range(today)[1]
-                )
-            )
+            _since, until = get_past_year_date_range(today)
+            statistics.append(MethodFigure(key, figure.title, "" if number is None else str(number), until))
 
     return statistics
 
@@ -133,20 +125,28 @@ class ResultsTable:
 
 def build_statistics_comparison_table(methods: Sequence[Method], today: date) -> ResultsTable:
     """Tabulate the same statistics for related working methods, with None where a place does not count one."""
-    keys = list(dict.fromkeys(key for row in methods for key in row.card.figures))
-    by_card = [(row, {one.key: one for one in list_working_method_statistics(row, today, keys)}) for row in methods]
-    titles = {one.key: one.title for _row, known in reversed(by_card) for one in known.values()}
+    keys = list(dict.fromkeys(key for method in methods for key in method.card.figures))
+    figures_by_method = [
+        (method, {figure.key: figure for figure in list_working_method_statistics(method, today, keys)})
+        for method in methods
+    ]
+
+    # Reversed, so that a figure gets the title it has in the first method.
+    titles = {figure.key: figure.title for _method, by_key in reversed(figures_by_method) for figure in by_key.values()}
     keys = [key for key in keys if key in titles]
-    rows = [(row, [known[key].value if key in known else None for key in keys]) for row, known in by_card]
+
+    rows = [
+        (method, [by_key[key].value if key in by_key else None for key in keys]) for method, by_key in figures_by_method
+    ]
     return ResultsTable([titles[key] for key in keys], rows)
 
 
 def list_changes_from_original(method: Method) -> list[ComparisonRow]:
     """Return what a copied working method changed from its original; empty if it is no copy."""
     original = method.original
-    return (
-        [one for one in rules.compare_working_method_cards(original, method.card) if not one.same] if original else []
-    )
+    if not original:
+        return []
+    return [row for row in rules.compare_working_method_cards(original, method.card) if not row.same]
 
 
 def export_working_method_file(method: Method, today: date) -> bytes:

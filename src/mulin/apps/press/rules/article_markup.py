@@ -9,7 +9,7 @@
     【数字】反映人说解决了的事，桂花新村社区，2026-11-01 到 2026-11-30
     【时间】星期三下午两点
 
-It is how one writes a notice by hand; it survives being pasted from anywhere, and two versions of it can be compared.
+It resembles a handwritten notice, survives pasting from anywhere, and lets two versions be compared.
 """
 
 from __future__ import annotations
@@ -97,6 +97,13 @@ def _parse_live_statistic_markup(text: str, vocabulary: MarkupVocabulary) -> Liv
     return LiveFigure(figures[figure_title], vocabulary.places.get(place_name, vocabulary.here), since, until)
 
 
+def _parse_quote(text: str) -> Quote:
+    quotation, _dash, speaker = text.rpartition(SAID_BY)
+    if quotation.strip() and speaker.strip():
+        return Quote(quotation.strip(), speaker.strip())
+    return Quote(text)
+
+
 def _parse_markup_line(line: str, vocabulary: MarkupVocabulary) -> Block:
     tagged = MARKED.fullmatch(line)
     if tagged is None:
@@ -113,8 +120,7 @@ def _parse_markup_line(line: str, vocabulary: MarkupVocabulary) -> Block:
     if tag == HEADING or not text:
         return Heading(text or tag)
     if tag == QUOTE:
-        said, _dash, by = text.rpartition(SAID_BY)
-        return Quote(said.strip(), by.strip()) if said.strip() and by.strip() else Quote(text)
+        return _parse_quote(text)
 
     return Facts(((tag, text),)) if len(text) <= MAX_FACT_LENGTH else Paragraph(line)
 
@@ -137,14 +143,14 @@ def _merge_adjacent_lists(blocks: Iterable[Block]) -> Iterator[Block]:
         yield pending
 
 
-def parse_article_markup(text: str, known: MarkupVocabulary) -> tuple[Block, ...]:
+def parse_article_markup(text: str, vocabulary: MarkupVocabulary) -> tuple[Block, ...]:
     r"""Parse the editor's markup into article blocks.
 
     >>> parse_article_markup("　　灯亮了。\n\n· 一\n· 二\n【时间】周三", MarkupVocabulary({}, {}, ""))
     (Paragraph(text='灯亮了。'), Points(items=('一', '二')), Facts(rows=(('时间', '周三'),)))
     """
     lines = (line.strip() for line in text.splitlines())
-    return tuple(_merge_adjacent_lists(_parse_markup_line(line, known) for line in lines if line))
+    return tuple(_merge_adjacent_lists(_parse_markup_line(line, vocabulary) for line in lines if line))
 
 
 def _format_block_markup(block: Block, vocabulary: MarkupVocabulary) -> Iterator[str]:
@@ -164,13 +170,14 @@ def _format_block_markup(block: Block, vocabulary: MarkupVocabulary) -> Iterator
         case LiveFigure(key, place, since, until):
             figure = next((title for title, figure_key in vocabulary.figures.items() if figure_key == key), key)
             place_name = next((name for name, path in vocabulary.places.items() if path == place), "")
-            yield f"【{FIGURE}】{figure}，{place_name + '，' if place_name else ''}{since} 到 {until}"
+            place_part = place_name + "，" if place_name else ""
+            yield f"【{FIGURE}】{figure}，{place_part}{since} 到 {until}"
 
 
-def format_article_markup(blocks: Iterable[Block], known: MarkupVocabulary) -> str:
+def format_article_markup(blocks: Iterable[Block], vocabulary: MarkupVocabulary) -> str:
     r"""Format article blocks as the editor's markup.
 
     >>> format_article_markup([Heading("谁去的"), Quote("灯亮了。", "王奶奶")], MarkupVocabulary({}, {}, ""))
     '【小标题】谁去的\n【引语】灯亮了。——王奶奶'
     """
-    return "\n".join(line for block in blocks for line in _format_block_markup(block, known))
+    return "\n".join(line for block in blocks for line in _format_block_markup(block, vocabulary))

@@ -25,9 +25,7 @@ TRANSITIONS: dict[str, dict[str, str]] = {
     "article_withdrawn": {PUBLISHED: WITHDRAWN},
     "article_dropped": {DRAFT: DROPPED, REVIEW: DROPPED},
 }
-STATE_NEUTRAL_EVENTS = frozenset(
-    {"article_photo", "article_masked", "article_reviewed", "redacted"}
-)  # entries that change no state
+STATE_NEUTRAL_EVENTS = frozenset({"article_photo", "article_masked", "article_reviewed", "redacted"})
 
 
 def compute_next_article_state(state: str, verb: str) -> str:

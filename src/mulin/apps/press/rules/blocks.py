@@ -104,12 +104,12 @@ def load_article_blocks(text: str) -> tuple[Block, ...]:
     >>> load_article_blocks(dump_article_blocks([Facts((("时间", "周三下午两点"),))]))
     (Facts(rows=(('时间', '周三下午两点'),)),)
     """
-    return tuple(
-        BLOCK_TYPES[said["is"]](
-            **{name: _convert_lists_to_tuples(value) for name, value in said.items() if name != "is"}
-        )
-        for said in json.loads(text or "[]")
-    )
+    blocks: list[Block] = []
+    for stored in json.loads(text or "[]"):
+        block_type = BLOCK_TYPES[stored["is"]]
+        values = {name: _convert_lists_to_tuples(value) for name, value in stored.items() if name != "is"}
+        blocks.append(block_type(**values))
+    return tuple(blocks)
 
 
 def list_article_text_lines(blocks: Iterable[Block]) -> list[str]:
@@ -122,7 +122,8 @@ def list_article_text_lines(blocks: Iterable[Block]) -> list[str]:
             case Points(items):
                 lines += items
             case Picture(_photo, caption):
-                lines += [caption] if caption else []
+                if caption:
+                    lines.append(caption)
             case Facts(rows):
                 lines += [f"{name}：{value}" for name, value in rows]
 

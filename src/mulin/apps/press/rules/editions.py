@@ -51,7 +51,13 @@ def spell_chinese_number(number: int) -> str:
             words += ("零" if skipped_zero and words else "") + DIGITS[digit] + UNITS[power]
         skipped_zero = not digit
 
-    return (words.removeprefix("一") if words.startswith("一十") else words) or "零"
+    if words.startswith("一十"):
+        words = words.removeprefix("一")
+    return words or "零"
+
+
+def _spell_digits(digits: str, names: str = DIGITS) -> str:
+    return "".join(names[int(digit)] for digit in digits)
 
 
 def format_for_speech(text: str) -> str:
@@ -65,21 +71,21 @@ def format_for_speech(text: str) -> str:
     '八点到十一点三十分，两次，百分之十二点二五，打幺幺零。'
     """
 
-    def spell_out_matched_number(found: re.Match[str]) -> str:
-        said = found[0]
-        if found["code"]:
+    def spell_out_matched_number(match: re.Match[str]) -> str:
+        written = match[0]
+        if match["code"]:
             return "报上的编号"
-        if found["phone"]:
-            return "、".join("".join(PHONE_DIGITS[int(digit)] for digit in part) for part in re.split("[- ]", said))
-        if found["fraction"]:
-            return "点" + "".join(DIGITS[int(digit)] for digit in found["fraction"])
-        if found["year"]:
-            return "".join(DIGITS[int(digit)] for digit in said)
+        if match["phone"]:
+            return "、".join(_spell_digits(part, PHONE_DIGITS) for part in re.split("[- ]", written))
+        if match["fraction"]:
+            return "点" + _spell_digits(match["fraction"])
+        if match["year"]:
+            return _spell_digits(written)
 
-        return spell_chinese_number(int(said)) if len(said) < 9 else "".join(DIGITS[int(digit)] for digit in said)
+        return spell_chinese_number(int(written)) if len(written) < 9 else _spell_digits(written)
 
-    for written, said in SPEECH_REPLACEMENTS:
-        text = re.sub(written, said, text)
+    for pattern, spoken in SPEECH_REPLACEMENTS:
+        text = re.sub(pattern, spoken, text)
     return NUMBER.sub(spell_out_matched_number, text)
 
 
@@ -91,20 +97,20 @@ def format_table_sentences(piece: ComposedPiece) -> list[str]:
 
 def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece]) -> str:
     """Format an issue for a loudspeaker or speech synthesis, with pauses and timings but no check codes."""
-    parts = [
-        f"各位邻居好。这里是{name}，第{spell_chinese_number(issue)}期，{format_for_speech(f'{day.month}月{day.day}日')}。"
-    ]
-    for order, piece in enumerate((one for one in pieces if one.key != CHECK_CODE_KEY), 1):
-        words = [format_for_speech(ensure_full_stop(text)) for _head, text in piece.blocks if not HASH.search(text)]
-        told = "\n".join(
-            [
-                format_for_speech(ensure_full_stop(piece.heading.replace("？", "？ "))),
-                *words,
-                *map(format_for_speech, format_table_sentences(piece)),
-            ]
-        )
-        seconds = max(10, 10 * round(6 * len(told) / PACE))
-        parts.append(f"【{order}，约{seconds}秒】\n{told}\n（停顿）")
+    spoken_day = format_for_speech(f"{day.month}月{day.day}日")
+    parts = [f"各位邻居好。这里是{name}，第{spell_chinese_number(issue)}期，{spoken_day}。"]
+
+    spoken_pieces = (piece for piece in pieces if piece.key != CHECK_CODE_KEY)
+    for order, piece in enumerate(spoken_pieces, 1):
+        heading = format_for_speech(ensure_full_stop(piece.heading.replace("？", "？ ")))
+        paragraphs = [
+            format_for_speech(ensure_full_stop(text)) for _is_heading, text in piece.blocks if not HASH.search(text)
+        ]
+        table_sentences = map(format_for_speech, format_table_sentences(piece))
+        script = "\n".join([heading, *paragraphs, *table_sentences])
+
+        seconds = max(10, 10 * round(6 * len(script) / PACE))  # rounded to ten seconds
+        parts.append(f"【{order}，约{seconds}秒】\n{script}\n（停顿）")
 
     parts.append(f"本期内容播报完毕。如需再听一遍或有意见建议，请到社区窗口。{name}，下期再见。")
     return "\n\n".join(parts) + "\n"
@@ -114,22 +120,14 @@ def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[Comp
     """Format an issue as plain text for e-mail, with a table of contents first."""
     header = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页版：{link}"]
     contents = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
-    told = [
-        "\n".join(
-            part
-            for part in (
-                f"{order}. {piece.heading}",
-                piece.deck,
-                piece.byline,
-                "",
-                *(text for _head, text in piece.blocks),
-                *format_table_sentences(piece),
-            )
-            if part or part == ""
-        )
-        for order, piece in enumerate(pieces, 1)
-    ]
-    return "\n\n".join(["\n".join(header), contents, *told]) + "\n"
+
+    piece_texts = []
+    for order, piece in enumerate(pieces, 1):
+        paragraphs = [text for _is_heading, text in piece.blocks]
+        lines = [f"{order}. {piece.heading}", piece.deck, piece.byline, "", *paragraphs, *format_table_sentences(piece)]
+        piece_texts.append("\n".join(lines))
+
+    return "\n\n".join(["\n".join(header), contents, *piece_texts]) + "\n"
 
 
 def build_large_print_text(

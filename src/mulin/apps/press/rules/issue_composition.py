@@ -98,12 +98,10 @@ def format_photo_caption(text: str, names: str) -> str:
     >>> format_photo_caption("灯亮了", "王桂芳、李志强")
     '灯亮了（照片上：王桂芳、李志强）'
     """
-    named = f"（照片上：{names}）" if names else ""
-    return (
-        text[: MAX_CAPTION_LENGTH - len(named)] + named
-        if len(named) <= MAX_CAPTION_LENGTH
-        else named[: MAX_CAPTION_LENGTH - 2] + "…）"
-    )
+    names_note = f"（照片上：{names}）" if names else ""
+    if len(names_note) > MAX_CAPTION_LENGTH:
+        return names_note[: MAX_CAPTION_LENGTH - 2] + "…）"
+    return text[: MAX_CAPTION_LENGTH - len(names_note)] + names_note
 
 
 def apply_piece_edit(
@@ -154,9 +152,9 @@ def drop_duplicate_stories(
 ) -> tuple[list[news.Story], dict[str, str]]:
     """Drop stories that repeat a matter or meeting; also return, for each, the title of the story kept.
 
-    An article that quotes the number goes first, unless it is less than half as long: then it only mentions it. Of
-    the rest the one goes first that tells more matters, then the heavier. What stays is as heavy as what it stands
-    for. Articles, and what an editor wants, are never held back.
+    An article that quotes the number wins, unless it is less than half as long: then it only mentions it. Among the
+    rest, the story that covers more matters wins, then the one of higher weight. The story kept takes the weight of
+    one it replaces, if that is higher. Articles, and stories that an editor wants, are never dropped.
 
     >>> lamp = news.Story(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
     >>> story = news.Story(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
@@ -182,25 +180,30 @@ def drop_duplicate_stories(
     duplicate_titles = {}
     weights = {piece.key: piece.weight for piece in pieces}
     for piece in stories:
-        long_enough = [one for one in articles if 2 * len(text_by_key[one.key]) >= len(text_by_key[piece.key])]
-        numbers = piece.about or (piece.number,)
-        found = [
-            story_by_number.get(number)
-            or next(
-                (one for one in long_enough if number in text_by_key[one.key] or piece.number in text_by_key[one.key]),
-                None,
-            )
-            for number in numbers
+        long_articles = [
+            article for article in articles if 2 * len(text_by_key[article.key]) >= len(text_by_key[piece.key])
         ]
-        if (first := found[0]) and all(found) and not _is_story_prioritized_by_editor(edit_by_key[piece.key]):
-            duplicate_titles[piece.key] = (edit_by_key[first.key].title or first.title).replace("\n", "")
-            weights[first.key] = max(weights[first.key], piece.weight)
+        numbers = piece.about or (piece.number,)
+
+        # For each number the piece is about, the story or article that already covers it.
+        covering_pieces = []
+        for number in numbers:
+            quoting_articles = (
+                article
+                for article in long_articles
+                if number in text_by_key[article.key] or piece.number in text_by_key[article.key]
+            )
+            covering_pieces.append(story_by_number.get(number) or next(quoting_articles, None))
+
+        winner = covering_pieces[0]
+        if winner and all(covering_pieces) and not _is_story_prioritized_by_editor(edit_by_key[piece.key]):
+            duplicate_titles[piece.key] = (edit_by_key[winner.key].title or winner.title).replace("\n", "")
+            weights[winner.key] = max(weights[winner.key], piece.weight)
         else:
             story_by_number = dict.fromkeys(numbers, piece) | story_by_number
 
-    return [
-        replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in duplicate_titles
-    ], duplicate_titles
+    kept_pieces = [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in duplicate_titles]
+    return kept_pieces, duplicate_titles
 
 
 def choose_lead_story(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
@@ -219,26 +222,39 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
     BadSheet
         Something in it cannot be printed; the message says what.
     """
-    shot = piece.photo
-    data = photos.get(shot.file) if shot else None
-    table = piece.table
+    has_qr_code = site and piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT)
+    text_blocks: list[typeset.Heading | typeset.Paragraph] = [
+        typeset.Heading(text) if is_heading else typeset.Paragraph(text) for is_heading, text in piece.blocks
+    ]
+
+    photo = None
+    if piece.photo and (data := photos.get(piece.photo.file)):
+        photo = newspaper.Photo(
+            data=data,
+            alt=piece.photo.alt,
+            caption=piece.photo.caption,
+            credit=piece.photo.credit,
+            focus=piece.photo.focus,
+        )
+
+    table = None
+    if piece.table:
+        columns = [typeset.Column(*head) for head in piece.table.heads]
+        table = newspaper.Table(columns, piece.table.rows, piece.table.tones)
+
     return Story(
         key=piece.key,
         title=piece.title,
         deck=piece.deck,
         byline=piece.byline,
         section=piece.section,
-        text=[typeset.Heading(text) if head else typeset.Paragraph(text) for head, text in piece.blocks],
+        text=text_blocks,
         priority=piece.weight,
         must=piece.must,
         number=piece.number,
-        link=site + piece.link if site and piece.link and (piece.must or piece.weight >= QR_CODE_WEIGHT) else "",
-        photo=newspaper.Photo(data=data, alt=shot.alt, caption=shot.caption, credit=shot.credit, focus=shot.focus)
-        if shot and data
-        else None,
-        table=newspaper.Table([typeset.Column(*head) for head in table.heads], table.rows, table.tones)
-        if table
-        else None,
+        link=site + piece.link if has_qr_code else "",
+        photo=photo,
+        table=table,
     )
 
 

@@ -21,7 +21,8 @@ def mask_names(value: Value, names: Collection[str]) -> Value:
     if isinstance(value, str):
         # Longest first, so that a name contained in another does not leave part of the longer one behind.
         for name in sorted(names, key=len, reverse=True):
-            masked = masked.replace(name, NAME_PLACEHOLDER) if len(name) >= len(NAME_PLACEHOLDER) else masked
+            if len(name) >= len(NAME_PLACEHOLDER):
+                masked = masked.replace(name, NAME_PLACEHOLDER)
     elif isinstance(value, tuple):
         masked = tuple(mask_names(element, names) for element in value)
     elif is_dataclass(value):

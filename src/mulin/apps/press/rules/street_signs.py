@@ -51,9 +51,9 @@ def describe_outdated_arrows(printed: Sequence[Arrow], now: Sequence[Arrow]) -> 
     Parameters
     ----------
     printed
-        What it says.
+        The arrows on the sign.
     now
-        What it would say today.
+        The arrows that it would have today.
     """
     current_by_need = {arrow.need: arrow for arrow in now}
     reasons = []
@@ -80,9 +80,9 @@ def _describe_arrow_changes(old: Arrow, new: Arrow) -> list[str]:
     if new.turn != old.turn:
         reasons.append(_("指向%(name)s的箭头方向已不正确") % placeholders)
     if new.step_free != old.step_free:
-        now_free = new.step_free == "yes"
-        reasons.append(
-            (_("通往%(name)s的路线已无台阶") if now_free else _("通往%(name)s的路线有台阶或情况不明")) % placeholders
-        )
+        if new.step_free == "yes":
+            reasons.append(_("通往%(name)s的路线已无台阶") % placeholders)
+        else:
+            reasons.append(_("通往%(name)s的路线有台阶或情况不明") % placeholders)
 
     return reasons

@@ -77,12 +77,10 @@ def parse_working_method_file(data: bytes) -> list[ExportedMethod]:
     document = _load_json_verifying_check_code(data)
     errors = list(_list_import_file_errors(document["cards"]))
     if errors:
-        more = (
-            _("另有 %(n)s 处错误。") % {"n": len(errors) - MAX_REPORTED_ERRORS}
-            if len(errors) > MAX_REPORTED_ERRORS
-            else ""
-        )
-        raise Refusal(" ".join([_("文件无效，未导入任何内容。"), *errors[:MAX_REPORTED_ERRORS], more]).strip())
+        sentences = [_("文件无效，未导入任何内容。"), *errors[:MAX_REPORTED_ERRORS]]
+        if len(errors) > MAX_REPORTED_ERRORS:
+            sentences.append(_("另有 %(n)s 处错误。") % {"n": len(errors) - MAX_REPORTED_ERRORS})
+        raise Refusal(" ".join(sentences).strip())
 
     return [_parse_exported_working_method(stored) for stored in document["cards"]]
 
@@ -147,13 +145,15 @@ def _list_imported_working_method_errors(method: Any) -> Iterator[str]:
     if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:
         yield _("缺少所属单位。")
 
-    copied = method.get("copied")
-    for card in [method.get("card")] + ([copied] if copied is not None else []):
-        yield from (
-            list_working_method_errors(parse_working_method_card(card))
-            if _is_working_method_card(card)
-            else [_("部分字段缺失。")]
-        )
+    cards = [method.get("card")]
+    if method.get("copied") is not None:
+        cards.append(method["copied"])
+
+    for card in cards:
+        if _is_working_method_card(card):
+            yield from list_working_method_errors(parse_working_method_card(card))
+        else:
+            yield _("部分字段缺失。")
 
     if not _is_valid_statistics_list(method.get("figures")):
         yield _("数据格式有误。")
@@ -179,13 +179,16 @@ def _is_string_list(texts: Any) -> bool:
 
 
 def _is_valid_statistics_list(figures: Any) -> bool:
-    names = {"key", "name", "value", "day"}
+    return isinstance(figures, list) and len(figures) <= MAX_FIGURES and all(map(_is_valid_statistic, figures))
+
+
+def _is_valid_statistic(figure: Any) -> bool:
     return (
-        isinstance(figures, list)
-        and len(figures) <= MAX_FIGURES
-        and all(isinstance(one, dict) and set(one) == names and _is_string_list(list(one.values())) for one in figures)
-        and all(len(text) <= MAX_NAME_LENGTH for one in figures for text in one.values())
-        and all(_is_iso_date(one["day"]) for one in figures)
+        isinstance(figure, dict)
+        and set(figure) == {"key", "name", "value", "day"}
+        and _is_string_list(list(figure.values()))
+        and all(len(text) <= MAX_NAME_LENGTH for text in figure.values())
+        and _is_iso_date(figure["day"])
     )
 
 

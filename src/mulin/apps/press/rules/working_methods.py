@@ -54,7 +54,7 @@ class MethodCard:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
-def parse_working_method_card(plain: Mapping[str, Any]) -> MethodCard:
+def parse_working_method_card(stored: Mapping[str, Any]) -> MethodCard:
     """Build a working method's content (card) from its stored dictionary.
 
     >>> card = MethodCard("三会", "没有人听", ("谈", "议", "评"), "书记", "不花钱", "办成了")
@@ -63,7 +63,7 @@ def parse_working_method_card(plain: Mapping[str, Any]) -> MethodCard:
     """
     names = {field.name for field in fields(MethodCard)}
     values: dict[str, Any] = {
-        name: tuple(value) if isinstance(value, list) else value for name, value in plain.items() if name in names
+        name: tuple(value) if isinstance(value, list) else value for name, value in stored.items() if name in names
     }
     return MethodCard(**values)
 
@@ -133,10 +133,14 @@ class ComparisonRow(NamedTuple):
 
 def _pair_original_and_copied_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[ComparisonRow]:
     """Pair a copied working method's steps with the original's, by new number or, if removed, the old."""
-    for _what, begin, end, start, stop in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
-        for before, after in zip_longest(range(begin, end), range(start, stop)):
-            title = _("第 %(n)s 步") % {"n": after + 1} if after is not None else _("原第 %(n)s 步") % {"n": before + 1}
-            yield ComparisonRow(title, "" if before is None else old[before], "" if after is None else new[after])
+    opcodes = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
+    for _tag, old_start, old_end, new_start, new_end in opcodes:
+        for old_index, new_index in zip_longest(range(old_start, old_end), range(new_start, new_end)):
+            old_step = "" if old_index is None else old[old_index]
+            if new_index is None:
+                yield ComparisonRow(_("原第 %(n)s 步") % {"n": old_index + 1}, old_step, "")
+            else:
+                yield ComparisonRow(_("第 %(n)s 步") % {"n": new_index + 1}, old_step, new[new_index])
 
 
 def compare_working_method_cards(original: MethodCard, copy: MethodCard) -> list[ComparisonRow]:
@@ -147,10 +151,11 @@ def compare_working_method_cards(original: MethodCard, copy: MethodCard) -> list
     >>> [tuple(one) for one in compare_working_method_cards(first, second) if not one.same]
     [('第 2 步', '', '上门请'), ('原第 3 步', '评', ''), ('费用和时间', '不花钱', '茶水')]
     """
-    takes = [
-        ComparisonRow(str(PARTS[name][0]), getattr(original, name), getattr(copy, name)) for name in ("people", "cost")
-    ]
-    return [*_pair_original_and_copied_steps(original.steps, copy.steps), *takes]
+    rows = list(_pair_original_and_copied_steps(original.steps, copy.steps))
+    for name in ("people", "cost"):
+        title, _max_length = PARTS[name]
+        rows.append(ComparisonRow(str(title), getattr(original, name), getattr(copy, name)))
+    return rows
 
 
 def flatten_working_method_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
@@ -163,8 +168,8 @@ def flatten_working_method_tree(came_from: Mapping[str, str]) -> list[tuple[int,
     for key, original in came_from.items():
         copies_by_original.setdefault(original if original in came_from else "", []).append(key)
 
-    def walk_working_method_copies(above: str, depth: int) -> Iterator[tuple[int, str]]:
-        for key in copies_by_original.get(above, ()):
+    def walk_working_method_copies(original: str, depth: int) -> Iterator[tuple[int, str]]:
+        for key in copies_by_original.get(original, ()):
             yield depth, key
             yield from walk_working_method_copies(key, depth + 1)
 

@@ -43,8 +43,11 @@ def _parse_list_filters(request: Request) -> dict[str, Any]:
     """Return the place and kind of article that the query string asks for."""
     place = clean_public_place_path(request.GET.get("place", ""))
     kind = request.GET.get("kind", "")
-    kind = kind if kind in Kind.values else ""
-    return {"place": place, "kind": kind, "where": get_community_title(place) if _require_known_place(place) else ""}
+    if kind not in Kind.values:
+        kind = ""
+
+    place_title = get_community_title(place) if _require_known_place(place) else ""
+    return {"place": place, "kind": kind, "where": place_title}
 
 
 def _require_known_place(place: str) -> bool:
@@ -60,11 +63,11 @@ def summarize_article(article: Article) -> str:
     return article.deck or (first_sentence[0] if first_sentence else Truncator(text).chars(60))
 
 
-def list_rare_characters(said: Iterable[str]) -> list[tuple[str, str]]:
+def list_rare_characters(texts: Iterable[str]) -> list[tuple[str, str]]:
     """Return the characters that many phones cannot display, each with a name to look it up by."""
     return [
         (char, describe_character(char))
-        for char in dict.fromkeys("".join(said))
+        for char in dict.fromkeys("".join(texts))
         if ord(char) >= FIRST_RARE_CODE_POINT or "\ue000" <= char <= "\uf8ff"
     ]
 
@@ -75,11 +78,14 @@ def list_public_articles(request: Request) -> HttpResponse:
     filters = _parse_list_filters(request)
     now = timezone.now()
     section = request.GET.get("section", "")[:12]
-    articles = list_published_articles(
-        filters["place"], now, kinds=[filters["kind"]] if filters["kind"] else STORY_KINDS, above=True
-    )
+
+    kinds = [filters["kind"]] if filters["kind"] else STORY_KINDS
+    articles = list_published_articles(filters["place"], now, kinds=kinds, above=True)
     sections = article_display.list_largest_article_sections(articles)
-    page = Paginator(articles.filter(section=section) if section else articles, ROWS).get_page(request.GET.get("page"))
+    if section:
+        articles = articles.filter(section=section)
+
+    page = Paginator(articles, ROWS).get_page(request.GET.get("page"))
     photos = article_display.get_first_photo_per_article(list(page))
     teasers = [(article, summarize_article(article), photos.get(article.pk)) for article in page]
 
@@ -187,11 +193,14 @@ def serve_article_feed(request: Request) -> HttpResponse:
     kinds = [filters["kind"]] if filters["kind"] else ()
     articles = list(list_published_articles(filters["place"], timezone.now(), kinds=kinds, above=True)[:FEED_LENGTH])
 
+    title = _("文章和公告")
+    if articles or filters["where"]:
+        place_title = filters["where"] or get_community_title(articles[0].place_path)
+        title = _("%(place)s的文章和公告") % {"place": place_title}
+
     absolute_url = request.build_absolute_uri
     feed = Atom1Feed(
-        title=_("%(place)s的文章和公告") % {"place": filters["where"] or get_community_title(articles[0].place_path)}
-        if articles or filters["where"]
-        else _("文章和公告"),
+        title=title,
         link=absolute_url(reverse("press:articles")),
         description="",
         language="zh-Hans",

@@ -70,4 +70,5 @@ def serve_logo_svg(request: Request, code: str, name: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def serve_motif_sprite(request: Request) -> HttpResponse:
     """Serve all logo motifs as one SVG sprite, each under its code, for the motif picker."""
-    return _build_cacheable_response(request, lockups.render_motif_sprite(DEFAULT_HUE_AND_MOTIF[0]), SVG)
+    default_hue, _motif = DEFAULT_HUE_AND_MOTIF
+    return _build_cacheable_response(request, lockups.render_motif_sprite(default_hue), SVG)

@@ -43,6 +43,10 @@ def show_working_method(request: Request, number: str) -> HttpResponse:
     today = to_local_date(timezone.now())
     tree = queries.list_related_working_methods(method)
 
+    results = None
+    if len(tree) > 1:
+        results = queries.build_statistics_comparison_table([related for _depth, related in tree], today)
+
     context = {
         "method": method,
         "card": method.card,
@@ -50,9 +54,7 @@ def show_working_method(request: Request, number: str) -> HttpResponse:
         "days": queries.get_past_year_date_range(today),
         "beside": queries.list_changes_from_original(method),
         "tree": tree,
-        "results": queries.build_statistics_comparison_table([one for _depth, one in tree], today)
-        if len(tree) > 1
-        else None,
+        "results": results,
         "take": TargetPlaceForm(places=list_permitted_places(viewer, WRITE)) if viewer.can_somewhere(WRITE) else None,
         "may_write": gate.has_permission(viewer, WRITE, method),
     }
@@ -73,7 +75,6 @@ def download_working_method_pdf(request: Request, number: str) -> HttpResponse:
 def download_working_method_file(request: Request, number: str) -> HttpResponse:
     """Serve a working method and its ancestors as a JSON file for another installation."""
     method = get_working_method_or_404(request, number, "list")
-    response = HttpResponse(
-        queries.export_working_method_file(method, to_local_date(timezone.now())), content_type="application/json"
-    )
+    data = queries.export_working_method_file(method, to_local_date(timezone.now()))
+    response = HttpResponse(data, content_type="application/json")
     return mark_as_download(response, f"method-{number}.json", discloses=NOBODY)

@@ -42,11 +42,17 @@ def list_visible_reports(viewer: Viewer) -> QuerySet[Report]:
     return reports.order_by(F("closed_at").desc(nulls_first=True), "pk")
 
 
-def build_report_status_cell(row: Report) -> Cell:
+def build_report_status_cell(report: Report) -> Cell:
     """Build the table cell that shows a mandatory report as open, reported or dismissed."""
-    if not row.closed_at:
-        return Cell(STATES["open"][0], style="tag tag--urgent")
-    return Cell(STATES["reported"][0], style="state state--done") if row.authority else Cell(STATES["dismissed"][0])
+    if not report.closed_at:
+        state, style = "open", "tag tag--urgent"
+    elif report.authority:
+        state, style = "reported", "state state--done"
+    else:
+        state, style = "dismissed", ""
+
+    label, _rule = STATES[state]
+    return Cell(label, style=style)
 
 
 @declare_page_access(verb=CARE_WORK_PERMISSION)
@@ -65,7 +71,7 @@ def list_mandatory_reports(request: Request) -> HttpResponse:
             ChoiceFilter(
                 "state",
                 _("状态"),
-                [(state, one[0]) for state, one in STATES.items()],
+                [(state, label) for state, (label, _rule) in STATES.items()],
                 apply=build_any_choice_filter(lambda state: STATES[state][1]),
             ),
             ChoiceFilter("kind", _("类别"), ReportKind.choices),

@@ -35,12 +35,12 @@ def _list_report_history(report: Report) -> list[TimelineItem]:
         )
     ]
     if report.closed_at and report.outcome:
-        title = (
-            _("已向%(authority)s报告") % {"authority": report.get_authority_display()}
-            if report.authority
-            else _("核实后撤销")
-        )
-        icon = "check" if report.authority else "undo-2"
+        if report.authority:
+            title = _("已向%(authority)s报告") % {"authority": report.get_authority_display()}
+            icon = "check"
+        else:
+            title = _("核实后撤销")
+            icon = "undo-2"
         items.insert(
             0, TimelineItem(report.closed_at, title, names.get(report.closed_by, ""), report.outcome.text, icon=icon)
         )
@@ -48,42 +48,42 @@ def _list_report_history(report: Report) -> list[TimelineItem]:
     return items
 
 
-def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResponse:
+def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpResponse:
     viewer = request.viewer
-    action_kwargs: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
+    action_kwargs: dict[str, Any] = {"uuid": report.uuid, "by": viewer, "now": timezone.now()}
     report_actions = {
         "report": Action(
             _("登记报告结果"),
             lambda form: actions.record_report_to_authority(**action_kwargs, **form.cleaned_data),
-            partial(ReportMadeForm, kind=row.kind),
-            offered=not row.closed_at,
+            partial(ReportMadeForm, kind=report.kind),
+            offered=not report.closed_at,
             note=_("请先报告，再登记。记录不公开，保存后不能修改。"),
             button=_("已报告，保存"),
             icon="check",
             intro="reporting/calls.html",
         )
     }
-    if gate.has_permission(viewer, CARE_WORK_PERMISSION, row):
+    if gate.has_permission(viewer, CARE_WORK_PERMISSION, report):
         report_actions["dismiss"] = Action(
             _("核实后撤销"),
             lambda form: actions.dismiss_mandatory_report(**action_kwargs, **form.cleaned_data),
             DismissReportForm,
-            offered=not row.closed_at and row.noted_by != viewer.ref,
+            offered=not report.closed_at and report.noted_by != viewer.ref,
             note=_("仅用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
             icon="undo-2",
         )
 
     record = Record(
-        title=row.get_kind_display(),
+        title=report.get_kind_display(),
         url=request.path,
         parent=_build_breadcrumb_parent_link(viewer),
         template="reporting/record.html",
         facts="reporting/facts.html",
-        dated=row,
+        dated=report,
         context=lambda: {
-            "row": row,
-            "status": build_report_status_cell(row),
-            "history": _list_report_history(row),
+            "row": report,
+            "status": build_report_status_cell(report),
+            "history": _list_report_history(report),
             "provisions": PROVISIONS,
         },
         default_post="dismiss" if "dismiss" in request.POST else "report",

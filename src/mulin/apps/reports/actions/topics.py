@@ -23,8 +23,8 @@ from mulin.engines.text import Gazetteer, Message, topics
 from mulin.engines.text import Topic as TopicCluster
 
 JOB_NAME = "voice.topics"
-MIN_PEOPLE = 3  # people
-MAX_TOPICS = 30  # topics
+MIN_PEOPLE = 3
+MAX_TOPICS = 30
 CLUSTERED_PERIOD = timedelta(days=365)
 _NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
 

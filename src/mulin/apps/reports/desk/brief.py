@@ -57,9 +57,14 @@ def get_editable_brief_or_404(request: Request, number: str) -> Brief:
     )
 
 
-def build_brief_link(one: Brief) -> Link:
+def build_brief_link(brief: Brief) -> Link:
     """Return the link to a brief's staff page."""
-    return Link(one.title, reverse("reports:brief_desk", args=[one.thread.number]))
+    return Link(brief.title, reverse("reports:brief_desk", args=[brief.thread.number]))
+
+
+def _build_brief_state_cell(brief: Brief) -> Cell:
+    label, style = STATES[brief.state]
+    return Cell(label, style=style)
 
 
 @declare_page_access(verb=brief_actions.WRITE, post=True)
@@ -101,7 +106,7 @@ def list_staff_briefs(request: Request) -> HttpResponse:
             Column(_("主送单位"), "asked", sort="asked"),
             Column(_("涉及范围"), "place__title", sort="place_path"),
             Column(_("依据事项"), "matter_count", sort="matter_count", numeric=True),
-            Column(_("状态"), lambda brief: Cell(STATES[brief.state][0], style=STATES[brief.state][1]), sort="state"),
+            Column(_("状态"), _build_brief_state_cell, sort="state"),
             Column(
                 _("公布日期"),
                 lambda brief: brief.published_at and to_local_date(brief.published_at),

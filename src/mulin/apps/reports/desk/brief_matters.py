@@ -62,10 +62,10 @@ def select_brief_matters(request: Request, number: str) -> HttpResponse:
 
         return Action(_("加入建议"), add_ticked_matters, fields="reports/brief_more.html", note=_("公布前可随时增减。"))
 
-    def build_matter_cell(row: Matter) -> Cell:
+    def build_matter_cell(matter: Matter) -> Cell:
         """Link to the matter's public page, because a deputy may not open its staff page."""
-        tags = ((_("已加入"), "gold"),) if row.pk in chosen_ids else ()
-        return Cell(row.title, reverse("voice:thread", args=[row.thread.number]), row.thread.number, tags=tags)
+        tags = ((_("已加入"), "gold"),) if matter.pk in chosen_ids else ()
+        return Cell(matter.title, reverse("voice:thread", args=[matter.thread.number]), matter.thread.number, tags=tags)
 
     def filter_by_words(rows: QuerySet[Matter], words: str) -> QuerySet[Matter]:
         return rows.filter(pk__in=list_visible_matters(viewer, MatterFilters(words=words), now=now).values("pk"))

@@ -126,7 +126,8 @@ def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
 def redirect_to_matter_list(request: Request) -> HttpResponse:
     """Redirect the office's old list URL to the staff list of matters."""
     query = request.GET.copy()
-    query["state"] = state if (state := request.GET.get("state", "")) in STATE_NAMES else "late"
+    state = request.GET.get("state", "")
+    query["state"] = state if state in STATE_NAMES else "late"
     if clean_public_place_path(request.GET.get("place", "")).count("/") < 2:
         query.pop("place", None)
     return redirect(f"{reverse('voice:desk')}?{query.urlencode()}")

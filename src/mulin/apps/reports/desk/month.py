@@ -102,7 +102,9 @@ def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeSt
 def redirect_to_current_month(request: Request) -> HttpResponse:
     """Redirect to the current month's report."""
     address = reverse("reports:month", args=[f"{to_local_date(timezone.now()):%Y-%m}"])
-    return redirect(f"{address}?{urlencode({'place': place})}" if (place := request.GET.get("place")) else address)
+    if place := request.GET.get("place"):
+        return redirect(f"{address}?{urlencode({'place': place})}")
+    return redirect(address)
 
 
 def build_month_report_link(month: Month, place: Place) -> Link:
@@ -164,6 +166,17 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 
     report = build_month_report(month, places, viewer, now=timezone.now())
     place_titles = {community.path: community.title for community in (*places, place)}
+
+    charts = []
+    for chart in summary.build_summary_charts(report):
+        bars = render_bar_list((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in chart.bars)
+        charts.append((chart.title, bars))
+
+    rate_rows = zip(summary.build_rate_comparison_rows(report), report.three.list_rates_with_kinds(), strict=True)
+    link_query: dict[str, str | int] = {"month": month.number, "report": 1}
+    if month.place:
+        link_query["place"] = month.place
+
     context = {
         "title": build_month_report_link(month, place).label,
         "parent": build_overview_link(viewer),
@@ -172,21 +185,10 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "communities": [community for community in places if viewer.can(COMMUNITY, community.path)],
         "sees_street": viewer.can(COMMUNITY, list_path_prefixes(place.path)[0]),
         "ten": summary.build_summary_sentences(report, place.title),
-        "pictures": [
-            (
-                picture.title,
-                render_bar_list((bar.label, bar.n, bar.line.build_rows_url(bar.month)) for bar in picture.bars),
-            )
-            for picture in summary.build_summary_charts(report)
-        ],
+        "pictures": charts,
         "sections": [(section, _render_report_section_rows(section.lines, month)) for section in report.sections],
         "heads": summary.get_comparison_headings(),
-        "shares": [
-            (*row, *named)
-            for row, named in zip(
-                summary.build_rate_comparison_rows(report), report.three.list_rates_with_kinds(), strict=True
-            )
-        ],
+        "shares": [(*comparison, kind, rate) for comparison, (kind, rate) in rate_rows],
         "late": [(row, summary.describe_office_follow_up(row)) for row in report.late],
         "decided": [
             (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided
@@ -194,7 +196,7 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "table": render_community_comparison_rows(report.heads, report.across, month),
         "before": Month(month.before),
         "after": Month(month.following) if month.end <= timezone.now() else None,
-        "link": urlencode({"month": month.number, "report": 1} | ({"place": month.place} if month.place else {})),
+        "link": urlencode(link_query),
     }
     return render(request, "reports/month.html", context)
 
@@ -214,13 +216,16 @@ def list_records_behind_monthly_figure(request: Request, text: str, what: str) -
 
     row_spec = ROW_KINDS[records.model]
     breakdown = figures.FIGURE_TYPES[what].by
+    if not (key and breakdown):
+        subtitle = ""
+    elif breakdown == "channel":
+        subtitle = str(dict(Channel.choices).get(key, key))
+    else:
+        subtitle = get_category_name(key)
+
     listing = Listing(
         title=get_figure_label(what, month, now),
-        subtitle=""
-        if not (key and breakdown)
-        else dict(Channel.choices).get(key, key)
-        if breakdown == "channel"
-        else get_category_name(key),
+        subtitle=subtitle,
         parent=build_month_report_link(month, place),
         rows=records.select_related(*row_spec.related),
         columns=row_spec.columns,

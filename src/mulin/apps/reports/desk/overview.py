@@ -54,7 +54,9 @@ def _list_visible_hot_topics(viewer: Viewer, place: str = "") -> list[Topic]:
         return []
 
     topics = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
-    return list((topics.filter(place_path__below=place) if place else topics)[:TOPICS])
+    if place:
+        topics = topics.filter(place_path__below=place)
+    return list(topics[:TOPICS])
 
 
 def _list_communities_or_categories(
@@ -69,7 +71,12 @@ def _list_communities_or_categories(
             group for (name, group), count in overview.counts.items() if count and name in {"running", "due"}
         }
         groups = [(code, categories.get_category_name(code)) for code in sorted(used_codes - {TOTAL})]
-    return sorted(groups, key=lambda one: (-overview.counts["late", one[0]], -overview.counts["running", one[0]]))
+
+    def get_sort_key(group: tuple[str, Text]) -> tuple[int, int]:
+        key, _title = group
+        return -overview.counts["late", key], -overview.counts["running", key]
+
+    return sorted(groups, key=get_sort_key)
 
 
 def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
@@ -93,9 +100,14 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     path = home.path if home else ""
     overview = compute_overview(viewer, place=path, span=span, now=now)
 
-    title = pgettext_lazy("menu", "社区概览") if home else pgettext_lazy("menu", "街道概览")
-    group_heading = gettext_lazy("类别") if home else gettext_lazy("社区 / 村")
-    total_label = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
+    if home:
+        title = pgettext_lazy("menu", "社区概览")
+        group_heading = gettext_lazy("类别")
+        total_label = gettext_lazy("合计")
+    else:
+        title = pgettext_lazy("menu", "街道概览")
+        group_heading = gettext_lazy("社区 / 村")
+        total_label = pgettext_lazy("overview", "全街道")
 
     def list_export_rows() -> Iterator[list[object]]:
         return list_overview_export_rows(
@@ -108,8 +120,25 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     panels = OverviewPanels(overview, path, now)
     topics = _list_visible_hot_topics(viewer, path)
     overview_map = build_overview_map(overview.buildings, topics, communities=places, home=home)
+
+    running_heading, late_heading = panels.heads[1:3]
+    building_limit = LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
+    building_rows = []
+    for name, building in overview_map.buildings[:building_limit]:
+        running = LinkedFigure(running_heading, building.running, panels.links.build_building_url(building.path))
+        late_url = panels.links.build_building_url(building.path, late=True)
+        late = LinkedFigure(late_heading, building.late, late_url, style="late" if building.late else "")
+        building_rows.append((name, [running, late]))
+
     community_url = reverse("reports:community")
-    running, late = panels.heads[1:3]
+    group_rows = []
+    for group, label in _list_communities_or_categories(overview, places, home):
+        if home:
+            group_rows.append(panels.build_group_row(group, label))
+        else:
+            url = f"{community_url}?{urlencode({'place': group, 'span': str(span)})}"
+            group_rows.append(panels.build_group_row(group, shorten_community_name(str(label)), url))
+
     context = {
         "title": title,
         "home": home,
@@ -122,36 +151,11 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "trend": panels.build_trend_chart(),
         "map": overview_map,
         "unpinned": overview.counts["running", TOTAL] - overview_map.pinned,
-        "buildings": [
-            (
-                name,
-                [
-                    LinkedFigure(running, one.running, panels.links.build_building_url(one.path)),
-                    LinkedFigure(
-                        late,
-                        one.late,
-                        panels.links.build_building_url(one.path, late=True),
-                        style="late" * bool(one.late),
-                    ),
-                ],
-            )
-            for name, one in overview_map.buildings[
-                : LISTED_BUILDINGS if overview_map.drawing else BUILDINGS_WITHOUT_MAP
-            ]
-        ],
+        "buildings": building_rows,
         "all_buildings": f"{panels.links.rows}pinned/?{urlencode({'place': path})}",
         "group_head": group_heading,
         "heads": panels.heads,
-        "groups": [
-            panels.build_group_row(group, name)
-            if home
-            else panels.build_group_row(
-                group,
-                shorten_community_name(str(name)),
-                f"{community_url}?{urlencode({'place': group, 'span': str(span)})}",
-            )
-            for group, name in _list_communities_or_categories(overview, places, home)
-        ],
+        "groups": group_rows,
         "total": panels.build_group_row(TOTAL, total_label),
         "late_units": panels.build_overdue_unit_rows(),
         "pending": panels.build_pending_counts(),
@@ -194,9 +198,9 @@ def _list_export_figures(viewer: Viewer, overview: Overview, now: datetime) -> I
     for topic in _list_visible_hot_topics(viewer):
         yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
 
-    for kind, rate in rates.compute_performance_rates(
-        build_recent_months_scope(now, len(overview.period.months)), now=now, least=overview.least
-    ).list_rates_with_kinds():
+    scope = build_recent_months_scope(now, len(overview.period.months))
+    performance = rates.compute_performance_rates(scope, now=now, least=overview.least)
+    for kind, rate in performance.list_rates_with_kinds():
         for part, count in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):
             yield "rates", str(kind), "", part, count
 

@@ -64,7 +64,11 @@ def _build_community_column(lookup: str) -> Column:
 
 
 def _build_day_column(label: Any, lookup: str) -> Column:
-    return Column(label, lambda row: (at := resolve_attribute_path(row, lookup)) and to_local_date(at), sort=lookup)
+    def get_local_day(row: Model) -> object:
+        moment = resolve_attribute_path(row, lookup)
+        return moment and to_local_date(moment)
+
+    return Column(label, get_local_day, sort=lookup)
 
 
 def _build_completion_date_cell(commitment: Commitment) -> Cell:

@@ -35,7 +35,9 @@ def show_street_map(request: Request) -> HttpResponse:
     month, _place, places = parse_report_month_and_place(request, month_text)
 
     category = request.GET.get("category", "")
-    category = category if category in categories.get_current_category_names() else ""
+    if category not in categories.get_current_category_names():
+        category = ""
+
     month_figures = get_month_figures(month, now=now)
     rows_url = reverse("reports:month_rows", args=[month.text, "opened"])
     communities = [
@@ -51,14 +53,13 @@ def show_street_map(request: Request) -> HttpResponse:
     ]
 
     topics = list(gate.filter_visible(Topic.objects.order_by("rank"), viewer, "list")[:TOPICS])
+    topic_marks = [(number, topic.place_path) for number, topic in enumerate(topics, 1)]
+    layout = lay_out_community_map(communities, topic_marks)
     context = {
         "month": month,
         "category": category,
         "categories": categories.get_current_category_names(),
-        "drawing": render_map_svg(
-            lay_out_community_map(communities, [(number, topic.place_path) for number, topic in enumerate(topics, 1)]),
-            _("各社区位置及事项数量，数据见下方列表"),
-        ),
+        "drawing": render_map_svg(layout, _("各社区位置及事项数量，数据见下方列表")),
         "steps": build_map_legend(max((community.n for community in communities), default=0)),
         "topics": topics,
         "bars": render_bar_list(

@@ -69,7 +69,7 @@ def _download_summary(request: Request, summary: WorkSummary, period: Period, pl
 
 @declare_page_access(verb=PERMISSION)
 def show_work_summary(request: Request) -> HttpResponse:
-    """Show the summary of a period for the street, a community or the viewer herself; `?save=` downloads it."""
+    """Show the summary of a period for the street, a community or the viewer's own work; `?save=` downloads it."""
     viewer = request.viewer
     now = timezone.now()
     today = to_local_date(now)

@@ -172,14 +172,16 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     quotes = (
         list_brief_voices(brief).filter(words_public=True, words__shredded_at=None).select_related("words", "thread")
     )
+    places = [
+        (path, get_community_title(path), community_counts[path])
+        for path in sorted(community_counts, key=lambda path: (-community_counts[path], path))
+    ]
+
     return BriefEvidence(
         matters=matters,
         figures=figures,
         compared=compare_figures_with_published(brief.counted.get("figures", {}), figures),
-        places=sorted(
-            ((path, get_community_title(path), count) for path, count in community_counts.items()),
-            key=lambda one: (-one[2], one[0]),
-        ),
+        places=places,
         categories=[(code, categories.get_category_name(code), count) for code, count in category_counts.most_common()],
         three=rates.compute_rates_of_matter_rounds(
             _list_brief_handling_rounds(brief), now=now, least=rates.get_minimum_sample_size(to_local_date(now))
@@ -194,12 +196,18 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
 
 def _count_voices_by_month(brief: Brief) -> list[tuple[Month, int]]:
     """Count the residents' reports behind a brief per month, first to last, with zero for months without any."""
-    by = list_brief_voices(brief).order_by().annotate(month=TruncMonth("heard_at", tzinfo=ZONE)).values_list("month")
-    found = {int(f"{at:%Y%m}"): n for at, n in by.annotate(n=Count("pk", distinct=True))}
+    voices_by_month = (
+        list_brief_voices(brief).order_by().annotate(month=TruncMonth("heard_at", tzinfo=ZONE)).values_list("month")
+    )
+    counts = {
+        int(f"{month_start:%Y%m}"): count
+        for month_start, count in voices_by_month.annotate(n=Count("pk", distinct=True))
+    }
+
     months: list[tuple[Month, int]] = []
-    number = min(found, default=0)
-    while found and number <= max(found):
-        months.append((Month(number), found.get(number, 0)))
+    number = min(counts, default=0)
+    while counts and number <= max(counts):
+        months.append((Month(number), counts.get(number, 0)))
         number = Month(number).following
     return months[-MONTHS:]
 
@@ -263,8 +271,11 @@ def list_records_behind_brief_figure(
     """
     if what == "matters":
         matters = list_brief_matters(brief)
-        matters = matters.filter(place_path__below=place) if place else matters
-        return matters.filter(category=category) if category else matters
+        if place:
+            matters = matters.filter(place_path__below=place)
+        if category:
+            matters = matters.filter(category=category)
+        return matters
 
     if what in VOICE_FILTERS or what == "first":
         voices = list_brief_voices(brief).filter(VOICE_FILTERS.get(what, Q()))

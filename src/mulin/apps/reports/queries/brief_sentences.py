@@ -61,90 +61,82 @@ class Sentence:
         return _("，").join([self.lead.text, *(clause.text for clause in self.rest)]) + _("。")
 
 
-def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
+def build_brief_sentences(brief: Brief, evidence: BriefEvidence) -> list[Sentence]:
     """Build a brief's non-empty sentences on reports, commitments, results, timeliness and satisfaction."""
-    published = brief.counted
-    then = published.get("figures", {})
-    rates = published.get("rates", {})
-    figures = found.figures
+    published_figures = brief.counted.get("figures", {})
+    published_rates = brief.counted.get("rates", {})
+    counts = evidence.figures
 
     def build_count_clause(words: str, what: str) -> Clause:
-        return Clause(words, what, figures[what], then.get(what))
+        return Clause(words, what, counts[what], published_figures.get(what))
 
-    def build_rate_clause(which: RateKind, words: str, place: int, what: str) -> Clause:
-        rate = dict(found.three.list_rates_with_kinds())[which]
-        was = rates[which][place] if which in rates else None
-        return Clause(words, f"{which}-{what}", (rate.good, rate.n, rate.silent)[place], was)
+    def build_counted_clause(template: str, what: str) -> Clause:
+        return build_count_clause(template % {"n": counts[what]}, what)
 
-    answered, solved, satisfied = found.three
-    n = figures
-    first, *others = [
-        _build_sentence(
-            build_count_clause(ngettext("件事项", "件事项", n["matters"]), "matters"),
-            [
-                build_count_clause(
-                    ngettext("共收到反映 %(n)d 次", "共收到反映 %(n)d 次", n["voices"]) % {"n": n["voices"]}, "voices"
-                ),
-                build_count_clause(
-                    ngettext("来自 %(n)d 位已登记的居民", "来自 %(n)d 位已登记的居民", n["people"])
-                    % {"n": n["people"]},
-                    "people",
-                ),
-                build_count_clause(
-                    ngettext("身份未确认的反映 %(n)d 次", "身份未确认的反映 %(n)d 次", n["nameless"])
-                    % {"n": n["nameless"]},
-                    "nameless",
-                ),
-                *_build_earliest_voice_date_clause(found),
-            ],
-        ),
-        _build_sentence(
-            build_count_clause(ngettext("次承诺办理", "次承诺办理", n["promised"]), "promised"),
-            [
-                build_count_clause(_("办结 %(n)d 次") % {"n": n["delivered"]}, "delivered"),
-                build_count_clause(_("逾期办结 %(n)d 次") % {"n": n["late"]}, "late"),
-                build_count_clause(_("承诺后未办理 %(n)d 次") % {"n": n["dropped"]}, "dropped"),
-            ],
-        ),
-        _build_sentence(
-            build_rate_clause(RateKind.SOLVED, ngettext("次评为已解决", "次评为已解决", solved.good), 0, GOOD),
-            [
-                build_rate_clause(
-                    RateKind.SOLVED, _append_percentage(_("有评价的共 %(n)s 次") % {"n": solved.n}, solved), 1, ALL
-                ),
-                build_count_clause(_("未解决 %(n)d 次") % {"n": n["not_solved"]}, "not_solved"),
-                build_count_clause(_("未评价 %(n)d 次") % {"n": n["unjudged"]}, "unjudged"),
-                build_count_clause(_("办理中 %(n)d 次") % {"n": n["running"]}, "running"),
-            ],
-        ),
-        _build_sentence(
-            build_rate_clause(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), 0, GOOD),
-            [
-                build_rate_clause(
-                    RateKind.ANSWERED,
-                    _append_percentage(_("应答复的共 %(n)s 次") % {"n": answered.n}, answered),
-                    1,
-                    ALL,
-                ),
-                build_rate_clause(RateKind.ANSWERED, _("始终未答复 %(n)d 次") % {"n": answered.silent}, 2, SILENT),
-            ],
-        ),
-        _build_sentence(
-            build_rate_clause(
-                RateKind.SATISFIED, ngettext("次获过半数满意", "次获过半数满意", satisfied.good), 0, GOOD
+    def build_rate_clause(kind: RateKind, words: str, part: str) -> Clause:
+        rate = dict(evidence.three.list_rates_with_kinds())[kind]
+        index = (GOOD, ALL, SILENT).index(part)  # the order in which a published brief stores them
+        published_count = published_rates[kind][index] if kind in published_rates else None
+        return Clause(words, f"{kind}-{part}", (rate.good, rate.n, rate.silent)[index], published_count)
+
+    answered, solved, satisfied = evidence.three
+    reports_sentence = _build_sentence(
+        build_count_clause(ngettext("件事项", "件事项", counts["matters"]), "matters"),
+        [
+            build_counted_clause(ngettext("共收到反映 %(n)d 次", "共收到反映 %(n)d 次", counts["voices"]), "voices"),
+            build_counted_clause(
+                ngettext("来自 %(n)d 位已登记的居民", "来自 %(n)d 位已登记的居民", counts["people"]), "people"
             ),
-            [
-                build_rate_clause(
-                    RateKind.SATISFIED,
-                    _append_percentage(_("有满意度评价的共 %(n)s 次") % {"n": satisfied.n}, satisfied),
-                    1,
-                    ALL,
-                ),
-                build_rate_clause(RateKind.SATISFIED, _("未评满意度 %(n)d 次") % {"n": satisfied.silent}, 2, SILENT),
-            ],
-        ),
+            build_counted_clause(
+                ngettext("身份未确认的反映 %(n)d 次", "身份未确认的反映 %(n)d 次", counts["nameless"]), "nameless"
+            ),
+            *_build_earliest_voice_date_clause(evidence),
+        ],
+    )
+
+    promises_sentence = _build_sentence(
+        build_count_clause(ngettext("次承诺办理", "次承诺办理", counts["promised"]), "promised"),
+        [
+            build_counted_clause(_("办结 %(n)d 次"), "delivered"),
+            build_counted_clause(_("逾期办结 %(n)d 次"), "late"),
+            build_counted_clause(_("承诺后未办理 %(n)d 次"), "dropped"),
+        ],
+    )
+
+    judged_words = _append_percentage(_("有评价的共 %(n)s 次") % {"n": solved.n}, solved)
+    results_sentence = _build_sentence(
+        build_rate_clause(RateKind.SOLVED, ngettext("次评为已解决", "次评为已解决", solved.good), GOOD),
+        [
+            build_rate_clause(RateKind.SOLVED, judged_words, ALL),
+            build_counted_clause(_("未解决 %(n)d 次"), "not_solved"),
+            build_counted_clause(_("未评价 %(n)d 次"), "unjudged"),
+            build_counted_clause(_("办理中 %(n)d 次"), "running"),
+        ],
+    )
+
+    due_words = _append_percentage(_("应答复的共 %(n)s 次") % {"n": answered.n}, answered)
+    timeliness_sentence = _build_sentence(
+        build_rate_clause(RateKind.ANSWERED, ngettext("次按时答复", "次按时答复", answered.good), GOOD),
+        [
+            build_rate_clause(RateKind.ANSWERED, due_words, ALL),
+            build_rate_clause(RateKind.ANSWERED, _("始终未答复 %(n)d 次") % {"n": answered.silent}, SILENT),
+        ],
+    )
+
+    rated_words = _append_percentage(_("有满意度评价的共 %(n)s 次") % {"n": satisfied.n}, satisfied)
+    satisfaction_sentence = _build_sentence(
+        build_rate_clause(RateKind.SATISFIED, ngettext("次获过半数满意", "次获过半数满意", satisfied.good), GOOD),
+        [
+            build_rate_clause(RateKind.SATISFIED, rated_words, ALL),
+            build_rate_clause(RateKind.SATISFIED, _("未评满意度 %(n)d 次") % {"n": satisfied.silent}, SILENT),
+        ],
+    )
+
+    optional = (promises_sentence, results_sentence, timeliness_sentence, satisfaction_sentence)
+    return [
+        reports_sentence,
+        *(sentence for sentence in optional if sentence.rest or sentence.lead.n or sentence.lead.changed),
     ]
-    return [first, *(one for one in others if one.rest or one.lead.n or one.lead.changed)]
 
 
 def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
@@ -162,5 +154,6 @@ def _build_earliest_voice_date_clause(evidence: BriefEvidence) -> list[Clause]:
 def _append_percentage(words: str, rate: Rate) -> str:
     if not rate.n:
         return words
-    few = _("%(words)s（样本过少，不计比例）") % {"words": words}
-    return _("%(words)s（占 %(percent)s%%）") % {"words": words, "percent": rate.percent} if rate.enough else few
+    if not rate.enough:
+        return _("%(words)s（样本过少，不计比例）") % {"words": words}
+    return _("%(words)s（占 %(percent)s%%）") % {"words": words, "percent": rate.percent}

@@ -50,10 +50,9 @@ def build_voices_in_month_filter(month: Month) -> Q:
     system keeps its own dates.
     """
     imported = Q(channel=Channel.IMPORT)
-    counted = (imported & _build_within_month_filter("heard_at", month)) | (
-        ~imported & _build_within_month_filter("recorded_at", month)
-    )
-    return counted & ~Q(state=Voice.State.MISTAKE)
+    heard_in_month = imported & _build_within_month_filter("heard_at", month)
+    recorded_in_month = ~imported & _build_within_month_filter("recorded_at", month)
+    return (heard_in_month | recorded_in_month) & ~Q(state=Voice.State.MISTAKE)
 
 
 def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
@@ -80,29 +79,29 @@ def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
 FIGURE_TYPES = {
     "heard": FigureType(_list_month_voices, "heard_in", "channel", "heard_at"),
     "about": FigureType(
-        lambda m, now: _list_month_voices(m, now).filter(
-            Q(links__undone_at=None) | Q(links__undone_at__gte=m.end), links__at__lt=m.end
+        lambda month, now: _list_month_voices(month, now).filter(
+            Q(links__undone_at=None) | Q(links__undone_at__gte=month.end), links__at__lt=month.end
         ),
         "heard_in",
-        lambda m: as_of.select_past_matter_category(m.end, "links__matter"),
+        lambda month: as_of.select_past_matter_category(month.end, "links__matter"),
         "heard_at",
     ),
     "opened": FigureType(
-        lambda m, _now: Matter.objects.filter(
-            ~as_of.match_matters_merged_before(m.end), _build_within_month_filter("opened_at", m)
+        lambda month, _now: Matter.objects.filter(
+            ~as_of.match_matters_merged_before(month.end), _build_within_month_filter("opened_at", month)
         ),
         "place_path",
-        lambda m: as_of.select_past_matter_category(m.end),
+        lambda month: as_of.select_past_matter_category(month.end),
         "opened_at",
     ),
     "promised": FigureType(
-        lambda m, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", m)),
+        lambda month, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", month)),
         "matter__place_path",
         "",
         "promised_at",
     ),
     "delivered": FigureType(
-        lambda m, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", m)),
+        lambda month, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", month)),
         "matter__place_path",
         "",
         "delivered_at",
@@ -111,8 +110,8 @@ FIGURE_TYPES = {
     "not_solved": FigureType(_build_ended_rounds_query(*NOT_SOLVED), "place_path", "", "ended_at"),
     "unjudged": FigureType(_build_ended_rounds_query(RoundResult.UNJUDGED), "place_path", "", "ended_at"),
     "reopened": FigureType(
-        lambda m, _now: Round.objects.filter(_build_within_month_filter("started_at", m), number__gt=1).exclude(
-            result=RoundResult.MERGED, ended_at__lt=m.end
+        lambda month, _now: Round.objects.filter(_build_within_month_filter("started_at", month), number__gt=1).exclude(
+            result=RoundResult.MERGED, ended_at__lt=month.end
         ),
         "place_path",
         "",
@@ -120,35 +119,37 @@ FIGURE_TYPES = {
     ),
     "late": FigureType(_list_overdue_matters, "place_path", "", "due_at"),
     "raised": FigureType(
-        lambda m, _now: Entry.objects.filter(_build_within_month_filter("at", m), verb="late_told"),
+        lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="late_told"),
         "thread__place_path",
         "",
         "at",
     ),
     "urged": FigureType(
-        lambda m, _now: Entry.objects.filter(_build_within_month_filter("at", m), verb="urged"),
+        lambda month, _now: Entry.objects.filter(_build_within_month_filter("at", month), verb="urged"),
         "thread__place_path",
         "",
         "at",
     ),
     "watched": FigureType(
-        lambda m, _now: Matter.objects.filter(
-            thread__in=Entry.objects.filter(_build_within_month_filter("at", m), verb="watched").values("thread")
+        lambda month, _now: Matter.objects.filter(
+            thread__in=Entry.objects.filter(_build_within_month_filter("at", month), verb="watched").values("thread")
         ),
         "place_path",
         "",
         "opened_at",
     ),
     "decided": FigureType(
-        lambda m, _now: AgendaItem.objects.filter(
-            _build_within_month_filter("meeting__starts_at", m), meeting__state__in=HELD_STATES, postponed=False
+        lambda month, _now: AgendaItem.objects.filter(
+            _build_within_month_filter("meeting__starts_at", month), meeting__state__in=HELD_STATES, postponed=False
         ).exclude(disposition=""),
         "meeting__place_path",
         "",
         "meeting__starts_at",
     ),
     "meetings": FigureType(
-        lambda m, _now: Meeting.objects.filter(_build_within_month_filter("starts_at", m), state__in=HELD_STATES),
+        lambda month, _now: Meeting.objects.filter(
+            _build_within_month_filter("starts_at", month), state__in=HELD_STATES
+        ),
         "place_path",
         "",
         "starts_at",
@@ -157,19 +158,19 @@ FIGURE_TYPES = {
 
 
 def _list_counted_records_in_place(kind: FigureType, month: Month, now: datetime) -> QuerySet[Any]:
-    found: QuerySet[Any] = kind.rows(month, now)
-    return found.filter(**{f"{kind.path}__below": month.place}) if month.place else found
+    records: QuerySet[Any] = kind.rows(month, now)
+    return records.filter(**{f"{kind.path}__below": month.place}) if month.place else records
 
 
 def list_records_counted_in_month(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     """Return the rows that a monthly figure counts, newest first; overdue matters come longest overdue first."""
     kind = FIGURE_TYPES[what]
-    found = _list_counted_records_in_place(kind, month, now)
+    records = _list_counted_records_in_place(kind, month, now)
     if key and kind.by:
-        found = found.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
-    found = found.model._default_manager.filter(pk__in=found.values("pk"))  # noqa: SLF001 - each once
-    ordered: QuerySet[Any] = found.order_by(kind.order if what == "late" else f"-{kind.order}", "-pk")
-    return ordered
+        records = records.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
+    records = records.model._default_manager.filter(pk__in=records.values("pk"))  # noqa: SLF001 - each once
+    ordered_records: QuerySet[Any] = records.order_by(kind.order if what == "late" else f"-{kind.order}", "-pk")
+    return ordered_records
 
 
 class MonthFigures:
@@ -181,8 +182,8 @@ class MonthFigures:
     def add_count(self, what: str, place: str, key: str, n: int) -> None:
         """Add a count for one community and key, and to the totals that include it."""
         for path in {"", place}:
-            for by in {"", key}:
-                self.found[what, path, by] += n
+            for breakdown_key in {"", key}:
+                self.found[what, path, breakdown_key] += n
 
     def get_count(self, what: str, *, place: str = "", key: str = "") -> int:
         """Return one figure, in total or for a community or breakdown key."""
@@ -190,36 +191,40 @@ class MonthFigures:
 
     def list_breakdown_keys(self, what: str) -> list[str]:
         """Return a figure's breakdown keys, largest count first."""
-        total = [(by, n) for (name, path, by), n in self.found.items() if name == what and by and not path]
-        return [key for key, _n in sorted(total, key=lambda one: (-one[1], one[0]))]
+        totals = {key: count for (name, path, key), count in self.found.items() if name == what and key and not path}
+        return sorted(totals, key=lambda key: (-totals[key], key))
 
 
-def get_month_figures(month: Month, *wanted: str, now: datetime) -> MonthFigures:
+def get_month_figures(month: Month, *figure_names: str, now: datetime) -> MonthFigures:
     """Return the wanted figures of a month, or all, counted in one query at most once a minute."""
     return get_cached_count(
-        lambda: count_month_figures([month], wanted or tuple(FIGURE_TYPES), now)[0], month, wanted, now=now
+        lambda: count_month_figures([month], figure_names or tuple(FIGURE_TYPES), now)[0], month, figure_names, now=now
     )
 
 
-def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: datetime) -> list[MonthFigures]:
+def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], now: datetime) -> list[MonthFigures]:
     """Count the wanted figures of several months in one query."""
 
     def build_text_literal(value: str) -> Value:
         return Value(value, output_field=CharField())
 
-    parts = []
-    for what in wanted:
+    queries = []
+    for what in figure_names:
         kind = FIGURE_TYPES[what]
         for month in months:
-            named = {
+            columns = {
                 "of_month": Value(month.number),
                 "figure": build_text_literal(what),
                 "home": select_community_path(kind.path),
                 "key": kind.build_breakdown_key(month) if kind.by else build_text_literal(""),
             }
-            found = _list_counted_records_in_place(kind, month, now).order_by().annotate(**named).values_list(*named)
-            parts.append(found.annotate(n=Count("pk", distinct=what == "about")))
-    counted = {month.number: MonthFigures() for month in months}
-    for number, what, home, key, n in parts[0].union(*parts[1:], all=True) if parts[1:] else parts[0]:
-        counted[number].add_count(what, home, key, n)
-    return list(counted.values())
+            records = (
+                _list_counted_records_in_place(kind, month, now).order_by().annotate(**columns).values_list(*columns)
+            )
+            queries.append(records.annotate(n=Count("pk", distinct=what == "about")))
+
+    figures_by_month = {month.number: MonthFigures() for month in months}
+    combined = queries[0].union(*queries[1:], all=True) if len(queries) > 1 else queries[0]
+    for number, what, community_path, key, count in combined:
+        figures_by_month[number].add_count(what, community_path, key, count)
+    return list(figures_by_month.values())

@@ -177,12 +177,12 @@ def get_figure_label(what: str, month: Month, now: datetime) -> str:
 def _build_monthly_report_line(
     monthly_figures: list[MonthFigures], label: str, what: str, place: str, *, key: str = "", by: str = ""
 ) -> ReportLine:
-    n = [found.get_count(what, place=place, key=key) for found in monthly_figures]
+    current, *earlier_months = monthly_figures
     # A month without any record gives None, not zero: nothing is known about it.
     compared = tuple(
-        one if found.found.total() else None for one, found in zip(n[1:], monthly_figures[1:], strict=True)
+        figures.get_count(what, place=place, key=key) if figures.found.total() else None for figures in earlier_months
     )
-    return ReportLine(label, n[0], what, place, key, by, compared)
+    return ReportLine(label, current.get_count(what, place=place, key=key), what, place, key, by, compared)
 
 
 def _build_report_lines_by_section(
@@ -252,12 +252,12 @@ def _list_overdue_with_follow_up(report_month: Month, now: datetime) -> list[Mat
 
 
 def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
-    held: dict[int, list[Matter]] = {}
-    for row in late:
-        held.setdefault(row.holder_id, []).append(row)
-    return sorted(
-        (OverdueUnit(rows[0].holder.title, len(rows), rows[0]) for rows in held.values()), key=lambda one: -one.n
-    )
+    matters_by_unit: dict[int, list[Matter]] = {}
+    for matter in late:
+        matters_by_unit.setdefault(matter.holder_id, []).append(matter)
+
+    units = [OverdueUnit(matters[0].holder.title, len(matters), matters[0]) for matters in matters_by_unit.values()]
+    return sorted(units, key=lambda unit: -unit.n)
 
 
 def list_visible_report_sections(viewer: Viewer) -> list[str]:
@@ -267,7 +267,9 @@ def list_visible_report_sections(viewer: Viewer) -> list[str]:
 
 def _list_report_hot_topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
     topics = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
-    return (topics.filter(place_path__below=place) if place else topics)[:TOPICS]
+    if place:
+        topics = topics.filter(place_path__below=place)
+    return topics[:TOPICS]
 
 
 def _count_figures_and_rates(
@@ -275,32 +277,38 @@ def _count_figures_and_rates(
 ) -> tuple[list[MonthFigures], list[RateSet], list[AgendaItem]]:
     """Return the figures and rates of a month and its comparison months, and its decided agenda items."""
     months = [report_month, *report_month.compared]
-    narrows = [RateScope((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
-    as_of.find_matters_overdue_at_times(
-        [one.end for one in months if one.end <= now]
-    )  # else each month asks for itself
-    counted = month.count_month_figures(months, month.FIGURE_TYPES, now)
+    scopes = [
+        RateScope((period.number,), place=period.place, until=period.end if period.end <= now else None)
+        for period in months
+    ]
+
+    # Look up all past months at once, so that counting below does not query for each.
+    as_of.find_matters_overdue_at_times([period.end for period in months if period.end <= now])
+    monthly_figures = month.count_month_figures(months, month.FIGURE_TYPES, now)
+
     decided = month.list_records_counted_in_month("decided", report_month, "", now=now).select_related(
         "meeting__thread"
     )
-    return (
-        counted,
-        rates.compute_rates_for_scopes(narrows, now=now, least=rates.get_minimum_sample_size(to_local_date(now))),
-        list(decided[:DECIDED])[::-1] if counted[0].get_count("decided") else [],
-    )
+    least = rates.get_minimum_sample_size(to_local_date(now))
+    monthly_rates = rates.compute_rates_for_scopes(scopes, now=now, least=least)
+    decided_items = list(decided[:DECIDED])[::-1] if monthly_figures[0].get_count("decided") else []
+    return monthly_figures, monthly_rates, decided_items
 
 
-def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
+def build_month_report(report_month: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
     """Build the monthly report in a fixed number of queries."""
     with register_queries.pin_latest_register_hash(register_queries.get_latest_register_hash()):
         monthly_figures, monthly_rates, decided = get_cached_count(
-            lambda: _count_figures_and_rates(asked, now), "report", asked, now=now
+            lambda: _count_figures_and_rates(report_month, now), "report", report_month, now=now
         )
-        late = _list_overdue_with_follow_up(asked, now)
-        lines = _build_report_lines_by_section(monthly_figures, asked, now)
+        late = _list_overdue_with_follow_up(report_month, now)
+        lines = _build_report_lines_by_section(monthly_figures, report_month, now)
 
-    notes = {note.section: note for note in MonthNote.objects.filter(month=asked.number, place_path=asked.place)}
-    heads = [get_figure_label(what, asked, now) for what in COMMUNITY_TABLE_FIGURES]
+    notes = {
+        note.section: note
+        for note in MonthNote.objects.filter(month=report_month.number, place_path=report_month.place)
+    }
+    heads = [get_figure_label(what, report_month, now) for what in COMMUNITY_TABLE_FIGURES]
     community_rows = [
         (
             place.title,
@@ -310,11 +318,11 @@ def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now
             ],
         )
         for place in places
-        if not asked.place
+        if not report_month.place
     ]
 
     return MonthReport(
-        month=asked,
+        month=report_month,
         sections=[
             ReportSection(code, str(TITLES[code]), lines[code], notes.get(code))
             for code in list_visible_report_sections(viewer)
@@ -322,7 +330,7 @@ def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now
         across=community_rows,
         three=monthly_rates[0],
         late=late[:LATE],
-        topics=[] if asked.end <= now else list(_list_report_hot_topics(viewer, asked.place)),
+        topics=[] if report_month.end <= now else list(_list_report_hot_topics(viewer, report_month.place)),
         made_at=now,
         communities=places,
         heads=heads,

@@ -39,12 +39,9 @@ class Period:
     @classmethod
     def ending_this_month(cls, now: datetime, count: int) -> Period:
         """Return the period of `count` months that ends with the current month."""
-        return cls(
-            tuple(
-                Month(number)
-                for number in reversed(list_months_backwards_from(int(f"{to_local_date(now):%Y%m}"), count))
-            )
-        )
+        this_month = int(f"{to_local_date(now):%Y%m}")
+        numbers = reversed(list_months_backwards_from(this_month, count))
+        return cls(tuple(Month(number) for number in numbers))
 
     @property
     def first_day(self) -> date:
@@ -117,10 +114,12 @@ class Overview:
 
     def count_channels(self) -> list[tuple[str, int]]:
         """Return this month's number of residents' reports (voices) by intake channel, largest first."""
-        found: Counter[str] = Counter()
-        for (channel, _community), n in self.channels.items():
-            found[channel] += n
-        return sorted(found.items(), key=lambda one: (-one[1], one[0]))
+        totals: Counter[str] = Counter()
+        for (channel, _community), count in self.channels.items():
+            totals[channel] += count
+
+        channels = sorted(totals, key=lambda channel: (-totals[channel], channel))
+        return [(channel, totals[channel]) for channel in channels]
 
 
 class _OverviewCounter:

@@ -30,14 +30,14 @@ class ComparedFigure:
         return self.then is not None and self.then != self.now
 
 
-def compare_figures_with_published(then: Mapping[str, int], now: Mapping[str, int]) -> list[ComparedFigure]:
+def compare_figures_with_published(published: Mapping[str, int], current: Mapping[str, int]) -> list[ComparedFigure]:
     """Pair each of a brief's current figures with its value at publication.
 
     >>> now = dict.fromkeys(COUNTS, 3) | {"voices": 4}
     >>> [row.name for row in compare_figures_with_published({"voices": 3}, now) if row.changed]
     ['voices']
     """
-    return [ComparedFigure(name, then.get(name), now[name]) for name in COUNTS]
+    return [ComparedFigure(name, published.get(name), current[name]) for name in COUNTS]
 
 
 def serialize_brief_content(

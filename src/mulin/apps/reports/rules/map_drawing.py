@@ -101,29 +101,31 @@ def shorten_community_name(name: str) -> str:
     return name.removesuffix("社区").removesuffix(" Community") or name
 
 
-def do_boxes_overlap(one: Box, other: Box) -> bool:
+def do_boxes_overlap(box: Box, other: Box) -> bool:
     """Return whether two boxes overlap.
 
     >>> do_boxes_overlap((0, 0, 10, 10), (9, 9, 20, 20)), do_boxes_overlap((0, 0, 10, 10), (10, 0, 20, 10))
     (True, False)
     """
-    return one[0] < other[2] and other[0] < one[2] and one[1] < other[3] and other[1] < one[3]
+    left, top, right, bottom = box
+    other_left, other_top, other_right, other_bottom = other
+    return left < other_right and other_left < right and top < other_bottom and other_top < bottom
 
 
-def get_fill_colour(n: int, most: int) -> str:
+def get_fill_colour(count: int, highest: int) -> str:
     """Return the map colour for a count, according to which quarter of the largest count it falls in."""
-    return COLOURS[-(-4 * n // (most or 1))]  # the quarter, rounded up
+    return COLOURS[-(-4 * count // (highest or 1))]  # the quarter, rounded up
 
 
-def build_map_legend(most: int) -> list[tuple[str, str]]:
+def build_map_legend(highest: int) -> list[tuple[str, str]]:
     """Return the map's legend: each colour with the range of figures it stands for.
 
     >>> [figures for _colour, figures in build_map_legend(9)], [figures for _colour, figures in build_map_legend(1)]
     (['0', '1–2', '3–4', '5–6', '7–9'], ['0', '1'])
     """
     counts_by_colour: dict[str, list[int]] = {}
-    for count in range(most + 1):
-        counts_by_colour.setdefault(get_fill_colour(count, most), []).append(count)
+    for count in range(highest + 1):
+        counts_by_colour.setdefault(get_fill_colour(count, highest), []).append(count)
 
     return [
         (colour, f"{counts[0]}–{counts[-1]}" if len(counts) > 1 else f"{counts[0]}")
@@ -151,63 +153,67 @@ def compute_centroid(ring: Sequence[Spot]) -> Spot:
 
 
 def _project_outlines(communities: Sequence[MapCommunity]) -> tuple[list[tuple[MapCommunity, list[Spot]]], int]:
-    found = [
-        (one, shape["coordinates"][0])
-        for one in communities
-        if one.shape and (shape := json.loads(one.shape)).get("type") == "Polygon"
-    ]
-    every = [(float(x), float(y)) for _one, ring in found for x, y, *_ in ring]
-    if not every:
+    rings = []
+    for community in communities:
+        shape = json.loads(community.shape) if community.shape else {}
+        if shape.get("type") == "Polygon":
+            rings.append((community, shape["coordinates"][0]))
+
+    points = [(float(x), float(y)) for _community, ring in rings for x, y, *_ in ring]
+    if not points:
         return [], 0
-    west = min(x for x, _y in every)
-    east = max(x for x, _y in every)
-    south = min(y for _x, y in every)
-    north = max(y for _x, y in every)
+
+    west = min(x for x, _y in points)
+    east = max(x for x, _y in points)
+    south = min(y for _x, y in points)
+    north = max(y for _x, y in points)
     scale = (WIDTH - 2 * EDGE) / ((east - west) or 1)
 
     def project_point(x: float, y: float) -> Spot:
         return EDGE + round((x - west) * scale), EDGE + round((north - y) * scale * LATITUDE_STRETCH / 1000)
 
-    drawn = [(one, [project_point(x, y) for x, y, *_ in ring]) for one, ring in found]
-    return drawn, project_point(west, south)[1] + EDGE
+    outlines = [(community, [project_point(x, y) for x, y, *_ in ring]) for community, ring in rings]
+    _left, bottom = project_point(west, south)
+    return outlines, bottom + EDGE
 
 
 def _lay_out_community_on_map(
     community: MapCommunity, ring: Sequence[Spot], taken_boxes: Sequence[Box], highest: int, height: int
 ) -> DrawnArea:
-    room = max(x for x, _y in ring) - min(x for x, _y in ring)
-    lines = wrap_place_name(shorten_community_name(community.name), room - 8)
-    half = max(estimate_text_width(text) for text in (*lines, str(community.n))) // 2 + 4
-    cx, cy = compute_centroid(ring)
-    cx = min(max(cx, half), WIDTH - half)
-    tall = LINE * (len(lines) + 1)
-    boxes = [(cx - half, top, cx + half, top + tall) for top in (cy - tall // 2 + _SHIFT * step for step in _STEPS)]
-    inside = [box for box in boxes if box[1] >= 0 and box[3] <= height] or boxes
-    free = (box for box in inside if not any(do_boxes_overlap(box, other) for other in taken_boxes))
-    box = next(free, None) or min(inside, key=lambda box: sum(do_boxes_overlap(box, other) for other in taken_boxes))
-    texts = tuple((text, box[1] + SIZE + LINE * at) for at, text in enumerate(lines))
-    points = " ".join(f"{x},{y}" for x, y in ring)
-    colour = get_fill_colour(community.n, highest)
+    outline_width = max(x for x, _y in ring) - min(x for x, _y in ring)
+    lines = wrap_place_name(shorten_community_name(community.name), outline_width - 8)
+    half_width = max(estimate_text_width(text) for text in (*lines, str(community.n))) // 2 + 4
+    label_height = LINE * (len(lines) + 1)
+
+    centre_x, centre_y = compute_centroid(ring)
+    centre_x = min(max(centre_x, half_width), WIDTH - half_width)
+    tops = [centre_y - label_height // 2 + _SHIFT * step for step in _STEPS]
+    tops_inside = [top for top in tops if top >= 0 and top + label_height <= height] or tops
+    boxes = [(centre_x - half_width, top, centre_x + half_width, top + label_height) for top in tops_inside]
+
+    # Of the boxes with the fewest overlaps, `min` takes the first: the one nearest the centre.
+    box = min(boxes, key=lambda candidate: sum(do_boxes_overlap(candidate, other) for other in taken_boxes))
+    _left, top, _right, _bottom = box
     return DrawnArea(
-        community.path,
-        community.name,
-        community.n,
-        community.link,
-        points,
-        texts,
-        (box[0] + box[2]) // 2,
-        box[1] + SIZE + LINE * len(lines),
-        colour,
-        box,
+        path=community.path,
+        name=community.name,
+        n=community.n,
+        link=community.link,
+        points=" ".join(f"{x},{y}" for x, y in ring),
+        lines=tuple((text, top + SIZE + LINE * index) for index, text in enumerate(lines)),
+        x=centre_x,
+        y=top + SIZE + LINE * len(lines),
+        colour=get_fill_colour(community.n, highest),
+        box=box,
     )
 
 
 def _position_hot_topic_marker(number: int, box: Box, taken_boxes: list[Box], height: int) -> TopicMark:
     """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
     half = RADIUS + 2
-    cx = (box[0] + box[2]) // 2
-    cy = (box[1] + box[3]) // 2
-    edges = (box[1] - half - 4, box[3] + half + 4, cy)
+    left, top, right, bottom = box
+    cx = (left + right) // 2
+    edges = (top - half - 4, bottom + half + 4, (top + bottom) // 2)  # above, below and beside the name
     spots = [
         (cx + half * across // 2, y + half * down // 3)
         for down in (0, -1, 1, -2, 2, -3, 3, -4, 4, -6, 6)
@@ -217,17 +223,18 @@ def _position_hot_topic_marker(number: int, box: Box, taken_boxes: list[Box], he
     spots_inside = [(x, y) for x, y in spots if half <= x <= WIDTH - half and half <= y <= height - half] or spots
 
     def count_overlaps(spot: Spot) -> int:
-        mine = (spot[0] - half, spot[1] - half, spot[0] + half, spot[1] + half)
-        return sum(do_boxes_overlap(mine, other) for other in taken_boxes)
+        spot_x, spot_y = spot
+        marker_box = (spot_x - half, spot_y - half, spot_x + half, spot_y + half)
+        return sum(do_boxes_overlap(marker_box, other) for other in taken_boxes)
 
     x, y = min(spots_inside, key=count_overlaps)
     taken_boxes.append((x - half, y - half, x + half, y + half))
     return TopicMark(number, x, y)
 
 
-def lay_out_community_map(shown: Sequence[MapCommunity], marks: Sequence[tuple[int, str]] = ()) -> MapLayout:
+def lay_out_community_map(communities: Sequence[MapCommunity], marks: Sequence[tuple[int, str]] = ()) -> MapLayout:
     """Lay out the map of the communities that have an outline, with a numbered marker for each topic in one."""
-    rings, height = _project_outlines(shown)
+    rings, height = _project_outlines(communities)
     highest = max((community.n for community, _ring in rings), default=0) or 1
     areas: list[DrawnArea] = []
     for community, ring in rings:

@@ -57,8 +57,9 @@ class DrawnPin(NamedTuple):
     @property
     def triangle(self) -> str:
         """Return the corners of an overdue pin, which differs in shape as well as in colour."""
-        r = self.radius + 2
-        return f"{self.x},{self.y - r} {self.x + r},{self.y + r - 2} {self.x - r},{self.y + r - 2}"
+        radius = self.radius + 2
+        base_y = self.y + radius - 2
+        return f"{self.x},{self.y - radius} {self.x + radius},{base_y} {self.x - radius},{base_y}"
 
 
 class PinMap(NamedTuple):
@@ -78,9 +79,16 @@ def convert_to_degrees(lon_e7: int | None, lat_e7: int | None) -> Point | None:
 
 def parse_outer_rings(shape: str) -> list[list[Point]]:
     """Return the outer rings of a GeoJSON polygon or multipolygon; none for any other shape."""
-    found = json.loads(shape) if shape else {}
-    parts = {"Polygon": [found.get("coordinates")], "MultiPolygon": found.get("coordinates")}.get(found.get("type", ""))
-    return [[(float(x), float(y)) for x, y, *_ in part[0]] for part in parts or [] if part and part[0]]
+    geometry = json.loads(shape) if shape else {}
+    if geometry.get("type") == "Polygon":
+        polygons = [geometry.get("coordinates")]
+    elif geometry.get("type") == "MultiPolygon":
+        polygons = geometry.get("coordinates") or []
+    else:
+        return []
+
+    outer_rings = [polygon[0] for polygon in polygons if polygon and polygon[0]]
+    return [[(float(x), float(y)) for x, y, *_ in ring] for ring in outer_rings]
 
 
 class Projection:
@@ -92,14 +100,16 @@ class Projection:
         self.lon = (min(lons) + max(lons)) / 2
         self.lat = (min(lats) + max(lats)) / 2
         self.shrink = cos(radians(self.lat))
-        across = (max(lons) - min(lons)) * self.shrink
-        down = max(lats) - min(lats)
-        self.scale = min((WIDTH - 2 * EDGE) / max(across, MIN_MAP_SPAN), (HEIGHT - 2 * EDGE) / max(down, MIN_MAP_SPAN))
+
+        width = (max(lons) - min(lons)) * self.shrink
+        height = max(lats) - min(lats)
+        self.scale = min((WIDTH - 2 * EDGE) / max(width, MIN_MAP_SPAN), (HEIGHT - 2 * EDGE) / max(height, MIN_MAP_SPAN))
 
     def __call__(self, point: Point) -> Spot:
         """Return the drawing coordinates of a geographic point."""
-        east = (point[0] - self.lon) * self.shrink
-        north = point[1] - self.lat
+        lon, lat = point
+        east = (lon - self.lon) * self.shrink
+        north = lat - self.lat
         return round(WIDTH / 2 + east * self.scale), round(HEIGHT / 2 - north * self.scale)
 
 
@@ -109,39 +119,57 @@ def _position_region_label(
     """Position a name in its outline to cover the fewest names, then the fewest pins, as high as possible."""
     xs = [x for x, _y in ring]
     ys = [y for _x, y in ring]
-    lines = wrap_place_name(shorten_community_name(name), (max(xs) - min(xs)) * estimate_text_width("字") // LETTER)
-    half = max(estimate_text_width(line, LETTER) for line in lines) // 2 + 1
-    tall = LINE * len(lines)
-    x = min(max(compute_centroid(ring)[0], half), WIDTH - half)
-    tops = range(min(ys) + 6, max(ys) - tall, 4) or range(min(ys) - 2 * tall, max(ys) + tall, 4)
-    boxes = [(x - half, top, x + half, top + tall) for top in (min(max(top, 0), HEIGHT - tall) for top in tops)]
-    near = [pin for pin in pins if pin[0] < x + half and x - half < pin[2]]
-    box = min(boxes, key=lambda box: [sum(do_boxes_overlap(box, other) for other in taken) for taken in (names, near)])
-    names.append(box)
-    return [(line, x, box[1] + LETTER - 1 + LINE * n) for n, line in enumerate(lines)]
+    outline_width = max(xs) - min(xs)
+    lines = wrap_place_name(shorten_community_name(name), outline_width * estimate_text_width("字") // LETTER)
+    half_width = max(estimate_text_width(line, LETTER) for line in lines) // 2 + 1
+    label_height = LINE * len(lines)
+
+    centre_x, _centre_y = compute_centroid(ring)
+    x = min(max(centre_x, half_width), WIDTH - half_width)
+    left = x - half_width
+    right = x + half_width
+
+    tops = range(min(ys) + 6, max(ys) - label_height, 4)
+    if not tops:  # the outline is too small to hold its name
+        tops = range(min(ys) - 2 * label_height, max(ys) + label_height, 4)
+    tops_inside = [min(max(top, 0), HEIGHT - label_height) for top in tops]
+    pins_in_column = [pin for pin in pins if pin[0] < right and left < pin[2]]
+
+    def count_overlaps(top: int) -> list[int]:
+        box = (left, top, right, top + label_height)
+        return [sum(do_boxes_overlap(box, other) for other in boxes) for boxes in (names, pins_in_column)]
+
+    best_top = min(tops_inside, key=count_overlaps)
+    names.append((left, best_top, right, best_top + label_height))
+    return [(line, x, best_top + LETTER - 1 + LINE * index) for index, line in enumerate(lines)]
 
 
 def lay_out_pin_map(
     regions: Sequence[Region], pins: Sequence[Pin], *, houses: Sequence[Point] = (), hot: Sequence[Point] = ()
 ) -> PinMap | None:
     """Lay out the overview map; return None if there is no outline and no building has coordinates."""
-    shaped = [(region, parse_outer_rings(region.shape)) for region in regions]
-    points = [point for _region, rings in shaped for ring in rings for point in ring]
+    regions_with_rings = [(region, parse_outer_rings(region.shape)) for region in regions]
+    points = [point for _region, rings in regions_with_rings for ring in rings for point in ring]
     points += [*houses, *(pin.point for pin in pins)]
     if not points:
         return None
+
     project = Projection([*points, *(region.point for region in regions if region.point)])
-    drawn = [
+    drawn_pins = [
         DrawnPin(*project(pin.point), 4 + min(pin.running - 1, 4), pin.title, pin.late > 0)
-        for pin in sorted(pins, key=lambda pin: (pin.late > 0, -pin.running))  # the overdue lie on top
+        for pin in sorted(pins, key=lambda pin: (pin.late > 0, -pin.running))  # overdue pins on top
     ]
-    covered = [(pin.x - pin.radius, pin.y - pin.radius, pin.x + pin.radius, pin.y + pin.radius) for pin in drawn]
-    found = PinMap([], [], [*map(project, houses)], drawn, [*map(project, hot)])
-    taken: list[Box] = []
-    for region, rings in shaped:
-        spots = [[*map(project, ring)] for ring in rings]
-        found.outlines.extend((" ".join(f"{x},{y}" for x, y in ring), region.rural) for ring in spots)
-        anchor = max(spots, key=len) if spots else [project(region.point)] if region.point else []
+    pin_boxes = [(pin.x - pin.radius, pin.y - pin.radius, pin.x + pin.radius, pin.y + pin.radius) for pin in drawn_pins]
+
+    pin_map = PinMap([], [], [*map(project, houses)], drawn_pins, [*map(project, hot)])
+    name_boxes: list[Box] = []
+    for region, rings in regions_with_rings:
+        drawn_rings = [[*map(project, ring)] for ring in rings]
+        pin_map.outlines.extend((" ".join(f"{x},{y}" for x, y in ring), region.rural) for ring in drawn_rings)
+        anchor = max(drawn_rings, key=len, default=[])
+        if not drawn_rings and region.point:
+            anchor = [project(region.point)]
         if anchor and region.name:
-            found.names.extend(_position_region_label(region.name, anchor, taken, covered))
-    return found
+            pin_map.names.extend(_position_region_label(region.name, anchor, name_boxes, pin_boxes))
+
+    return pin_map

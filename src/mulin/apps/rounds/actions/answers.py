@@ -58,7 +58,10 @@ def clean_answer(question: RoundQuestion, fact: Fact | None, typed: str) -> str:
     """Return an answer's whole value, or raise `Refusal`."""
     text = collapse_whitespace(typed)
     if fact is None:
-        return text if question.fact and text in {UNCHANGED, NOTHING} else parse_answer(question, text)
+        if question.fact and text in {UNCHANGED, NOTHING}:
+            return text
+        return parse_answer(question, text)
+
     if text in {*NO_VALUE, UNCHANGED}:
         return text
     if text in SAID_NOTHING and fact.type is FactType.TEXT:

@@ -154,7 +154,9 @@ def record_stop_outcomes(
         for stop in unfinished_stops.select_related("round"):
             is_pairing = stop.round.kind == Round.Kind.PAIRING
             require(outcome in ([Outcome.SKIPPED] if is_pairing else Outcome.values), _("请选择结果。"))
-            own_channel = Channel.CALL if stop.round.kind == Round.Kind.CALL else channel or Channel.VISIT
+            own_channel: str = channel or Channel.VISIT
+            if stop.round.kind == Round.Kind.CALL:
+                own_channel = Channel.CALL
             attempts.append(
                 Attempt(stop=stop, visit=uuid4(), at=time.at, channel=own_channel, outcome=outcome, recorded_by=by.ref)
             )

@@ -35,7 +35,11 @@ def _lock_stop(stop: Stop, by: Viewer) -> Stop:
 def _find_roll_field(stop: Stop, key: str, by: Viewer, now: datetime) -> RollField | None:
     questions = [question for question in stop.round.questions if question.key == key]
     facts = get_asked_facts(questions)
-    return RollField(stop, questions[0], facts[questions[0].fact], by, now) if facts else None
+    if not facts:
+        return None
+
+    question = questions[0]
+    return RollField(stop, question, facts[question.fact], by, now)
 
 
 def _withdraw_answers(stop: Stop, answers: Sequence[Answer], by: Viewer, now: datetime) -> list[str]:

@@ -49,7 +49,7 @@ def receive_reply(
     own_stop: Stop | None = None,
     key: str = "",
 ) -> None:
-    """Keep a resident's answers for a worker; with her card she answers for `own_stop`, and replaces what she sent."""
+    """Keep a resident's answers for a worker; a card holder answers for `own_stop`, replacing their earlier reply."""
     require(round_.takes_replies, _("本次登记已结束。"))
     require(answers, _("请至少回答一个问题。"))
 
@@ -108,7 +108,8 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
         stops=[StopInput(reply.stop.uuid, answers=read_reply(reply))],
     )
     with transaction.atomic():
-        require(Reply.objects.filter(pk=reply.pk).delete()[0], _("该记录已被处理，请刷新页面。"))
+        deleted_count, _by_model = Reply.objects.filter(pk=reply.pk).delete()
+        require(deleted_count, _("该记录已被处理，请刷新页面。"))
         return record_door_visit(visit=visit, by=by, now=now, strict=False)
 
 

@@ -65,7 +65,7 @@ class RollField:
         return changed_at is not None and changed_at > moment
 
     def is_own_earlier_answer(self, answer: Answer, stored: str) -> bool:
-        """Return whether the roll holds what the same worker noted here before, so that this is her correction."""
+        """Return whether the roll holds what the same worker noted here before, which makes this a correction."""
         earlier_answers = Answer.objects.filter(
             attempt__stop=self.stop,
             attempt__recorded_by=self.viewer.ref,

@@ -109,9 +109,10 @@ def create_rounds(
 ) -> list[Round]:
     """Create a round for each community of the targets; `form` is the key and address of a superior's form."""
     by_community = defaultdict[str, list[Target]](list)
-    for target in sorted(
+    sorted_targets = sorted(
         targets.targets, key=lambda target: (build_natural_sort_key(target.path), target.person_id or 0)
-    ):
+    )
+    for target in sorted_targets:
         require_permission_at(by, ROUND_PERMISSION, target.path)
         by_community[get_community_path(target.path)].append(target)
 
@@ -121,6 +122,7 @@ def create_rounds(
     _validate_deadline(terms.due_on, to_local_date(now))
     columns = _clean_terms(terms, targets.target)
 
+    form_key, form_url = form
     with transaction.atomic():
         if earlier_uuid := idempotency.claim_form_token(key, now=now):
             return list(Round.objects.filter(uuid=earlier_uuid))
@@ -134,8 +136,8 @@ def create_rounds(
                 target=targets.target,
                 selection=targets.selection,
                 areas=" ".join(area for area in targets.areas if area.startswith(community_path)),
-                form_key=form[0],
-                form_url=form[1],
+                form_key=form_key,
+                form_url=form_url,
                 made_at=now,
                 made_by=by.ref,
                 **columns,
@@ -211,7 +213,10 @@ def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
     with transaction.atomic():
         locked_round = _lock_round(round_, by)
         require(locked_round.takes_replies or not enabled, _("该任务不支持居民自行填写。"))
-        locked_round.link_code = (locked_round.link_code or secrets.token_urlsafe(9)) if enabled else ""
+        if not enabled:
+            locked_round.link_code = ""
+        elif not locked_round.link_code:
+            locked_round.link_code = secrets.token_urlsafe(9)
         locked_round.save(update_fields=["link_code"])
 
 

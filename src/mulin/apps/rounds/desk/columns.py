@@ -146,7 +146,9 @@ class RoundColumns:
         else:
             choices = [(option, translate_wording(option)) for option in question.options if question.kind == ONE]
             other_answers = question.other_answers
-        return [*choices, *((word, translate_wording(word)) for word in other_answers)] if choices else []
+        if not choices:
+            return []
+        return [*choices, *((word, translate_wording(word)) for word in other_answers)]
 
     def _build_question_column(self, question: RoundQuestion) -> Column:
         editor = CellEditor(
@@ -196,25 +198,24 @@ class RoundColumns:
         if stop.has_conflict:
             tags.append((_("待核实"), "urgent"))
 
-        note = (
-            f"{format_short_date(to_local_date(stop.noted_at))} {row.noted_by.rpartition(' · ')[2]}"
-            if stop.noted_at
-            else ""
-        )
+        note = ""
+        if stop.noted_at:
+            worker_name = row.noted_by.rpartition(" · ")[2]
+            note = f"{format_short_date(to_local_date(stop.noted_at))} {worker_name}"
         return Cell(label, style=style, tags=tuple(tags), note=note)
 
     def _build_button_cell(self, outcome: str, row: StopRow) -> Cell:
         """Return a result's button; a finished row has only 撤回, in the first of these columns."""
         is_first = outcome == next(iter(self.outcomes))
-        if not row.is_open and not (is_first and row.progress.attempts and not row.progress.answers):
+        offers_withdrawal = is_first and row.progress.attempts and not row.progress.answers
+        if not row.is_open and not offers_withdrawal:
             return Cell()
 
         query = self.request.GET.copy()
         query["stop"] = str(row.stop.uuid)
         query["outcome"] = outcome if row.is_open else ""
-        return Cell(
-            self.outcomes[outcome] if row.is_open else _("撤回"), post=f"{self.request.path}?{query.urlencode()}"
-        )
+        label = self.outcomes[outcome] if row.is_open else _("撤回")
+        return Cell(label, post=f"{self.request.path}?{query.urlencode()}")
 
     def _build_assessment_cell(self, row: StopRow) -> Cell:
         if not row.is_open:

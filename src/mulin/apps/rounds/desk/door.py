@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any
 from uuid import UUID
@@ -118,11 +118,16 @@ class DoorPage:
         for stop in self.stops:
             for attempt in self.progress[stop.pk].attempts:
                 groups[attempt.visit, stop.person_id, stop.household_id].append((stop, attempt))
-        return sorted(groups.values(), key=lambda group: (group[0][1].at, group[0][1].pk), reverse=True)
+
+        def get_first_attempt_order(group: list[tuple[Stop, Attempt]]) -> tuple[datetime, int]:
+            _stop, attempt = group[0]
+            return attempt.at, attempt.pk
+
+        return sorted(groups.values(), key=get_first_attempt_order, reverse=True)
 
     def _list_past_visits(self, roll: RollValues) -> list[PastVisit]:
         groups = self._group_attempts()
-        names = get_public_actor_names(group[0][1].recorded_by for group in groups)
+        names = get_public_actor_names(first_attempt.recorded_by for (_stop, first_attempt), *_others in groups)
 
         visits = []
         for group in groups:
@@ -276,9 +281,8 @@ def _add_refusal(refusal: Refusal, sections: list[DoorSection], visit_form: Visi
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
 def show_door(request: Request, uuid: UUID) -> HttpResponse:
     """Show the door of a stop, or take what one of its buttons sends."""
-    stop = find_kept_stop(
-        gate.get_visible_or_404(Stop.objects.select_related(*RELATED), request.viewer, "read", uuid=uuid)
-    )
+    requested_stop = gate.get_visible_or_404(Stop.objects.select_related(*RELATED), request.viewer, "read", uuid=uuid)
+    stop = find_kept_stop(requested_stop)
     if stop.round.kind == Round.Kind.PAIRING:
         return redirect("rounds:round", stop.round.uuid)
 

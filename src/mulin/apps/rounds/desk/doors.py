@@ -98,9 +98,8 @@ def list_doors(request: Request) -> HttpResponse:
 
     doors = walk.list_doors()
     counts = Counter(door.state for door in doors)
-    page = Paginator([door for door in doors if door.state == walk.state], DOORS_PER_PAGE).get_page(
-        request.GET.get("page")
-    )
+    listed_doors = [door for door in doors if door.state == walk.state]
+    page = Paginator(listed_doors, DOORS_PER_PAGE).get_page(request.GET.get("page"))
     rows = _build_door_rows(list(page), walk)
 
     states = {WAITING: _("待上门"), MISSED: _("无人在家"), DONE: _("已完成")}

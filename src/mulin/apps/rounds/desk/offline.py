@@ -137,7 +137,8 @@ class EnvelopeForm(forms.Form):
     def compute_moment(self, now: datetime) -> datetime:
         """Return when the answers were given, by the server's clock."""
         waited_ms = self.cleaned_data["sent_at"] - self.cleaned_data["heard_at"]
-        return now - timedelta(milliseconds=min(max(waited_ms, 0), MAX_AGE // timedelta(milliseconds=1)))
+        max_ms = MAX_AGE // timedelta(milliseconds=1)
+        return now - timedelta(milliseconds=min(max(waited_ms, 0), max_ms))
 
 
 def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> SentDoor:
@@ -163,7 +164,8 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
         return {"url": save_door_and_continue(request, sent_door, walk, now, values["uuid"])}
 
     visit = sent_door.build_visit(envelope.compute_moment(now), values["uuid"])
-    return {"remarks": " ".join(record_door_visit(visit=visit, by=request.viewer, now=now, strict=False))}
+    remarks = record_door_visit(visit=visit, by=request.viewer, now=now, strict=False)
+    return {"remarks": " ".join(remarks)}
 
 
 @declare_page_access(verb=ROUND_PERMISSION, get=False, post=True)
@@ -184,10 +186,11 @@ def receive_visit(request: Request) -> HttpResponse:
 def show_signed_in_worker(request: Request) -> HttpResponse:
     """Tell the phone who is signed in before it sends; the owner is empty if no worker is."""
     viewer = request.viewer
-    is_worker = viewer.can_somewhere(ROUND_PERMISSION)
-    response = JsonResponse(
-        {"owner": offline.get_draft_owner(viewer.ref), "token": get_token(request)} if is_worker else {"owner": ""}
-    )
+    payload = {"owner": ""}
+    if viewer.can_somewhere(ROUND_PERMISSION):
+        payload = {"owner": offline.get_draft_owner(viewer.ref), "token": get_token(request)}
+
+    response = JsonResponse(payload)
     patch_cache_control(response, private=True, no_store=True)
     return response
 

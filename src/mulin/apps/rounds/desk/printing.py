@@ -60,7 +60,9 @@ def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Itera
 
         fact = sheet.facts.get(question.fact)
         options = [str(label) for _text, label in list_fact_choices(fact)] if fact else list(question.options)
-        options = options if not fact or len(options) <= MOST_BUTTONS else []
+        if fact and len(options) > MOST_BUTTONS:
+            options = []
+
         # A mark is asked afresh: even 无变化 beside its name would reveal that the resident has it.
         is_shown = fact is not None and question.key in sheet.known and not (get_mark_code(fact) and options)
         roll_text = sheet.known[question.key] if is_shown and fact and fact.key != "ethnicity" else ""
@@ -70,11 +72,11 @@ def _list_printed_questions(sheet: AnswerSheet, progress: StopProgress) -> Itera
         yield PrintedQuestion(question.title, roll_text, boxes, has_line=not options)
 
 
-def render_sheet(request: Request, waiting: QuerySet[Stop]) -> HttpResponse:
+def render_sheet(request: Request, open_stops: QuerySet[Stop]) -> HttpResponse:
     """Render open stops in walking order, with the questions that are left at each."""
     viewer = request.viewer
     now = timezone.now()
-    stops = list(waiting.select_related(*RELATED))
+    stops = list(open_stops.select_related(*RELATED))
     progress = load_progress(stops)
     people = load_people_at_stops(stops)
     roll = load_roll_values(stops, viewer, now)

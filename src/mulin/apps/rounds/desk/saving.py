@@ -16,16 +16,18 @@ from mulin.core.web.pages import Request
 
 
 def save_door_and_continue(
-    request: Request, sent: SentDoor, walk: Walk, now: datetime, visit_uuid: UUID | None = None
+    request: Request, sent_door: SentDoor, walk: Walk, now: datetime, visit_uuid: UUID | None = None
 ) -> str:
     """Record a visit that is being entered now, say so, and return the address of the next door or of the list."""
-    remarks = record_door_visit(visit=sent.build_visit(now, visit_uuid), by=request.viewer, now=now)
+    remarks = record_door_visit(visit=sent_door.build_visit(now, visit_uuid), by=request.viewer, now=now)
     for remark in remarks:
         messages.warning(request, remark)
-    if not sent.sections:
+    if not sent_door.sections:
         return walk.build_list_url()
 
-    stop = sent.sections[0].stop
+    stop = sent_door.sections[0].stop
     messages.success(request, _("已保存：%(door)s") % {"door": name_place(stop.home)})
     next_door = walk.find_next_door(stop)
-    return walk.build_door_url(next_door.first_stop.uuid, previous=stop.uuid) if next_door else walk.build_list_url()
+    if next_door:
+        return walk.build_door_url(next_door.first_stop.uuid, previous=stop.uuid)
+    return walk.build_list_url()

@@ -57,18 +57,22 @@ SAVED = "saved:"
 TILES = (Round.Kind.CHECK, Round.Kind.WELFARE, Round.Kind.HANDOUT, Round.Kind.INSPECTION, Round.Kind.FORM)
 
 
-def list_handlers(viewer: Viewer, homes: Sequence[str], now: datetime) -> dict[str, str]:
-    """Return who can be given a round in these communities: the viewer, and in a single one her colleagues."""
-    colleagues = list_grid_worker_candidates(homes, to_local_date(now))[homes[0]] if len(homes) == 1 else {}
+def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, str]:
+    """Return who can be given a round in these communities: the viewer and, for a single community, its workers."""
+    colleagues = (
+        list_grid_worker_candidates(community_paths, to_local_date(now))[community_paths[0]]
+        if len(community_paths) == 1
+        else {}
+    )
     return {viewer.ref: viewer.name} | colleagues
 
 
-def build_initial_terms(kind: str, viewer: Viewer, homes: Sequence[str], now: datetime) -> dict[str, Any]:
+def build_initial_terms(kind: str, viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, Any]:
     """Return what a kind of round proposes; visits go to the grids' workers if there are any."""
     template = TEMPLATES[kind]
     today = to_local_date(now)
     has_grid_workers = any(grid.worker for grid in list_grids(viewer, ROUND_PERMISSION))
-    is_by_grid = len(homes) > 1 or (has_grid_workers and kind != Round.Kind.CALL)
+    is_by_grid = len(community_paths) > 1 or (has_grid_workers and kind != Round.Kind.CALL)
     return {
         "title": _("%(day)s%(kind)s") % {"day": format_short_date(today), "kind": Round.Kind(kind).label},
         "due_on": today + timedelta(days=template.days),
@@ -155,18 +159,20 @@ class StartPage:
         if self.listed.is_given:
             return [(LISTED, _label_targets(_("所选居民"), self.listed.people.count(), Round.Target.PEOPLE))]
 
-        counted = []
+        choices_with_targets: list[tuple[str, Text]] = []
+        empty_choices: list[tuple[str, Text]] = []
         for name in self.template.targets:
             label, target, selection = TARGETS[name]
             with catch_refusal():  # a tag is not offered to a worker who may not read tags
                 count = count_targets(target, selection, self.viewer, self.now)
-                counted.append((not count, name, _label_targets(label, count, target)))
-        choices: list[tuple[str, Text]] = [
-            (name, label) for _is_empty, name, label in sorted(counted, key=lambda row: row[0])
-        ]
+                choices = choices_with_targets if count else empty_choices
+                choices.append((name, _label_targets(label, count, target)))
 
-        saved = list_saved_resident_lists(self.viewer)
-        return choices + [(SAVED + query, _("我的名单：%(name)s") % {"name": name}) for query, name in saved]
+        saved_choices = [
+            (SAVED + query, _("我的名单：%(name)s") % {"name": name})
+            for query, name in list_saved_resident_lists(self.viewer)
+        ]
+        return [*choices_with_targets, *empty_choices, *saved_choices]
 
     def _list_area_choices(self) -> list[tuple[str, Text]]:
         """Return the communities, or the buildings of a single one."""
@@ -218,7 +224,8 @@ class StartPage:
     def build_action(self) -> Action:
         """Return the action of the page."""
         initial = build_initial_terms(self.kind, self.viewer, self.homes, self.now)
-        initial["targets"] = self.target_choices[0][0]
+        default_targets, _label = self.target_choices[0]
+        initial["targets"] = default_targets
         if self.earlier:
             initial |= {
                 "purpose": self.earlier.purpose or self.template.purpose,

@@ -192,13 +192,12 @@ class RoundPage:
             if counts[state] or state != "review"
         ]
 
+        stops = self.stops.select_related("person__place", "place").defer("person__place__shape", "place__shape")
         return Listing(
             title=self.round.title,
             subtitle=self._describe_progress(),
             parent=Link(TITLE, reverse("rounds:list")),
-            rows=self.stops.select_related("person__place", "place")
-            .defer("person__place__shape", "place__shape")
-            .order_by("pk"),
+            rows=stops.order_by("pk"),
             prepare=columns.build_rows,
             views=tabs,
             filters=[
@@ -270,7 +269,9 @@ class RoundPage:
             by=self.viewer,
             now=self.now,
         )
-        return str(name_outcomes(self.round).get(outcome, "")) if was_recorded else _("已登记为“联系上了”，未作改动")
+        if not was_recorded:
+            return _("已登记为“联系上了”，未作改动")
+        return str(name_outcomes(self.round).get(outcome, ""))
 
     def redirect_to_assessment(self) -> HttpResponse:
         """Lead to the assessment of a candidate for pairing, also with a form that was filled in here."""
