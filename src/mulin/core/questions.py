@@ -73,8 +73,8 @@ class Question:
     @property
     def steps(self) -> list[str]:
         """Return a scale's step labels, with both ends in words so that nobody takes 1 for the best."""
-        low, high = self.ends or (_("很不好"), _("很好"))
-        return [f"1 {low}", *map(str, range(2, SCALE_TOP)), f"{SCALE_TOP} {high}"]
+        low_label, high_label = self.ends or (_("很不好"), _("很好"))
+        return [f"1 {low_label}", *map(str, range(2, SCALE_TOP)), f"{SCALE_TOP} {high_label}"]
 
     @property
     def span(self) -> str:
@@ -93,17 +93,17 @@ class Question:
 
     def to_stored_dict(self) -> dict[str, Any]:
         """Return the question as the dictionary that is stored."""
-        unused = () if self.kind == BUDGET else ("costs", "money", "rule")
-        facts = {name: value for name, value in asdict(self).items() if name not in unused}
+        unused_names = () if self.kind == BUDGET else ("costs", "money", "rule")
+        values = {name: value for name, value in asdict(self).items() if name not in unused_names}
         if not self.ends:  # the register holds the digest of questions that were stored without them
-            del facts["ends"]
-        return {name: list(value) if isinstance(value, tuple) else value for name, value in facts.items()}
+            del values["ends"]
+        return {name: list(value) if isinstance(value, tuple) else value for name, value in values.items()}
 
 
 def parse_stored_question(plain: Mapping[str, Any]) -> Question:
     """Build a question from its stored dictionary."""
-    facts: dict[str, Any] = {name: tuple(value) if isinstance(value, list) else value for name, value in plain.items()}
-    return Question(**facts)
+    values: dict[str, Any] = {name: tuple(value) if isinstance(value, list) else value for name, value in plain.items()}
+    return Question(**values)
 
 
 def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
@@ -114,34 +114,39 @@ def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
         raise Refusal(_("题目和每个选项最多 %(n)s 个字。") % {"n": LONGEST_LABEL})
     if len(before) >= MOST_QUESTIONS:
         raise Refusal(_("每份问卷最多 %(n)s 道题。") % {"n": MOST_QUESTIONS})
+
     if asked.kind in {ONE, MANY, RANK, AGREE}:
         if not 2 <= len(asked.options) <= MOST_OPTIONS:
             raise Refusal(_("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
         if len(set(asked.options)) != len(asked.options):
             raise Refusal(_("选项不能重复。"))
-    both = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
-    require(both or not asked.ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
+
+    has_two_distinct_ends = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
+    require(has_two_distinct_ends or not asked.ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
     if asked.kind == BUDGET:
         require(asked.rule in {TICKS, SHARES}, _("请选择计票规则。"))
         amounts.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
+
     if asked.kind in {BUDGET, AGREE}:
-        long = sum(question.kind in {BUDGET, AGREE} for question in before)
+        long_count = sum(other.kind in {BUDGET, AGREE} for other in before)
         require(
-            long < MAX_LONG_QUESTIONS,
+            long_count < MAX_LONG_QUESTIONS,
             _("预算分配题和观点表态题合计最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
         )
+
     require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("该题型须向所有人显示，不能设置显示条件。"))
     if asked.most > len(asked.options):
         raise Refusal(_("最多可选项数不能超过选项总数。"))
+
     _require_valid_question_dependency(asked, before)
 
 
-def _require_valid_question_dependency(asked: Question, before: Sequence[Question]) -> None:
-    if asked.when:
-        earlier = next((question for question in before if question.key == asked.when), None)
-        if earlier is None or earlier.kind not in {ONE, MANY, SCALE}:
+def _require_valid_question_dependency(question: Question, earlier_questions: Sequence[Question]) -> None:
+    if question.when:
+        earlier_question = next((other for other in earlier_questions if other.key == question.when), None)
+        if earlier_question is None or earlier_question.kind not in {ONE, MANY, SCALE}:
             raise Refusal(_("显示条件只能关联前面的选择题。"))
-        if not asked.among or not set(asked.among) <= set(range(1, earlier.top + 1)):
+        if not question.among or not set(question.among) <= set(range(1, earlier_question.top + 1)):
             raise Refusal(_("请填写关联题目选中哪些选项时显示本题。"))
 
 
@@ -189,28 +194,30 @@ def parse_natural_number(text: str) -> int | None:
     return None if number < 0 else number
 
 
-def _list_digit_splits(typed: str, top: int) -> list[list[str]]:
+def _list_digit_splits(digits: str, top: int) -> list[list[str]]:
     """Return every way to split a string of digits into distinct numbers up to `top`.
 
     >>> _list_digit_splits("12", 12), _list_digit_splits("13", 12), _list_digit_splits("11", 12)
     ([['1', '2'], ['12']], [['1', '3']], [['11']])
     """
-    if not typed:
+    if not digits:
         return [[]]
-    ends = [end for end in (1, 2) if end <= len(typed) and typed[0] != "0" and int(typed[:end]) <= top]
-    ways = [[typed[:end], *rest] for end in ends for rest in _list_digit_splits(typed[end:], top)]
-    return [way for way in ways if len(set(way)) == len(way)]
+    first_lengths = [
+        length for length in (1, 2) if length <= len(digits) and digits[0] != "0" and int(digits[:length]) <= top
+    ]
+    splits = [[digits[:length], *rest] for length in first_lengths for rest in _list_digit_splits(digits[length:], top)]
+    return [split for split in splits if len(set(split)) == len(split)]
 
 
-def _split_unspaced_option_numbers(typed: str, top: int) -> list[str]:
+def _split_unspaced_option_numbers(digits: str, top: int) -> list[str]:
     """Split option numbers typed without spaces, refusing input that two-digit options make ambiguous."""
-    ways = _list_digit_splits(typed, top) if len(typed) <= MOST_DIGITS else []
-    if len(ways) > 1:
-        readings = {"typed": typed, "one": " ".join(ways[0]), "other": " ".join(ways[-1])}
+    splits = _list_digit_splits(digits, top) if len(digits) <= MOST_DIGITS else []
+    if len(splits) > 1:
+        readings = {"typed": digits, "one": " ".join(splits[0]), "other": " ".join(splits[-1])}
         raise Refusal(
             _("无法判断“%(typed)s”是 %(one)s 还是 %(other)s。多选请用空格分隔，单选请在数字后加点号。") % readings
         )
-    return ways[0] if ways else [typed]
+    return splits[0] if splits else [digits]
 
 
 def _refuse_ambiguous_range(text: str, top: int) -> None:
@@ -224,38 +231,45 @@ def _refuse_ambiguous_range(text: str, top: int) -> None:
             raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
 
 
-def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse chosen or typed option numbers, with any separator or, where unambiguous, with none."""
     parts = [raw] if isinstance(raw, str) else list(raw)
     text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
-    if asked.kind in {*MULTI_SELECT_KINDS, RANK}:
-        _refuse_ambiguous_range(parsing.normalize_input(text), asked.top)
+    if question.kind in {*MULTI_SELECT_KINDS, RANK}:
+        _refuse_ambiguous_range(parsing.normalize_input(text), question.top)
+
     pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
-    if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
+    if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and question.top <= 9:
         pieces = list(pieces[0])
-    elif isinstance(raw, str) and asked.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
-        pieces = _split_unspaced_option_numbers(text.strip(), asked.top)
+    elif (
+        isinstance(raw, str) and question.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip())
+    ):
+        pieces = _split_unspaced_option_numbers(text.strip(), question.top)
+
     parsed_numbers = [parse_natural_number(piece) for piece in pieces]
     for piece, number in zip(pieces, parsed_numbers, strict=True):
-        if number is None or not 1 <= number <= asked.top:
+        if number is None or not 1 <= number <= question.top:
             raise Refusal(
-                _("“%(typed)s”不是有效的选项序号，请输入 1 至 %(top)s。") % {"typed": piece[:20], "top": asked.top}
+                _("“%(typed)s”不是有效的选项序号，请输入 1 至 %(top)s。") % {"typed": piece[:20], "top": question.top}
             )
+
     numbers = [number for number in parsed_numbers if number is not None]
     if len(set(numbers)) != len(numbers):
         raise Refusal(_("选项序号重复。"))
+
     return numbers
 
 
-def _parse_agree_disagree_answers(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def _parse_agree_disagree_answers(question: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
     text = re.sub(r"[\s,、.;/]", "", parsing.normalize_input("".join(raw)))
     if wrong := re.search("[^0-3]", text):
-        why = _("第 %(n)s 位“%(typed)s”无效。请输入：1 同意，2 不同意，3 说不好，0 未填。")
-        raise Refusal(why % {"n": wrong.start() + 1, "typed": wrong[0]})
-    if text and len(text) != asked.top:
-        why = _("共 %(n)s 条观点，已输入 %(typed)s 位。每条请输入一个数字：1 同意，2 不同意，3 说不好，0 未填。")
-        raise Refusal(why % {"n": asked.top, "typed": len(text)})
+        message = _("第 %(n)s 位“%(typed)s”无效。请输入：1 同意，2 不同意，3 说不好，0 未填。")
+        raise Refusal(message % {"n": wrong.start() + 1, "typed": wrong[0]})
+    if text and len(text) != question.top:
+        message = _("共 %(n)s 条观点，已输入 %(typed)s 位。每条请输入一个数字：1 同意，2 不同意，3 说不好，0 未填。")
+        raise Refusal(message % {"n": question.top, "typed": len(text)})
+
     return [int(digit) for digit in text] if text.strip("0") else []
 
 
@@ -263,6 +277,7 @@ def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int
     """Parse the answer to a question that is answered in numbers; empty if it was skipped."""
     if asked.kind == AGREE:
         return _parse_agree_disagree_answers(asked, raw)
+
     if asked.kind == NUMBER:
         text = raw if isinstance(raw, str) else " ".join(raw)
         if not text.strip():
@@ -271,9 +286,11 @@ def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int
         if number is None or number > MAX_NUMBER_ANSWER:
             raise Refusal(_("无法识别“%(typed)s”，请填写整数，如 3。") % {"typed": text.strip()[:20]})
         return [number]
+
     numbers = _parse_option_numbers(asked, raw)
     if asked.kind in {ONE, SCALE} and len(numbers) > 1:
         raise Refusal(_("本题为单选，当前选了 %(n)s 项。") % {"n": len(numbers)})
     if asked.kind in MULTI_SELECT_KINDS and asked.most and len(numbers) > asked.most:
         raise Refusal(_("本题最多选 %(most)s 项，当前选了 %(n)s 项。") % {"most": asked.most, "n": len(numbers)})
+
     return sorted(numbers) if asked.kind in MULTI_SELECT_KINDS else numbers

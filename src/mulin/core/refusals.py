@@ -61,8 +61,8 @@ class CaughtRefusal:
 @contextmanager
 def catch_refusal() -> Iterator[CaughtRefusal]:
     """Catch a `Refusal` raised in the block and keep it, for a page that shows the message itself."""
-    tried = CaughtRefusal()
+    outcome = CaughtRefusal()
     try:
-        yield tried
+        yield outcome
     except Refusal as refusal:
-        tried.refusal = refusal
+        outcome.refusal = refusal

@@ -33,12 +33,12 @@ class Registry(Mapping[Key, Item]):
     @contextmanager
     def override(self, items: Mapping[Key, Item] | None = None, *, clear: bool = False) -> Iterator[None]:
         """Add items for the length of a test; `clear` hides the others. What the block registers is undone too."""
-        before = self._items
-        self._items = {**({} if clear else before), **(items or {})}
+        saved_items = self._items
+        self._items = {**({} if clear else saved_items), **(items or {})}
         try:
             yield
         finally:
-            self._items = before
+            self._items = saved_items
 
     def __getitem__(self, key: Key) -> Item:
         return self._items[key]
@@ -67,6 +67,6 @@ class DeprecatedList(Generic[Item]):
 
     def append(self, item: Item) -> None:
         """Register the item under a name of its own, with a warning that names the function to call instead."""
-        function = f"{self._register.__module__}.{self._register.__name__}"
-        warnings.warn(f"append() is deprecated here; call {function}(name, ...)", DeprecationWarning, stacklevel=2)
+        function_name = f"{self._register.__module__}.{self._register.__name__}"
+        warnings.warn(f"append() is deprecated here; call {function_name}(name, ...)", DeprecationWarning, stacklevel=2)
         self._register(f"appended-{id(item)}", item)

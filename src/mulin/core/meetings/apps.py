@@ -42,15 +42,19 @@ class MeetingsConfig(AppConfig):
         merging.register_merging()
         retention.register_retention()
         post_migrate.connect(procedure_upgrade.install_shipped_procedures, sender=self)
+
         records_entry_text.register(("meeting",), entry_text.describe_meeting_entry)
         checks.register_checks()
         arrangements.register_room_availability_check()
         tasks.register_tasks()
-        came = Attendance.objects.values_list("person", flat=True)
-        participation.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
+
+        attendee_ids = Attendance.objects.values_list("person", flat=True)
+        participation.register("meetings", lambda span: attendee_ids.filter(**span.build_range_lookups("came_at")))
         bookings.register("meetings", list_meeting_bookings)
+
         events.subscribe(events.MeetingWanted, request_meeting_on_escalation)
         events.subscribe(events.MatterVerdictUndone, cancel_meeting_on_verdict_undone)
+
         appointments.register(notification_texts.MEETING_WORDING)
         kinds.register(STRUCK_OFF)
         bare_names.register("meetings", audience.find_roll_line_names)

@@ -29,38 +29,45 @@ def _list_room_change_recipients(meeting: Meeting) -> list[audience.Recipient]:
 
 
 def _list_people_affected_by_room_change(meeting: Meeting) -> list[Person]:
-    return [one.draft.person for one in _list_room_change_recipients(meeting) if one.draft.person]
+    return [recipient.draft.person for recipient in _list_room_change_recipients(meeting) if recipient.draft.person]
 
 
 def _list_non_resident_addressees(meeting: Meeting) -> list[tuple[str, Addressee]]:
-    return [(one.app, one.draft) for one in _list_room_change_recipients(meeting) if one.draft.person is None]
+    return [
+        (recipient.app, recipient.draft)
+        for recipient in _list_room_change_recipients(meeting)
+        if recipient.draft.person is None
+    ]
 
 
 def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each upcoming meeting that has a booked room, with any obstacle to using the room."""
-    called = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__gt=now, facility__isnull=False)
-    meetings = list(called.select_related("facility", "thread").order_by("starts_at", "pk"))
+    booked_meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__gt=now, facility__isnull=False)
+    meetings = list(booked_meetings.select_related("facility", "thread").order_by("starts_at", "pk"))
     history = HoursHistory(meeting.facility_id or 0 for meeting in meetings)
+
     for meeting in meetings:
         room = meeting.facility
-        starts = meeting.starts_at
+        starts_at = meeting.starts_at
         obstacle = None
-        assert room and starts  # noqa: S101, PT018 - by the filter
+        assert room and starts_at  # noqa: S101, PT018 - by the filter
+
         title = audience.shorten_title(meeting.title)
-        if is_permanently_closed(room, to_local_date(starts)):
+        if is_permanently_closed(room, to_local_date(starts_at)):
             text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             obstacle = Obstacle(
                 Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请暂勿前往", title=title))
             )
         elif history.is_now_outside_hours(
-            room, starts, starts + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
+            room, starts_at, starts_at + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
         ):
             obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
+
         yield Arrangement(
             key=f"{meeting.thread.number}/{room.uuid}",
             title=meeting.title,
             detail=_("会议"),
-            day=to_local_date(starts),
+            day=to_local_date(starts_at),
             place_path=meeting.place_path,
             url=reverse("meetings:keep", args=[meeting.thread.number]),
             rests_on={(Facility, room.pk)},

@@ -67,6 +67,7 @@ def _list_roll_and_invitee_addressees(meeting: Meeting, state: rules.MeetingStat
             yield direct_recipients.build_person_addressee(line.person)
         elif line.name != ERASED_NAME:
             yield bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
+
     joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
     for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
@@ -117,19 +118,19 @@ def _list_agenda_recipients(
 
 def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:
     """Return each recipient once, preferring the record that marks a follower of the matter."""
-    first: dict[int | str, Recipient] = {}
-    for one in sorted(recipients, key=lambda one: not one.follows_matter):
-        first.setdefault(one.key, one)
-    return list(first.values())
+    recipients_by_key: dict[int | str, Recipient] = {}
+    for recipient in sorted(recipients, key=lambda recipient: not recipient.follows_matter):
+        recipients_by_key.setdefault(recipient.key, recipient)
+    return list(recipients_by_key.values())
 
 
 def notify_recipients(
     recipients: Iterable[Recipient], *, about: str, text: str, now: datetime, details: MessageDetails = NO_DETAILS
 ) -> None:
     """Queue a notification for each recipient, on the recipient's chosen channel."""
-    everybody = deduplicate_recipients(recipients)
-    for app in sorted({one.app for one in everybody}):
-        drafts = [one.draft for one in everybody if one.app == app]
+    unique_recipients = deduplicate_recipients(recipients)
+    for app in sorted({recipient.app for recipient in unique_recipients}):
+        drafts = [recipient.draft for recipient in unique_recipients if recipient.app == app]
         notifications.queue_notifications(app=app, about=about, text=text, drafts=drafts, now=now, details=details)
 
 

@@ -13,17 +13,17 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _describe_meeting_mismatches(meeting: Meeting | None, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.replay_meeting_entries(lines)
+def _describe_meeting_mismatches(meeting: Meeting | None, entries: list[EntryData]) -> Iterator[str]:
+    state = rules.replay_meeting_entries(entries)
     if meeting is None or state is None:
         yield "台账里有这个会，会议里却没有"
     else:
-        yield from (f"会议和台账不一致：{what}" for what in list_meeting_register_mismatches(meeting, state))
+        yield from (f"会议和台账不一致：{mismatch}" for mismatch in list_meeting_register_mismatches(meeting, state))
 
 
 def _verify_meetings() -> Iterator[int | Finding]:
     """Rebuild every meeting from its entries and yield the differences from its rows."""
-    rows = Meeting.objects.select_related("thread", "convenor").prefetch_related(
+    all_meetings = Meeting.objects.select_related("thread", "convenor").prefetch_related(
         "agenda",
         "attendance__office",
         "attendance__unit",
@@ -35,12 +35,16 @@ def _verify_meetings() -> Iterator[int | Finding]:
         "objections__seat",
         "objections__text",
     )
-    meetings = {meeting.thread_id: meeting for meeting in rows}
-    numbers = dict(Thread.objects.filter(kind="meeting").values_list("pk", "number"))
-    for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind="meeting")):
-        yield from report_thread_differences(numbers[thread], _describe_meeting_mismatches(meetings.get(thread), lines))
-    silent = Thread.objects.filter(kind="meeting", meeting__isnull=True, entries__isnull=True)
-    for number in silent.values_list("number", flat=True):
+    meetings_by_thread_id = {meeting.thread_id: meeting for meeting in all_meetings}
+    numbers_by_thread_id = dict(Thread.objects.filter(kind="meeting").values_list("pk", "number"))
+
+    for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind="meeting")):
+        yield from report_thread_differences(
+            numbers_by_thread_id[thread_id], _describe_meeting_mismatches(meetings_by_thread_id.get(thread_id), entries)
+        )
+
+    empty_threads = Thread.objects.filter(kind="meeting", meeting__isnull=True, entries__isnull=True)
+    for number in empty_threads.values_list("number", flat=True):
         yield Finding(number, "有台账号，却没有会议")
 
 

@@ -16,16 +16,21 @@ from mulin.core.refusals import Refusal
 
 def _refuse_merge_of_two_attendees(work: MergeContext) -> None:
     """Refuse to merge two person records if one person would attend a running or upcoming meeting twice."""
-    coming = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
-    both = coming.filter(person=work.other, meeting__in=coming.filter(person=work.kept).values("meeting"))
-    if title := both.values_list("meeting__title", flat=True).first():
+    upcoming_lines = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
+    double_lines = upcoming_lines.filter(
+        person=work.other, meeting__in=upcoming_lines.filter(person=work.kept).values("meeting")
+    )
+    if title := double_lines.values_list("meeting__title", flat=True).first():
         raise Refusal(_("两份档案都在“%(title)s”的应到名单中。请先移出其中一份，再合并。") % {"title": title})
-    here = Attendance.objects.filter(left_at=None, meeting__state=Meeting.State.OPEN)
-    twice = here.filter(person=work.other, meeting__in=here.filter(person=work.kept).values("meeting"))
-    seat = twice.select_related("meeting").first()
+
+    current_seats = Attendance.objects.filter(left_at=None, meeting__state=Meeting.State.OPEN)
+    double_seats = current_seats.filter(
+        person=work.other, meeting__in=current_seats.filter(person=work.kept).values("meeting")
+    )
+    seat = double_seats.select_related("meeting").first()
     if seat is not None:
-        said = _("两份档案都已在正在召开的“%(title)s”签到。请先为其中一份签退，再合并。")
-        raise Refusal(said % {"title": seat.meeting.title})
+        message = _("两份档案都已在正在召开的“%(title)s”签到。请先为其中一份签退，再合并。")
+        raise Refusal(message % {"title": seat.meeting.title})
 
 
 def _count_meetings_attended(person: Person) -> Iterator[RecordFigure]:

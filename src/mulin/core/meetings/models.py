@@ -58,7 +58,7 @@ class Meeting(models.Model):
     starts_at = models.DateTimeField(null=True, blank=True)
     convenor = models.ForeignKey("groups.Group", on_delete=models.PROTECT, null=True, related_name="meetings")
     state = models.CharField(max_length=12, choices=State.choices, default=State.WANTED)
-    notice = models.TextField(blank=True)
+    notice = models.TextField(blank=True)  # the text of the public notice
     summary = models.TextField(blank=True)
     procedure = models.CharField(max_length=60, blank=True)
     unnamed = models.PositiveIntegerField(default=0, db_default=0)  # attendees who were only counted
@@ -86,7 +86,7 @@ class AgendaItem(models.Model):
     order = models.PositiveSmallIntegerField()
     title = models.CharField(max_length=120)
     about = models.CharField(max_length=24, blank=True, db_index=True)
-    purpose = models.CharField(max_length=12, blank=True)
+    purpose = models.CharField(max_length=12, blank=True)  # inform, hear, decide or evaluate
     disposition = models.TextField(blank=True)
     postponed = models.BooleanField(default=False)
 
@@ -138,7 +138,7 @@ class Listed(models.Model):
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     name = models.CharField(max_length=120)
     capacity = models.CharField(max_length=20, choices=Capacity.choices)
-    affected = models.BooleanField(default=False)
+    affected = models.BooleanField(default=False)  # the agenda affects the person's interests
     named = models.BooleanField(default=False)
     line_key = models.CharField(
         max_length=32, blank=True, default=""
@@ -161,6 +161,7 @@ class Invitation(models.Model):
     office = models.ForeignKey("groups.Office", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     unit = models.ForeignKey("groups.Group", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
     answer = models.CharField(max_length=12, choices=Answer.choices, blank=True)
+    # The wording of the answer.
     words = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
 
 
@@ -199,6 +200,7 @@ class ProcedureVersion(models.Model):
     title = models.CharField(max_length=60)
     title_en = models.CharField(max_length=80)
     kind = models.CharField(max_length=12, choices=Meeting.Kind.choices)
+    # `facts` holds the rule values and `sources` the basis of each, both by the rule's name.
     facts = models.TextField()
     sources = models.TextField()
     order = models.PositiveSmallIntegerField(default=0)

@@ -27,12 +27,12 @@ ERASED_NAME = "（已删除）"
 
 
 def _list_person_attendance(person: Person) -> list[Attendance]:
-    rows = Attendance.objects.filter(person=person).select_related("meeting__thread", "office")
-    return list(rows.order_by("pk"))
+    seats = Attendance.objects.filter(person=person).select_related("meeting__thread", "office")
+    return list(seats.order_by("pk"))
 
 
-def _is_still_in_office(row: Attendance, today: date) -> bool:
-    office = row.office
+def _is_still_in_office(seat: Attendance, today: date) -> bool:
+    office = seat.office
     return office is not None and (office.ends_on is None or office.ends_on > today)
 
 
@@ -40,8 +40,8 @@ def _describe_why_officer_name_is_kept() -> str:
     return _("以现任职务参会的，纪要须保留姓名；卸任后可删除")
 
 
-def _get_reason_not_to_erase_name(row: Attendance, today: date) -> str:
-    return _describe_why_officer_name_is_kept() if _is_still_in_office(row, today) else ""
+def _get_reason_not_to_erase_name(seat: Attendance, today: date) -> str:
+    return _describe_why_officer_name_is_kept() if _is_still_in_office(seat, today) else ""
 
 
 def _list_person_roll_lines(person: Person) -> QuerySet[Listed]:
@@ -55,33 +55,39 @@ def _list_person_objections(person: Person) -> QuerySet[Objection]:
 
 
 def _list_person_invitation_answers(person: Person) -> QuerySet[Invitation]:
-    rows = Invitation.objects.filter(office__person=person).exclude(words=None).exclude(words__text="")
-    return rows.select_related("meeting__thread", "words")
+    invitations = Invitation.objects.filter(office__person=person).exclude(words=None).exclude(words__text="")
+    return invitations.select_related("meeting__thread", "words")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     today = to_local_date(timezone.now())
-    for row in _list_person_attendance(person):
-        text = f"{row.meeting.title} · {row.get_capacity_display()} · {row.name}"
+    for seat in _list_person_attendance(person):
+        text = f"{seat.meeting.title} · {seat.get_capacity_display()} · {seat.name}"
         yield PersonalDataRow(
-            row.came_at, _("参加的会议"), text, row.meeting.thread.number, _get_reason_not_to_erase_name(row, today)
+            seat.came_at, _("参加的会议"), text, seat.meeting.thread.number, _get_reason_not_to_erase_name(seat, today)
         )
+
     for line in _list_person_roll_lines(person):
         text = f"{line.meeting.title} · {line.get_capacity_display()} · {line.name}"
         yield PersonalDataRow(line.meeting.starts_at, _("列入应到名单"), text, line.meeting.thread.number)
-    for said in _list_person_objections(person):
-        yield PersonalDataRow(said.at, _("对会议纪要的异议"), said.text.text, said.meeting.thread.number)
-    for asked in _list_person_invitation_answers(person):
-        text = asked.words.text if asked.words else ""
-        yield PersonalDataRow(asked.meeting.starts_at, _("对会议邀请的答复"), text, asked.meeting.thread.number)
+
+    for objection in _list_person_objections(person):
+        yield PersonalDataRow(objection.at, _("对会议纪要的异议"), objection.text.text, objection.meeting.thread.number)
+
+    for invitation in _list_person_invitation_answers(person):
+        text = invitation.words.text if invitation.words else ""
+        yield PersonalDataRow(
+            invitation.meeting.starts_at, _("对会议邀请的答复"), text, invitation.meeting.thread.number
+        )
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     today = to_local_date(timezone.now())
     seats = Attendance.objects.filter(person=person)
-    held = Q(office__ends_on=None) | Q(office__ends_on__gt=today)
-    yield ErasureOutcome(seats.filter(held, office__isnull=False), _describe_why_officer_name_is_kept())
+    still_in_office = Q(office__ends_on=None) | Q(office__ends_on__gt=today)
+    yield ErasureOutcome(seats.filter(still_in_office, office__isnull=False), _describe_why_officer_name_is_kept())
     yield ErasureOutcome(seats.filter(Q(office=None) | Q(office__ends_on__lte=today)))
+
     for rows in (
         _list_person_roll_lines(person),
         _list_person_objections(person),
@@ -91,28 +97,33 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
-    words = [(row.meeting.thread, row.text) for row in _list_person_objections(person)]
-    words += [(row.meeting.thread, row.words) for row in _list_person_invitation_answers(person) if row.words]
-    gone = redact_sealed_texts(words, by=by, now=now)
-    stays = []
-    gone += _list_person_roll_lines(person).update(person=None, name=ERASED_NAME)
-    for row in _list_person_attendance(person):
-        reason = _get_reason_not_to_erase_name(row, to_local_date(now))
+    sealed_texts = [(objection.meeting.thread, objection.text) for objection in _list_person_objections(person)]
+    sealed_texts += [
+        (invitation.meeting.thread, invitation.words)
+        for invitation in _list_person_invitation_answers(person)
+        if invitation.words
+    ]
+    erased_count = redact_sealed_texts(sealed_texts, by=by, now=now)
+    retention_reasons = []
+    erased_count += _list_person_roll_lines(person).update(person=None, name=ERASED_NAME)
+    for seat in _list_person_attendance(person):
+        reason = _get_reason_not_to_erase_name(seat, to_local_date(now))
         if reason:
-            stays.append(reason)
+            retention_reasons.append(reason)
             continue
-        row.person = None
-        row.name = ERASED_NAME
-        row.save(update_fields=["person", "name"])
-        gone += 1
-    return ErasureResult(gone, tuple(personal_data.count_retention_reasons(stays)))
+        seat.person = None
+        seat.name = ERASED_NAME
+        seat.save(update_fields=["person", "name"])
+        erased_count += 1
+
+    return ErasureResult(erased_count, tuple(personal_data.count_retention_reasons(retention_reasons)))
 
 
 def _list_people_in_meeting_records() -> QuerySet[Any, Any]:
     """Return the ids of people on a meeting's roll or attendance list, which are kept as archives."""
-    came = Attendance.objects.values("person")
-    listed = Listed.objects.values("person")
-    return Person.with_guests.filter(Q(pk__in=came) | Q(pk__in=listed)).values("pk")
+    attendee_ids = Attendance.objects.values("person")
+    listed_ids = Listed.objects.values("person")
+    return Person.with_guests.filter(Q(pk__in=attendee_ids) | Q(pk__in=listed_ids)).values("pk")
 
 
 def register_personal_data() -> None:

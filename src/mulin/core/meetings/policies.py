@@ -40,8 +40,8 @@ class InvitationPolicy:
         """Return all invitations, or for the purpose `answer` only those the viewer may answer."""
         if purpose != "answer" or viewer.can("meeting.call", ""):
             return rows
-        hers = Q(unit__uuid__in=viewer.groups) | Q(office__group__uuid__in=viewer.groups)
-        return rows.filter(hers | viewer.build_scope_filter("meeting.call", "meeting__place_path"))
+        to_viewers_groups = Q(unit__uuid__in=viewer.groups) | Q(office__group__uuid__in=viewer.groups)
+        return rows.filter(to_viewers_groups | viewer.build_scope_filter("meeting.call", "meeting__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Invitation) -> bool:
         """Allow anybody to read an invitation, and anything else only to those who may answer it."""
@@ -50,7 +50,7 @@ class InvitationPolicy:
 
 def register_policies() -> None:
     gate.register(Meeting, MeetingPolicy())
-    # Of those who came the public page shows numbers, and those invited by office.
+    # The public page shows only the number of attendees and the names of invited office holders.
     gate.register(Attendance, gate.PermissionPolicy("meeting.call", "meeting__place_path"))
     gate.register(Listed, ListedPolicy())
     # An objection is read with the minutes, without the objector's name.

@@ -39,7 +39,7 @@ sources = DeprecatedList(register)
 
 def list_pre_meeting_input(meeting: Meeting, viewer: Viewer) -> list[PreMeetingInput]:
     """List the suggestions and comments sent to a meeting that the viewer may read."""
-    return [one for source in _sources.values() for one in source(meeting, viewer)]
+    return [contribution for source in _sources.values() for contribution in source(meeting, viewer)]
 
 
 def summarize_expected_attendees(meeting: Meeting, viewer: Viewer) -> tuple[int, list[str]]:

@@ -55,16 +55,20 @@ def update_meeting_child_rows(meeting: Meeting, before: rules.MeetingState, afte
             before.items[order]
         ):
             AgendaItem.objects.filter(meeting=meeting, order=order).update(**_build_agenda_item_columns(item))
-    for name, seat in after.seats.items():
-        earlier = before.seats.get(name, seat)
-        if (seat.came_at, seat.left_at) != (earlier.came_at, earlier.left_at):
-            Attendance.objects.filter(meeting=meeting, uuid=name).update(came_at=seat.came_at, left_at=seat.left_at)
+
+    for row_uuid, seat in after.seats.items():
+        earlier_seat = before.seats.get(row_uuid, seat)
+        if (seat.came_at, seat.left_at) != (earlier_seat.came_at, earlier_seat.left_at):
+            Attendance.objects.filter(meeting=meeting, uuid=row_uuid).update(came_at=seat.came_at, left_at=seat.left_at)
+
     for order in before.items.keys() - after.items.keys():
         AgendaItem.objects.filter(meeting=meeting, order=order).delete()
-    for name in before.seats.keys() - after.seats.keys():
-        Attendance.objects.filter(meeting=meeting, uuid=name).delete()
-    for name in before.roll.keys() - after.roll.keys():
-        Listed.objects.filter(meeting=meeting, uuid=name).delete()
+
+    for row_uuid in before.seats.keys() - after.seats.keys():
+        Attendance.objects.filter(meeting=meeting, uuid=row_uuid).delete()
+
+    for row_uuid in before.roll.keys() - after.roll.keys():
+        Listed.objects.filter(meeting=meeting, uuid=row_uuid).delete()
 
 
 def _get_meeting_deadline(state: rules.MeetingState) -> datetime | None:
@@ -82,14 +86,19 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
     procedure = state.procedure
     if state.phase is not rules.MeetingPhase.NOTICED or procedure is None or state.starts_at is None:
         return None
-    days = []
+
+    deadlines = []
     if procedure.notice_days and not state.notices:
-        days.append(to_local_date(state.starts_at) - timedelta(days=0 if state.urgent else procedure.notice_days))
-    unsent = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
-    voted = procedure.majority is not None and any(item.purpose not in ("inform", "hear") for item in unsent)
-    if state.material_by and (voted or (procedure.material_first and unsent)):
-        days.append(state.material_by)
-    return min(days, default=None)
+        deadlines.append(to_local_date(state.starts_at) - timedelta(days=0 if state.urgent else procedure.notice_days))
+
+    unsent_items = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
+    is_vote_affected = procedure.majority is not None and any(
+        item.purpose not in ("inform", "hear") for item in unsent_items
+    )
+    if state.material_by and (is_vote_affected or (procedure.material_first and unsent_items)):
+        deadlines.append(state.material_by)
+
+    return min(deadlines, default=None)
 
 
 def save_meeting_state(writer: RegisterWriter, meeting: Meeting, state: rules.MeetingState) -> None:
@@ -97,23 +106,25 @@ def save_meeting_state(writer: RegisterWriter, meeting: Meeting, state: rules.Me
     columns = _build_meeting_columns(state) | {
         "prepare_by": _compute_preparation_deadline(state)
     }  # only a reminder, which older rows lack
-    changed = {name: value for name, value in columns.items() if getattr(meeting, name) != value}
-    for name, value in changed.items():
+    changed_columns = {name: value for name, value in columns.items() if getattr(meeting, name) != value}
+    for name, value in changed_columns.items():
         setattr(meeting, name, value)
-    if changed:  # who comes and goes changes nothing here
-        meeting.save(update_fields=changed)
+
+    if changed_columns:  # arrivals and departures change none of these columns
+        meeting.save(update_fields=changed_columns)
+
     convenor = meeting.convenor
     thread = meeting.thread
-    face = {
+    thread_columns = {
         "title": state.title,
         "state": state.phase.value,
         "holder": convenor.name if convenor else "",
         "holder_ref": str(convenor.uuid) if convenor else "",
         "due": _get_meeting_deadline(state),
     }
-    news = {name: value for name, value in face.items() if getattr(thread, name) != value}
-    if news or thread.changed_at != writer.now:
-        writer.update_thread(thread, **news)
+    changed_thread_columns = {name: value for name, value in thread_columns.items() if getattr(thread, name) != value}
+    if changed_thread_columns or thread.changed_at != writer.now:
+        writer.update_thread(thread, **changed_thread_columns)
 
 
 def _format_uuid_or_empty(row: Any) -> str:
@@ -122,7 +133,7 @@ def _format_uuid_or_empty(row: Any) -> str:
 
 def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
     """Yield the Chinese name of each part of a meeting's rows that differs from its entries."""
-    words = {
+    column_labels = {
         "kind": "种类",
         "title": "名称",
         "room": "地点",
@@ -135,29 +146,33 @@ def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState
     }
     for name, value in _build_meeting_columns(state).items():
         if getattr(meeting, name) != value:
-            yield words[name]
+            yield column_labels[name]
+
     if _format_uuid_or_empty(meeting.convenor) != state.convenor:
         yield "召集人"
     if meeting.place_path != state.place:
         yield "地方"
+
     if {row.order: _build_agenda_item_columns(row) for row in meeting.agenda.all()} != {  # type: ignore[arg-type]
         order: _build_agenda_item_columns(item) for order, item in state.items.items()
     }:
         yield "议题或结果"
-    seats = {
-        str(row.uuid): (
-            row.capacity,
-            _format_uuid_or_empty(row.office),
-            _format_uuid_or_empty(row.unit),
-            row.came_at,
-            row.left_at,
+
+    stored_seats = {
+        str(seat.uuid): (
+            seat.capacity,
+            _format_uuid_or_empty(seat.office),
+            _format_uuid_or_empty(seat.unit),
+            seat.came_at,
+            seat.left_at,
         )
-        for row in meeting.attendance.all()
+        for seat in meeting.attendance.all()
     }
-    if seats != {
+    if stored_seats != {
         name: (seat.capacity, seat.office, seat.unit, seat.came_at, seat.left_at) for name, seat in state.seats.items()
     }:
         yield "签到"
+
     yield from _list_roll_invite_minutes_mismatches(meeting, state)
 
 
@@ -166,26 +181,32 @@ def _list_roll_invite_minutes_mismatches(meeting: Meeting, state: rules.MeetingS
         state.roll
     ):
         yield "应到的名单"
-    invited = {
-        str(row.uuid): rules.InvitationState(
-            _format_uuid_or_empty(row.office),
-            _format_uuid_or_empty(row.unit),
-            row.answer,
-            _format_uuid_or_empty(row.words),
+
+    stored_invitations = {
+        str(invitation.uuid): rules.InvitationState(
+            _format_uuid_or_empty(invitation.office),
+            _format_uuid_or_empty(invitation.unit),
+            invitation.answer,
+            _format_uuid_or_empty(invitation.words),
         )
-        for row in meeting.invitations.all()
+        for invitation in meeting.invitations.all()
     }
-    if invited != dict(state.invited):
+    if stored_invitations != dict(state.invited):
         yield "邀请"
-    texts = {row.version: hash_minutes_text(row.text) for row in meeting.minutes.all()}
-    said = (*state.minutes.earlier, state.minutes.sha256) if state.minutes else ()
-    if texts != dict(enumerate(said, start=1)):
+
+    stored_hashes = {minutes.version: hash_minutes_text(minutes.text) for minutes in meeting.minutes.all()}
+    replayed_hashes = (*state.minutes.earlier, state.minutes.sha256) if state.minutes else ()
+    if stored_hashes != dict(enumerate(replayed_hashes, start=1)):
         yield "纪要的文字"
-    objections = {
-        str(row.uuid): rules.ObjectionState(
-            _format_uuid_or_empty(row.seat), row.version, _format_uuid_or_empty(row.text), row.at
+
+    stored_objections = {
+        str(objection.uuid): rules.ObjectionState(
+            _format_uuid_or_empty(objection.seat),
+            objection.version,
+            _format_uuid_or_empty(objection.text),
+            objection.at,
         )
-        for row in meeting.objections.all()
+        for objection in meeting.objections.all()
     }
-    if objections != dict(state.minutes.objections if state.minutes else {}):
+    if stored_objections != dict(state.minutes.objections if state.minutes else {}):
         yield "对纪要的异议"

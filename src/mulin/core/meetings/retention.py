@@ -37,8 +37,9 @@ def _erase_meeting_names(rows: Sequence[Any], now: datetime) -> int:
             row.person = None
             row.name = ERASED_NAME
             row.save(update_fields=["person", "name"])
-    said = [(row.meeting.thread, row.text) for row in rows if isinstance(row, Objection)]
-    redact_sealed_texts(said, by=SYSTEM, now=now)
+
+    objection_texts = [(row.meeting.thread, row.text) for row in rows if isinstance(row, Objection)]
+    redact_sealed_texts(objection_texts, by=SYSTEM, now=now)
     return len(rows)
 
 

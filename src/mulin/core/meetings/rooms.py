@@ -20,20 +20,21 @@ LONGEST_HOURS = 16
 def list_meeting_bookings(rooms: Collection[int], first: datetime, last: datetime) -> list[bookings.Booking]:
     """List the bookings that meetings hold on the given rooms between two moments."""
     # The end is not a column: fetch every meeting that could overlap, and compare the ends below.
-    rows = Meeting.objects.filter(
+    meeting_rows = Meeting.objects.filter(
         facility__in=rooms,
         state__in=BOOKING_STATES,
         starts_at__lt=last,
         starts_at__gt=first - timedelta(hours=LONGEST_HOURS),
     ).values_list("facility", "starts_at", "hours", "uuid", "title")
-    found = [
+
+    candidates = [
         bookings.Booking(
-            room, starts, starts + timedelta(hours=hours), str(uuid), _("会议“%(title)s”") % {"title": title}
+            room_id, starts_at, starts_at + timedelta(hours=hours), str(uuid), _("会议“%(title)s”") % {"title": title}
         )
-        for room, starts, hours, uuid, title in rows
-        if starts
+        for room_id, starts_at, hours, uuid, title in meeting_rows
+        if starts_at
     ]
-    return [one for one in found if one.ends > first]
+    return [booking for booking in candidates if booking.ends > first]
 
 
 def require_room_open(room: str, place_path: str, day: date) -> None:
@@ -41,8 +42,8 @@ def require_room_open(room: str, place_path: str, day: date) -> None:
 
     It would otherwise pass for a freely typed room name, and people would be invited there.
     """
-    closed = Facility.objects.filter(name=room, place_path__startswith=place_path, ends_on__lt=day)
-    if closed.exists() and bookings.find_room_by_name(room, place_path, day) is None:
+    closed_rooms = Facility.objects.filter(name=room, place_path__startswith=place_path, ends_on__lt=day)
+    if closed_rooms.exists() and bookings.find_room_by_name(room, place_path, day) is None:
         raise Refusal(_("%(room)s当天不可用，请更换场地。") % {"room": room})
 
 
@@ -50,11 +51,12 @@ def book_meeting_room(meeting: Meeting, room: str, starts_at: datetime, *, hours
     """Assign the named facility to a meeting if it is free; a past meeting is not checked."""
     if starts_at > now and (room, starts_at) != (meeting.room, meeting.starts_at):
         require_room_open(room, meeting.place_path, to_local_date(starts_at))
-    if room != meeting.room or meeting.facility is None:  # a facility that got another name is still the one meant
+    if room != meeting.room or meeting.facility is None:  # keep a facility that has been renamed since
         meeting.facility = bookings.find_room_by_name(room, meeting.place_path, to_local_date(starts_at))
+
     meeting.hours = min(hours or meeting.hours, LONGEST_HOURS)
-    ends = starts_at + timedelta(hours=meeting.hours)
-    if meeting.facility is not None and ends > now:
+    ends_at = starts_at + timedelta(hours=meeting.hours)
+    if meeting.facility is not None and ends_at > now:
         bookings.require_rooms_free(
-            [bookings.Booking(meeting.facility.pk, starts_at, ends)], instead_of=str(meeting.uuid)
+            [bookings.Booking(meeting.facility.pk, starts_at, ends_at)], instead_of=str(meeting.uuid)
         )

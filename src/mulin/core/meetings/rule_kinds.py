@@ -28,12 +28,12 @@ class RuleKind:
     figures: Callable[
         [Any, Sequence[Any]], Iterable[procedure_text.ProcedureFigure]
     ]  # of a version, given the earlier ones
-    in_short: Callable[[Any], str]
+    in_short: Callable[[Any], str]  # summarises a version
     laxer: Callable[[Any, str, Any], bool]  # whether a figure falls short of the rules above
-    verb: str  # of whoever sets a community's own figures
+    verb: str  # the permission needed to set a community's own figures
     fields: Callable[[Any], dict[str, forms.Field]] | None = None
     title: str | Promise = ""
-    kept: str | Promise = ""  # says what goes on under the old rules
+    kept: str | Promise = ""  # the note on what continues under the old rules
 
 
 MEETING_RULE_KIND = RuleKind(

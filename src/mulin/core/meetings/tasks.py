@@ -20,12 +20,13 @@ CAPACITIES_KEPT_AFTER_MOVE = (Capacity.OWNER, Capacity.STAKEHOLDER, Capacity.PAR
 
 def _list_meetings_with_departed_voters(viewer: Viewer, _now: datetime) -> QuerySet[Meeting]:
     roll = Listed.objects.filter(meeting=OuterRef(OuterRef("pk")))
-    died = Q(died=True, person__in=roll.values("person"))
+    has_died = Q(died=True, person__in=roll.values("person"))
     # Owners, members of a collective and party members stay entitled after moving away.
-    moved = Q(person__in=roll.exclude(capacity__in=CAPACITIES_KEPT_AFTER_MOVE).values("person"))
-    first = Departure.objects.filter(died | moved).order_by("noted_at").values("noted_at")[:1]
-    rows = Meeting.objects.filter(viewer.build_scope_filter(PERMISSION), state__in=UPCOMING_STATES)
-    return rows.annotate(gone_at=Subquery(first)).filter(gone_at__isnull=False)
+    has_moved = Q(person__in=roll.exclude(capacity__in=CAPACITIES_KEPT_AFTER_MOVE).values("person"))
+    first_departure = Departure.objects.filter(has_died | has_moved).order_by("noted_at").values("noted_at")[:1]
+
+    meetings = Meeting.objects.filter(viewer.build_scope_filter(PERMISSION), state__in=UPCOMING_STATES)
+    return meetings.annotate(gone_at=Subquery(first_departure)).filter(gone_at__isnull=False)
 
 
 def register_tasks() -> None:

@@ -23,22 +23,26 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 DAYS = {"notice_posted": ("posted_at", _("张贴时间")), "material_sent": ("handed_at", _("纸质材料送达时间"))}
 
 
-def _list_correctable_dates(row: Meeting) -> list[CorrectableDate]:
+def _list_correctable_dates(meeting: Meeting) -> list[CorrectableDate]:
     """List a meeting's correctable dates; there are none once it has begun, as its votes rest on them."""
-    return list(list_entry_dates(load_thread_entries(row.thread), DAYS)) if row.state == Meeting.State.NOTICED else []
+    return (
+        list(list_entry_dates(load_thread_entries(meeting.thread), DAYS))
+        if meeting.state == Meeting.State.NOTICED
+        else []
+    )
 
 
-def _refresh_after_date_correction(row: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    before = rules.replay_meeting_entries(load_thread_entries(row.thread))
-    assert before is not None  # noqa: S101  the row exists only behind its first entry
-    with meeting_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
-        update_meeting_child_rows(held.meeting, before, held.state)
+def _refresh_after_date_correction(meeting: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    state_before = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
+    assert state_before is not None  # noqa: S101  the row exists only behind its first entry
+    with meeting_transaction(meeting.thread.number, by=writer.by, now=writer.now) as locked:
+        update_meeting_child_rows(locked.meeting, state_before, locked.state)
 
 
 register(
     Meeting,
     CorrectableDateSource(
-        may_correct=lambda row, by: by.can("meeting.call", row.place_path),
+        may_correct=lambda meeting, by: by.can("meeting.call", meeting.place_path),
         list_days=_list_correctable_dates,
         follow=_refresh_after_date_correction,
         note=_("更正后将重新判定通知和材料是否按时，更正记录会公开。"),

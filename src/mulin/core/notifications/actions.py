@@ -71,8 +71,10 @@ class _ContactPreference(NamedTuple):
 @cache
 def _get_preferences_queryset() -> QuerySet[Person, tuple[Any, ...]]:
     """Return people with their notification preferences, a row per consent; cached, as most actions need it."""
-    wish = ("told_by__way", "told_by__pace", "told_by__set_at")
-    return Person.with_guests.values_list("pk", "phone", *wish, "consents__purpose", "consents__withdrawn_at")
+    preference_columns = ("told_by__way", "told_by__pace", "told_by__set_at")
+    return Person.with_guests.values_list(
+        "pk", "phone", *preference_columns, "consents__purpose", "consents__withdrawn_at"
+    )
 
 
 def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _ContactPreference]:
@@ -85,40 +87,47 @@ def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _Contact
         refused = bool(purpose == Purpose.CONTACT and withdrawn_at and not (set_at and set_at > withdrawn_at))
         if refused or key not in found:
             found[key] = _ContactPreference(phone, way or Channel.CALL, pace or Pace.ONCE, refused)
+
     return found
 
 
 def _choose_channel_and_frequency(
-    draft: Addressee, known: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
+    draft: Addressee, preferences: dict[int, _ContactPreference], now: datetime, *, awaited: bool = False
 ) -> tuple[str, str]:
     """Choose an addressee's channel and frequency; a message whose delivery an app awaits is never muted."""
     if draft.person is None:
         sought = awaited or draft.number.startswith(BY_NAME)  # a bare name has no receipt to look it up
         return (Channel.CALL if draft.phone else Channel.VISIT if sought else Channel.NONE), Pace.ONCE
-    phone, way, pace, refused = known[draft.person.pk]
+
+    phone, way, pace, has_refused = preferences[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
     if (way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None) or (
         awaited and way == Channel.NONE
     ):
         way = Channel.CALL
+
     if (
         way in REMOTE_CHANNELS
-        and refused
+        and has_refused
         and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number)
     ):
         way = Channel.VISIT
+
     if way in {Channel.CALL, Channel.SMS} and not phone:
         way = Channel.CALL if draft.phone else Channel.VISIT
+
     return way, Pace.ONCE if awaited else pace
 
 
 def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
     """Turn a person's pending calls and electronic messages into home visits when contact consent ends."""
     if event.purpose == Purpose.CONTACT:
-        waiting = Notification.objects.filter(person__uuid=event.person, done_at=None, way__in=REMOTE_CHANNELS)
+        pending_notifications = Notification.objects.filter(
+            person__uuid=event.person, done_at=None, way__in=REMOTE_CHANNELS
+        )
         if event.subject:
-            waiting = waiting.filter(number=event.subject)
-        waiting.update(way=Channel.VISIT, ready_at=event.at)
+            pending_notifications = pending_notifications.filter(number=event.subject)
+        pending_notifications.update(way=Channel.VISIT, ready_at=event.at)
 
 
 def queue_notifications(
@@ -152,12 +161,16 @@ def build_notification(
 
 def set_notification_channels_and_times(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> None:
     """Set each notification's channel and send time, without saving; none waits for a digest past its expiry."""
-    known = _load_contact_preferences(draft for draft, _row in messages)
-    for draft, row in messages:
-        kind = kinds.get_notification_kind(row.kind)
-        row.way, pace = _choose_channel_and_frequency(draft, known, now, awaited=kind.on_told is not None)
+    preferences = _load_contact_preferences(draft for draft, _notification in messages)
+    for draft, notification in messages:
+        kind = kinds.get_notification_kind(notification.kind)
+        notification.way, pace = _choose_channel_and_frequency(
+            draft, preferences, now, awaited=kind.on_told is not None
+        )
         pace = Pace.ONCE if kind.at_once else pace
-        row.ready_at = now if row.way in MANUAL_CHANNELS else rules.compute_send_time(now, pace, row.needed_by)
+        notification.ready_at = (
+            now if notification.way in MANUAL_CHANNELS else rules.compute_send_time(now, pace, notification.needed_by)
+        )
 
 
 def save_deliverable_notifications(
@@ -165,20 +178,20 @@ def save_deliverable_notifications(
 ) -> list[Notification]:
     """Set notifications' channels and times, save those whose recipients can and may be reached, return them."""
     set_notification_channels_and_times(messages, now)
-    rows = [row for _draft, row in messages if row.way != Channel.NONE]
-    for row in rows:
-        row.at = now
-    return Notification.objects.bulk_create(rows)
+    notifications = [notification for _draft, notification in messages if notification.way != Channel.NONE]
+    for notification in notifications:
+        notification.at = now
+    return Notification.objects.bulk_create(notifications)
 
 
 def readdress_pending_notifications(draft: Addressee, *, now: datetime) -> None:
     """Redirect the pending notifications of a register number to the right person and that person's channel."""
-    waiting = Notification.objects.filter(number=draft.number, done_at=None)
+    pending_notifications = Notification.objects.filter(number=draft.number, done_at=None)
     way, pace = _choose_channel_and_frequency(draft, _load_contact_preferences([draft]), now)
     if way == Channel.NONE:
-        waiting.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
+        pending_notifications.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
     else:
-        waiting.update(
+        pending_notifications.update(
             person=draft.person, way=way, ready_at=now if way in MANUAL_CHANNELS else rules.compute_send_time(now, pace)
         )
 
@@ -193,35 +206,48 @@ def set_notification_preference(
         raise Refusal(_("该通知方式暂未开通，请选择其他方式。"))
     if pace not in Pace.values:
         raise Refusal(_("请选择通知频率。"))
-    kept = address.strip()[:120]
-    if way == Channel.WECHAT and backends.find_wechat_oauth_backend() and not backends.OPENID.fullmatch(kept):
-        kept = Wish.objects.filter(person=person, way=way).values_list("address", flat=True).first() or ""
-        if not backends.OPENID.fullmatch(kept):
+
+    clean_address = address.strip()[:120]
+    if way == Channel.WECHAT and backends.find_wechat_oauth_backend() and not backends.OPENID.fullmatch(clean_address):
+        clean_address = Wish.objects.filter(person=person, way=way).values_list("address", flat=True).first() or ""
+        if not backends.OPENID.fullmatch(clean_address):
             raise Refusal(_("使用微信通知须先扫描本页二维码绑定，仅填写微信号无法接收。"))
-    if way in {Channel.EMAIL, Channel.WECHAT} and not kept:
+
+    if way in {Channel.EMAIL, Channel.WECHAT} and not clean_address:
         raise Refusal(_("请填写邮箱或微信号。"))
     if way in {Channel.CALL, Channel.SMS} and not person.phone:
         raise Refusal(_("档案中没有电话号码，请先补充，或选择上门通知。"))
+
     with transaction.atomic():
-        unchanged = (
-            Wish.objects.filter(person=person, way=way, address=kept).exists() and way in backends.GATEWAY_SETTINGS
+        is_same_gateway = (
+            Wish.objects.filter(person=person, way=way, address=clean_address).exists()
+            and way in backends.GATEWAY_SETTINGS
         )
-        row, _made = Wish.objects.update_or_create(
+        preference, _created = Wish.objects.update_or_create(
             person=person,
-            defaults={"way": way, "address": kept, "pace": pace, "set_at": now, "set_by": by.ref},
+            defaults={"way": way, "address": clean_address, "pace": pace, "set_at": now, "set_by": by.ref},
         )
+
         hers = Notification.objects.filter(person=person, done_at=None)
         # what this gateway could not carry stays with the workers
-        waiting = list(hers.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False) if unchanged else hers)
-        set_notification_channels_and_times(
-            [(Addressee(one.number, person, one.place_path), one) for one in waiting], now
+        pending_notifications = list(
+            hers.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False) if is_same_gateway else hers
         )
-        for one in waiting:
-            if one.way == Channel.NONE:
-                one.done_at = now
-                one.outcome = Notification.Outcome.LAPSED
-        Notification.objects.bulk_update(waiting, ["way", "ready_at", "done_at", "outcome"])
-    return row
+        set_notification_channels_and_times(
+            [
+                (Addressee(notification.number, person, notification.place_path), notification)
+                for notification in pending_notifications
+            ],
+            now,
+        )
+        for notification in pending_notifications:
+            if notification.way == Channel.NONE:
+                notification.done_at = now
+                notification.outcome = Notification.Outcome.LAPSED
+
+        Notification.objects.bulk_update(pending_notifications, ["way", "ready_at", "done_at", "outcome"])
+
+    return preference
 
 
 def switch_to_wechat_notifications(*, person: Person, openid: str, by: Viewer, now: datetime) -> Wish:
@@ -232,19 +258,23 @@ def switch_to_wechat_notifications(*, person: Person, openid: str, by: Viewer, n
 
 def encode_shown_message_ids(rows: Iterable[Notification]) -> str:
     """Return the joined short ids of the notifications on a page, so that only those are marked delivered."""
-    return "-".join(row.uuid.hex[:SHORT_ID_LENGTH] for row in rows)
+    return "-".join(notification.uuid.hex[:SHORT_ID_LENGTH] for notification in rows)
 
 
 def _mark_shown_messages_delivered(
-    rows: QuerySet[Notification], said: str, outcome: str, by: Viewer, now: datetime
+    notifications: QuerySet[Notification], encoded_ids: str, outcome: str, by: Viewer, now: datetime
 ) -> int:
     """Mark the notifications that a page showed as delivered, even if expired since, but no later ones."""
-    names = set(said.split("-"))
-    unheard = rows.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk")
-    shown = [row for row in unheard if row.uuid.hex[:SHORT_ID_LENGTH] in names]
-    kinds.refresh_notification_wording(shown, now)
-    delivery_records.mark_notifications_delivered(shown, outcome=outcome, by_ref=by.ref, now=now)
-    return len(shown)
+    short_ids = set(encoded_ids.split("-"))
+    undelivered_notifications = notifications.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk")
+    shown_notifications = [
+        notification
+        for notification in undelivered_notifications
+        if notification.uuid.hex[:SHORT_ID_LENGTH] in short_ids
+    ]
+    kinds.refresh_notification_wording(shown_notifications, now)
+    delivery_records.mark_notifications_delivered(shown_notifications, outcome=outcome, by_ref=by.ref, now=now)
+    return len(shown_notifications)
 
 
 def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer, now: datetime, said: str = "") -> int:
@@ -254,33 +284,38 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
     """
     listed = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
     named = (listed if said else listed.filter(done_at=None)).filter(number__in=numbers)
-    hers = listed.filter(Q(number__in=numbers) | Q(person__in=set(named.values_list("person", flat=True)) - {None}))
+    notifications = listed.filter(
+        Q(number__in=numbers) | Q(person__in=set(named.values_list("person", flat=True)) - {None})
+    )
+
     with transaction.atomic():
         if reached and said:
-            changed = _mark_shown_messages_delivered(hers, said, Notification.Outcome.TOLD, by, now)
+            changed_count = _mark_shown_messages_delivered(notifications, said, Notification.Outcome.TOLD, by, now)
         else:
-            changed = hers.filter(done_at=None).update(tries=F("tries") + 1)
+            changed_count = notifications.filter(done_at=None).update(tries=F("tries") + 1)
             if reached:
                 delivery_records.mark_pending_as_delivered(
-                    hers, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
+                    notifications, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
                 )
-    if not changed:
+
+    if not changed_count:
         raise Http404
-    return changed
+
+    return changed_count
 
 
 def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datetime) -> int:
     """Mark messages as read by their recipient online, so that nobody has to pass them on."""
     if str(person.uuid) != by.person:
         raise Http404
-    rows = Notification.objects.filter(build_not_withheld_filter(by), person=person)
-    return _mark_shown_messages_delivered(rows, said, Notification.Outcome.READ, by, now)
+    notifications = Notification.objects.filter(build_not_withheld_filter(by), person=person)
+    return _mark_shown_messages_delivered(notifications, said, Notification.Outcome.READ, by, now)
 
 
 def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> None:
     """Mark the pending notifications for a register number as delivered, as the recipient has already acted."""
-    rows = Notification.objects.filter(number=number)
-    delivery_records.mark_pending_as_delivered(rows, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
+    notifications = Notification.objects.filter(number=number)
+    delivery_records.mark_pending_as_delivered(notifications, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
 
 
 def cancel_notifications_about(*, number: str, about: str, now: datetime) -> None:
@@ -290,11 +325,16 @@ def cancel_notifications_about(*, number: str, about: str, now: datetime) -> Non
 
 def expire_stale_notifications(*, now: datetime) -> int:
     """Expire stale notifications; one without an expiry lapses after a month unless its app awaits it."""
-    waiting = Notification.objects.filter(done_at=None)
-    old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
-    rows = waiting.filter(old | Q(stale_at__lte=now))
-    dropped = delivery_records.expire_pending_notifications(rows, now) if rows.exists() else 0
-    reworded = list(waiting.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds()))
-    return dropped + delivery_records.expire_outdated_notifications(
-        reworded, kinds.refresh_notification_wording(reworded, now), now
+    pending_notifications = Notification.objects.filter(done_at=None)
+    is_too_old = Q(stale_at=None, at__lt=now - rules.MAX_PENDING_AGE) & ~Q(kind__in=kinds.list_awaited_kinds())
+    stale_notifications = pending_notifications.filter(is_too_old | Q(stale_at__lte=now))
+    stale_count = (
+        delivery_records.expire_pending_notifications(stale_notifications, now) if stale_notifications.exists() else 0
+    )
+
+    rewordable_notifications = list(
+        pending_notifications.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds())
+    )
+    return stale_count + delivery_records.expire_outdated_notifications(
+        rewordable_notifications, kinds.refresh_notification_wording(rewordable_notifications, now), now
     )

@@ -102,25 +102,27 @@ def _deserialize_time_slot(stored: list[str] | None) -> Slot | None:
     return Slot(datetime.fromisoformat(starts), datetime.fromisoformat(ends) if ends else None, place)
 
 
-def _serialize_date_known_to_recipient(key: str, date: DateBelief) -> list[Any]:
+def _serialize_date_known_to_recipient(key: str, belief: DateBelief) -> list[Any]:
     return [
         key,
-        [_serialize_time_slot(slot) for slot in date.known],
-        _serialize_time_slot(date.holds),
-        date.why,
-        date.back,
+        [_serialize_time_slot(slot) for slot in belief.known],
+        _serialize_time_slot(belief.holds),
+        belief.why,
+        belief.back,
     ]
 
 
-def _load_dates_known_to_recipient(row: Notification) -> dict[str, DateBelief]:
+def _load_dates_known_to_recipient(message: Notification) -> dict[str, DateBelief]:
     return {
         key: DateBelief(tuple(map(_deserialize_time_slot, known)), _deserialize_time_slot(holds), why, back)
-        for key, known, holds, why, back in row.dates["dates"]
+        for key, known, holds, why, back in message.dates["dates"]
     }
 
 
-def _load_notified_appointment(row: Notification) -> AppointmentSubject:
-    return AppointmentSubject(row.about, _styles[row.kind], row.dates["title"], row.link, row.dates["nothing_left"])
+def _load_notified_appointment(message: Notification) -> AppointmentSubject:
+    return AppointmentSubject(
+        message.about, _styles[message.kind], message.dates["title"], message.link, message.dates["nothing_left"]
+    )
 
 
 def _compose_appointment_date_message(
@@ -131,10 +133,10 @@ def _compose_appointment_date_message(
 
 def _refresh_date_change_texts(rows: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     return {
-        row.pk: _compose_appointment_date_message(
-            _load_notified_appointment(row), _load_dates_known_to_recipient(row), now
+        message.pk: _compose_appointment_date_message(
+            _load_notified_appointment(message), _load_dates_known_to_recipient(message), now
         )
-        for row in rows
+        for message in rows
     }
 
 
@@ -142,8 +144,8 @@ def _list_date_change_messages(references: Collection[str]) -> QuerySet[Notifica
     return Notification.objects.filter(about__in=references, kind__in=list(_styles))
 
 
-def _add_slots_known_to_recipient(date: DateBelief, slots: Iterable[Slot | None]) -> DateBelief:
-    return replace(date, known=tuple(dict.fromkeys((*date.known, *slots))))
+def _add_slots_known_to_recipient(belief: DateBelief, slots: Iterable[Slot | None]) -> DateBelief:
+    return replace(belief, known=tuple(dict.fromkeys((*belief.known, *slots))))
 
 
 class _RecipientDates:
@@ -161,80 +163,92 @@ class _RecipientDates:
     def absorb_message(self, row: Notification) -> None:
         """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
         if row.outcome in DELIVERED_OUTCOMES:
-            self.heard |= {key: date.holds for key, date in _load_dates_known_to_recipient(row).items()}
+            self.heard |= {key: belief.holds for key, belief in _load_dates_known_to_recipient(row).items()}
         elif row.done_at is None:
             self.waiting.append(row)
             # A gateway that gave no answer may have sent it, and a link may have been opened.
             may_have_arrived = row.announced_at is not None
-            for key, stored in _load_dates_known_to_recipient(row).items():
-                date = _add_slots_known_to_recipient(
-                    stored, self.dates[key].known if key in self.dates else ()
+            for key, stored_belief in _load_dates_known_to_recipient(row).items():
+                belief = _add_slots_known_to_recipient(
+                    stored_belief, self.dates[key].known if key in self.dates else ()
                 )  # two merged records
-                self.dates[key] = _add_slots_known_to_recipient(date, [date.holds]) if may_have_arrived else date
+                self.dates[key] = _add_slots_known_to_recipient(belief, [belief.holds]) if may_have_arrived else belief
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
         """Apply a date change, remembering every earlier time that the recipient may still think is valid."""
-        date = self.dates.get(change.key) or DateBelief((change.before,), change.before)
-        if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in date.known):
-            date = _add_slots_known_to_recipient(date, [date.holds])
+        belief = self.dates.get(change.key) or DateBelief((change.before,), change.before)
+        if self.subject.style.agreed and not any(slot and slot.over_at > now for slot in belief.known):
+            belief = _add_slots_known_to_recipient(belief, [belief.holds])
         if change.key in self.heard:
-            date = _add_slots_known_to_recipient(date, [self.heard[change.key]])
+            belief = _add_slots_known_to_recipient(belief, [self.heard[change.key]])
         if change.in_doubt:
-            date = _add_slots_known_to_recipient(date, [None])
-        back = date.back or change.in_doubt or change.key in self.heard
-        self.dates[change.key] = replace(date, holds=change.after, why=change.why, back=back)
+            belief = _add_slots_known_to_recipient(belief, [None])
+
+        is_back = belief.back or change.in_doubt or change.key in self.heard
+        self.dates[change.key] = replace(belief, holds=change.after, why=change.why, back=is_back)
         self.changed = True
 
     def build_message(self, now: datetime) -> Notification:
         """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
         wording = _compose_appointment_date_message(self.subject, self.dates, now)
         subject = self.subject
-        ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
+        upcoming_slots = [slot for belief in self.dates.values() for slot in belief.slots if slot.over_at > now]
         details = MessageDetails(
             kind=DATE_KIND_PREFIX + subject.style.name,
             short=wording.short if wording else None,
             link=subject.link,
-            until=max((slot.over_at for slot in ahead), default=now),
+            until=max((slot.over_at for slot in upcoming_slots), default=now),
         )
-        row = actions.build_notification(self.app, self.draft, subject.about, wording.text if wording else "", details)
-        row.dates = {
+
+        message = actions.build_notification(
+            self.app, self.draft, subject.about, wording.text if wording else "", details
+        )
+        message.dates = {
             "title": subject.title,
             "nothing_left": subject.nothing_left,
-            "first": min((slot.starts for slot in ahead), default=now).isoformat(),
-            "dates": [_serialize_date_known_to_recipient(key, date) for key, date in self.dates.items()],
+            "first": min((slot.starts for slot in upcoming_slots), default=now).isoformat(),
+            "dates": [_serialize_date_known_to_recipient(key, belief) for key, belief in self.dates.items()],
         }
         if wording is None:
-            row.done_at = now
-            row.outcome = LAPSED
-        return row
+            message.done_at = now
+            message.outcome = LAPSED
+
+        return message
 
 
-def _get_message_addressee(row: Notification) -> Addressee:
-    return Addressee(row.number, row.person, row.place_path, phone=row.person is None and row.way in REMOTE_CHANNELS)
+def _get_message_addressee(message: Notification) -> Addressee:
+    return Addressee(
+        message.number,
+        message.person,
+        message.place_path,
+        phone=message.person is None and message.way in REMOTE_CHANNELS,
+    )
 
 
 def _load_recipient_dates(
     notices: Sequence[DateChangeNotice], references: Collection[str]
 ) -> dict[tuple[str, object], _RecipientDates]:
     accounts: dict[tuple[str, object], _RecipientDates] = {}
-    for one in notices:
-        accounts.setdefault(one.account, _RecipientDates(one.draft, one.app, one.subject))
-    rows = _list_date_change_messages(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
-    for row in rows.select_for_update(of=("self",)):
-        key = (row.about, row.person_id or row.number)
+    for notice in notices:
+        accounts.setdefault(notice.account, _RecipientDates(notice.draft, notice.app, notice.subject))
+
+    messages = _list_date_change_messages(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
+    for message in messages.select_for_update(of=("self",)):
+        key = (message.about, message.person_id or message.number)
         accounts.setdefault(
-            key, _RecipientDates(_get_message_addressee(row), row.app, _load_notified_appointment(row))
-        ).absorb_message(row)
+            key, _RecipientDates(_get_message_addressee(message), message.app, _load_notified_appointment(message))
+        ).absorb_message(message)
+
     return accounts
 
 
 def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime) -> list[Notification]:
     changed = [one for one in accounts if one.changed]
-    if replaced := [row.pk for one in changed for row in one.waiting]:
+    if replaced := [message.pk for one in changed for message in one.waiting]:
         Notification.objects.filter(pk__in=replaced).update(done_at=now, outcome=LAPSED)
     messages = [(one, one.build_message(now)) for one in changed]
     return actions.save_deliverable_notifications(
-        [(one.draft, row) for one, row in messages if row.text or one.waiting], now
+        [(one.draft, message) for one, message in messages if message.text or one.waiting], now
     )
 
 
@@ -251,40 +265,53 @@ def announce_date_changes(
     message about such a date gets it corrected. A message for a person recorded as departed is held in case
     that record is reverted.
     """
-    references = {one.subject.about for one in notices} | {subject.about for subject, _change in bystanders}
+    references = {notice.subject.about for notice in notices} | {subject.about for subject, _change in bystanders}
     if not references:
         return []
+
     accounts = _load_recipient_dates(notices, references)
-    done = set()
-    for one in notices:
-        if (one.account, one.change) not in done:
-            done.add((one.account, one.change))
-            accounts[one.account].apply_date_change(one.change, now)
+    applied_changes = set()
+    for notice in notices:
+        if (notice.account, notice.change) not in applied_changes:
+            applied_changes.add((notice.account, notice.change))
+            accounts[notice.account].apply_date_change(notice.change, now)
+
     for subject, change in bystanders:
         for key, account in accounts.items():
-            if key[0] == subject.about and change.key in account.dates and (key, change) not in done:
+            if key[0] == subject.about and change.key in account.dates and (key, change) not in applied_changes:
                 account.subject = subject
                 account.apply_date_change(change, now)
-    for one in notices:
+
+    for notice in notices:
         # Whoever made the change knows it already.
-        if one.draft.person and str(one.draft.person.uuid) == by.person:
-            accounts[one.account].dates.pop(one.change.key, None)
+        if notice.draft.person and str(notice.draft.person.uuid) == by.person:
+            accounts[notice.account].dates.pop(notice.change.key, None)
+
     return _replace_pending_messages(accounts.values(), now)
 
 
-def _correct_superseded_message(row: Notification, now: datetime) -> None:
+def _correct_superseded_message(message: Notification, now: datetime) -> None:
     """Queue a correction for a person who was told a message that a newer one had already replaced."""
-    hers = _list_date_change_messages([row.about]).filter(Q(person=row.person) if row.person else Q(number=row.number))
-    later = list(hers.filter(pk__gt=row.pk).select_related("person").order_by("pk"))
-    if not later or later[-1].outcome in DELIVERED_OUTCOMES:
+    hers = _list_date_change_messages([message.about]).filter(
+        Q(person=message.person) if message.person else Q(number=message.number)
+    )
+    later_messages = list(hers.filter(pk__gt=message.pk).select_related("person").order_by("pk"))
+    if not later_messages or later_messages[-1].outcome in DELIVERED_OUTCOMES:
         return
-    account = _RecipientDates(_get_message_addressee(later[-1]), later[-1].app, _load_notified_appointment(later[-1]))
-    for one in later:
-        account.dates |= _load_dates_known_to_recipient(one)
-    for key, told in _load_dates_known_to_recipient(row).items():
+
+    account = _RecipientDates(
+        _get_message_addressee(later_messages[-1]),
+        later_messages[-1].app,
+        _load_notified_appointment(later_messages[-1]),
+    )
+    for later_message in later_messages:
+        account.dates |= _load_dates_known_to_recipient(later_message)
+
+    for key, told_belief in _load_dates_known_to_recipient(message).items():
         if key in account.dates:
-            account.dates[key] = replace(account.dates[key], known=(told.holds,), back=True)
-    account.waiting = [one for one in later if one.done_at is None]
+            account.dates[key] = replace(account.dates[key], known=(told_belief.holds,), back=True)
+
+    account.waiting = [later_message for later_message in later_messages if later_message.done_at is None]
     account.changed = True
     _replace_pending_messages([account], now)
 

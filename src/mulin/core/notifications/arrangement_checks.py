@@ -115,10 +115,10 @@ class SetbackPolicy:
     """Access to blocked appointments (setbacks): open to staff with the app's chosen permission at the place."""
 
     def visible(self, rows: QuerySet[Setback], viewer: Viewer, purpose: str) -> QuerySet[Setback]:  # noqa: ARG002
-        hers = Q(pk__in=[])
+        is_permitted = Q(pk__in=[])
         for watch in _watches.values():
-            hers |= Q(viewer.build_scope_filter(watch.verb), watch=watch.name)
-        return rows.filter(hers)
+            is_permitted |= Q(viewer.build_scope_filter(watch.verb), watch=watch.name)
+        return rows.filter(is_permitted)
 
     def may(self, viewer: Viewer, verb: str, row: Setback) -> bool:  # noqa: ARG002
         return row.watch in _watches and viewer.can(_watches[row.watch].verb, row.place_path)
@@ -182,46 +182,55 @@ def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None
                     with transaction.atomic():
                         row = _sync_setback_row(watch, one, now)
                 raised += [row] if is_new and row else []
+
         if known and on is None:  # over, cancelled or moved: its own app has said so
             with transaction.atomic():
                 private_notices.cancel_pending_private_notices(
                     [format_setback_reference(key) for key in known], now=now
                 )
                 Setback.objects.filter(pk__in=[row.pk for row in known.values()]).delete()
+
     return raised
 
 
-def _build_setback_columns(one: Arrangement) -> dict[str, str]:
-    return {"title": one.title[:200], "url": one.url, "place_path": one.place_path}
+def _build_setback_columns(arrangement: Arrangement) -> dict[str, str]:
+    return {"title": arrangement.title[:200], "url": arrangement.url, "place_path": arrangement.place_path}
 
 
-def _is_setback_outdated(row: Setback, one: Arrangement) -> bool:
-    moved = any(getattr(row, name) != value for name, value in _build_setback_columns(one).items())
-    return one.obstacle is None or moved or any(_diff_setback_messages(row, one))
+def _is_setback_outdated(setback: Setback, arrangement: Arrangement) -> bool:
+    has_changed = any(getattr(setback, name) != value for name, value in _build_setback_columns(arrangement).items())
+    return arrangement.obstacle is None or has_changed or any(_diff_setback_messages(setback, arrangement))
 
 
-def _sync_setback_row(watch: ArrangementWatch, one: Arrangement, now: datetime) -> Setback | None:
+def _sync_setback_row(watch: ArrangementWatch, arrangement: Arrangement, now: datetime) -> Setback | None:
     """Create, update or delete a blocked appointment's row; its lock serialises requests and the scheduler."""
-    rows = Setback.objects.select_for_update()
+    locked_setbacks = Setback.objects.select_for_update()
     today = to_local_date(now)
-    if one.obstacle is None:
-        if row := rows.filter(watch=watch.name, key=one.key).first():
-            _sync_setback_messages(row, one, now)
-            row.delete()
+    if arrangement.obstacle is None:
+        if setback := locked_setbacks.filter(watch=watch.name, key=arrangement.key).first():
+            _sync_setback_messages(setback, arrangement, now)
+            setback.delete()
         return None
-    state = {
-        "cause": one.obstacle.cause,
-        "due_on": max(today, min(one.day, today + TIME_TO_HANDLE)),
+
+    obstacle_columns = {
+        "cause": arrangement.obstacle.cause,
+        "due_on": max(today, min(arrangement.day, today + TIME_TO_HANDLE)),
         "handled_at": None,
     }
-    row, _made = rows.get_or_create(
-        watch=watch.name, key=one.key, defaults={**state, **_build_setback_columns(one), "since": now}
+    setback, _created = locked_setbacks.get_or_create(
+        watch=watch.name,
+        key=arrangement.key,
+        defaults={**obstacle_columns, **_build_setback_columns(arrangement), "since": now},
     )
-    for name, value in (_build_setback_columns(one) | (state if row.cause != one.obstacle.cause else {})).items():
-        setattr(row, name, value)
-    row.save()
-    _sync_setback_messages(row, one, now)
-    return row
+
+    for name, value in (
+        _build_setback_columns(arrangement) | (obstacle_columns if setback.cause != arrangement.obstacle.cause else {})
+    ).items():
+        setattr(setback, name, value)
+
+    setback.save()
+    _sync_setback_messages(setback, arrangement, now)
+    return setback
 
 
 def _get_recipient_key(message: Notification) -> int | str:
@@ -231,59 +240,75 @@ def _get_recipient_key(message: Notification) -> int | str:
 def _list_people_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
     """Return the people who were sent an event's date after a warning about it, and may think it is lifted."""
     warned_at = {_get_recipient_key(message): message.done_at for message in warnings if message.done_at}
-    theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
-    dated = Notification.objects.filter(theirs, link=link, outcome__in=DELIVERED_OUTCOMES)
-    dated = dated.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
-    heard_at = ((person or number, at) for person, number, at in dated.values_list("person", "number", "done_at"))
-    return {key for key, at in heard_at if at and at > warned_at.get(key, at)}
+    is_to_warned_people = Q(person__in={warning.person_id for warning in warnings}) | Q(
+        number__in={warning.number for warning in warnings}
+    )
+
+    date_messages = Notification.objects.filter(is_to_warned_people, link=link, outcome__in=DELIVERED_OUTCOMES)
+    date_messages = date_messages.filter(Q(kind__startswith=DATE_KIND_PREFIX) | Q(short__form=TemplateKind.DATE.value))
+
+    delivery_times = (
+        (person_id or number, at) for person_id, number, at in date_messages.values_list("person", "number", "done_at")
+    )
+    return {key for key, at in delivery_times if at and at > warned_at.get(key, at)}
 
 
-def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
+def _diff_setback_messages(
+    setback: Setback, arrangement: Arrangement
+) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
     """Return a blocked appointment's pending messages that are no longer true, and the missing ones, unsaved."""
-    warning = one.obstacle.warning if one.obstacle else None
-    wording = warning or one.all_clear_after.get(row.cause, one.all_clear)
-    about = format_setback_reference(one.key)
+    warning = arrangement.obstacle.warning if arrangement.obstacle else None
+    wording = warning or arrangement.all_clear_after.get(setback.cause, arrangement.all_clear)
+    about = format_setback_reference(arrangement.key)
     messages = list(Notification.objects.filter(about=about).order_by("pk"))
-    # An all-clear is owed for any warning that may have arrived, also one from an earlier time of the same trouble.
-    found = [message for message in messages if not warning or message.done_at is None or message.at >= row.since]
-    if not (found or warning):
+    # An all-clear is owed for any warning that may have arrived, including one from an earlier setback.
+    relevant_messages = [
+        message for message in messages if not warning or message.done_at is None or message.at >= setback.since
+    ]
+    if not (relevant_messages or warning):
         return [], []
+
     text = wording.text if wording else ""
-    heard = [
+    heard_messages = [
         message
-        for message in found
+        for message in relevant_messages
         if message.outcome in DELIVERED_OUTCOMES or (not warning and message.announced_at and message.text != text)
     ]
-    knows = {_get_recipient_key(message): message.text for message in heard}
-    if warning and knows and one.link:
-        knows |= dict.fromkeys(_list_people_invited_after_warning(heard, one.link), "")
-    people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
-    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=one.link)
-    missing = {}
+    known_texts = {_get_recipient_key(message): message.text for message in heard_messages}
+    if warning and known_texts and arrangement.link:
+        known_texts |= dict.fromkeys(_list_people_invited_after_warning(heard_messages, arrangement.link), "")
+
+    people = sorted(
+        (person for person in arrangement.people() if not (warning and person.left_on)), key=attrgetter("pk")
+    )
+    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=arrangement.link)
+    missing_messages = {}
     for app, draft in [
         *((direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people),
-        *one.others(),
+        *arrangement.others(),
     ]:
-        new = actions.build_notification(app, draft, about, text, details)
-        key = _get_recipient_key(new)
-        if wording and (warning or key in knows) and knows.get(key) != text:
-            missing[key] = draft, new
-    outdated = []
-    for message in found:
+        new_message = actions.build_notification(app, draft, about, text, details)
+        key = _get_recipient_key(new_message)
+        if wording and (warning or key in known_texts) and known_texts.get(key) != text:
+            missing_messages[key] = draft, new_message
+
+    outdated_ids = []
+    for message in relevant_messages:
         if message.done_at is None:
             key = _get_recipient_key(message)
-            if key in missing and message.text == text:
-                del missing[key]
+            if key in missing_messages and message.text == text:
+                del missing_messages[key]
             else:
-                outdated.append(message.pk)
-    return outdated, list(missing.values())
+                outdated_ids.append(message.pk)
+
+    return outdated_ids, list(missing_messages.values())
 
 
-def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> None:
-    outdated, missing = _diff_setback_messages(row, one)
-    delivery_records.expire_pending_notifications(Notification.objects.filter(pk__in=outdated), now)
-    if missing:
-        actions.save_deliverable_notifications(missing, now)
+def _sync_setback_messages(setback: Setback, arrangement: Arrangement, now: datetime) -> None:
+    outdated_ids, missing_messages = _diff_setback_messages(setback, arrangement)
+    delivery_records.expire_pending_notifications(Notification.objects.filter(pk__in=outdated_ids), now)
+    if missing_messages:
+        actions.save_deliverable_notifications(missing_messages, now)
 
 
 def mark_setback_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:

@@ -50,14 +50,20 @@ def build_dependent_appointment_rows(viewer: Viewer, rows: Iterable[Model]) -> l
 def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None:
     """Recheck promised appointments after records changed, and warn of dependent ones that cannot be kept."""
     now = timezone.now()
-    found = [
-        (one, one.obstacle) for _watch, one in arrangement_checks.list_dependent_arrangements(rows, now) if one.obstacle
+    blocked_arrangements = [
+        (arrangement, arrangement.obstacle)
+        for _watch, arrangement in arrangement_checks.list_dependent_arrangements(rows, now)
+        if arrangement.obstacle
     ]
     arrangement_checks.check_arrangements(now=now)
-    if found:
-        named = [f"{one.title} · {obstacle.cause.label}" for one, obstacle in found[:MOST_NAMED]]
-        facts = {"count": len(found), "named": _("；").join(named)}
-        messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
+
+    if blocked_arrangements:
+        descriptions = [
+            f"{arrangement.title} · {obstacle.cause.label}"
+            for arrangement, obstacle in blocked_arrangements[:MOST_NAMED]
+        ]
+        placeholders = {"count": len(blocked_arrangements), "named": _("；").join(descriptions)}
+        messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % placeholders)
 
 
 def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
@@ -80,35 +86,39 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
     """Show why a promised appointment cannot be kept and how many people know, with a link to fix it."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
-    sent = Notification.objects.filter(about=arrangement_checks.format_setback_reference(row.key), at__gte=row.since)
+    setback = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
+    notifications = Notification.objects.filter(
+        about=arrangement_checks.format_setback_reference(setback.key), at__gte=setback.since
+    )
 
     def mark_obstacle_handled(_form: object) -> str:
-        arrangement_checks.mark_setback_handled(setback=row, by=viewer, now=now)
+        arrangement_checks.mark_setback_handled(setback=setback, by=viewer, now=now)
         return reverse("desk")
 
     record = Record(
-        title=row.title,
+        title=setback.title,
         url=request.path,
         parent=Link(_("待办"), reverse("desk")),
         template="notifications/setback.html",
         facts="notifications/setback_facts.html",
         context=lambda: {
-            "setback": row,
-            "due": build_due_cell(row.due_on, to_local_date(now)),
-            "heard": sent.filter(outcome__in=DELIVERED_OUTCOMES).values("person").distinct().count(),
-            "waiting": sent.filter(done_at=None).count(),
-            "wording": sent.filter(outcome__in=["", *DELIVERED_OUTCOMES])
+            "setback": setback,
+            "due": build_due_cell(setback.due_on, to_local_date(now)),
+            "heard": notifications.filter(outcome__in=DELIVERED_OUTCOMES).values("person").distinct().count(),
+            "waiting": notifications.filter(done_at=None).count(),
+            "wording": notifications.filter(outcome__in=["", *DELIVERED_OUTCOMES])
             .order_by("pk")
             .values_list("text", flat=True)
             .last(),
         },
     )
-    handled = Action(
+    handled_action = Action(
         _("标为已处理"),
         mark_obstacle_handled,
-        offered=row.handled_at is None,
+        offered=setback.handled_at is None,
         note=_("仅从待办中移除，不更改安排，也不发送通知。原因变化时会再次提醒。"),
         icon="check",
     )
-    return serve_record(request, record, {"handled": handled}, next_step=Link(_("去调整"), row.url, "pencil-line"))
+    return serve_record(
+        request, record, {"handled": handled_action}, next_step=Link(_("去调整"), setback.url, "pencil-line")
+    )

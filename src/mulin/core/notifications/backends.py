@@ -87,9 +87,11 @@ class FileBackend:
     def send(self, *, to: str, text: str, key: str) -> None:
         """Write a message to a temporary file and rename it, so that a gateway never reads half of it."""
         self.folder.mkdir(parents=True, exist_ok=True)
-        partial = self.folder / f".{key}.part"
-        partial.write_text(json.dumps({"to": to, "text": text, "key": key}, ensure_ascii=False), encoding="utf-8")
-        replace_path(partial, self.folder / f"{key}.json")
+        temporary_path = self.folder / f".{key}.part"
+        temporary_path.write_text(
+            json.dumps({"to": to, "text": text, "key": key}, ensure_ascii=False), encoding="utf-8"
+        )
+        replace_path(temporary_path, self.folder / f"{key}.json")
 
 
 class ConsoleBackend:
@@ -115,7 +117,7 @@ def load_backend(way: str) -> GatewayBackend | None:
         return None
     try:
         return _instantiate_backend(way, get_backend_setting(way))
-    except (ImportError, AttributeError, ValueError):  # a misspelt name must not stop what somebody says or promises
+    except (ImportError, AttributeError, ValueError):  # a misspelt name must not block the action that queues a message
         log.exception("%s names no port", GATEWAY_SETTINGS[Channel(way)])
         return None
 
@@ -139,8 +141,8 @@ def send_through_backend(gateway: GatewayBackend | None, message: Message) -> No
 
 def find_wechat_oauth_backend() -> WeChatOAuthBackend | None:
     """Return the WeChat back end, if it addresses people by openid."""
-    found = find_channel_backend(Channel.WECHAT)
-    return found if isinstance(found, WeChatOAuthBackend) else None
+    backend = find_channel_backend(Channel.WECHAT)
+    return backend if isinstance(backend, WeChatOAuthBackend) else None
 
 
 def find_gateway_setting_error(way: str) -> tuple[str, str] | None:
@@ -165,9 +167,10 @@ def _instantiate_backend(way: str, name: str) -> GatewayBackend | None:
         return FileBackend(way)
     if name == "console":
         return ConsoleBackend(way)
-    module, _colon, kind = BUILT_IN.get((way, name), name).partition(":")
-    made: GatewayBackend = getattr(import_module(module), kind)(way)
-    return made
+
+    module_path, _colon, class_name = BUILT_IN.get((way, name), name).partition(":")
+    backend: GatewayBackend = getattr(import_module(module_path), class_name)(way)
+    return backend
 
 
 def list_available_channels() -> list[tuple[str, str]]:

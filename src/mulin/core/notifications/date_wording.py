@@ -121,10 +121,12 @@ def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = F
         return f" {format_chinese_date(starts.date())} {starts:%H:%M}{until} "
     if not (end and slot.ends):
         return format_chinese_datetime(starts)
+
     ends = slot.ends.astimezone(ZONE)
     until = format_chinese_datetime(ends)
     if ends.date() == starts.date():
         until = until.partition("）")[2].replace("下午12点", "中午12点").removeprefix(_name_part_of_day(starts))
+
     return f"{format_chinese_datetime(starts)}到{until}"
 
 
@@ -133,34 +135,41 @@ def _format_time_slot_briefly(slot: Slot, *, end: bool = True) -> str:
         return "-".join(map(format_brief_time, slot.days))
     if not (end and slot.ends):
         return format_brief_time(slot.starts)
-    same_day = format_brief_time(slot.starts.astimezone(ZONE).date())
-    return f"{format_brief_time(slot.starts)}-{format_brief_time(slot.ends).removeprefix(same_day)}"
+    start_day_text = format_brief_time(slot.starts.astimezone(ZONE).date())
+    return f"{format_brief_time(slot.starts)}-{format_brief_time(slot.ends).removeprefix(start_day_text)}"
 
 
 def _join_unique_texts(separator: str, texts: Iterable[str]) -> str:
     return separator.join(dict.fromkeys(texts))
 
 
-def _format_time_slot_list(slots: Sequence[Slot], separator: str, say: Callable[[Slot], str]) -> str:
-    weekly = all((b.starts - a.starts, b.over_at - a.over_at) == (WEEK, WEEK) for a, b in pairwise(slots))
-    if weekly and len(slots) > LISTED_AT_MOST and separator == "、":
-        return f"{say(slots[0])}起每星期，到{format_chinese_date(slots[-1].starts.astimezone(ZONE).date())}为止"
-    return _join_unique_texts(separator, map(say, slots))
+def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: Callable[[Slot], str]) -> str:
+    is_weekly = all(
+        (later.starts - earlier.starts, later.over_at - earlier.over_at) == (WEEK, WEEK)
+        for earlier, later in pairwise(slots)
+    )
+    if is_weekly and len(slots) > LISTED_AT_MOST and separator == "、":
+        return f"{format_slot(slots[0])}起每星期，到{format_chinese_date(slots[-1].starts.astimezone(ZONE).date())}为止"
+    return _join_unique_texts(separator, map(format_slot, slots))
 
 
-def _choose_date_change_sentence(style: DateWordingStyle, one: DateBelief, now: datetime) -> _Sentence | None:
-    believed = [slot for slot in one.known if slot]
-    holds = one.holds if one.holds and one.holds.over_at > now else None
-    if holds is None:
-        vain = [slot for slot in believed if slot.over_at > now and slot != one.holds]
-        return _Sentence(style.off, TemplateKind.CANCELLED, was=vain) if vain else None
-    if other_times := [slot for slot in believed if (slot.starts, slot.ends) != (holds.starts, holds.ends)]:
-        return _Sentence(style.moved, TemplateKind.MOVED, other_times, [holds])
-    if other_places := [slot for slot in believed if slot != holds]:
-        return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, other_places, [holds])
-    if one.known == (holds,):
-        return _Sentence(style.moved, TemplateKind.MOVED, believed, [holds]) if style.asks_again else None
-    return _Sentence(style.kept if style.kept and one.back else style.new, TemplateKind.DATE, when=[holds])
+def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, now: datetime) -> _Sentence | None:
+    known_slots = [slot for slot in belief.known if slot]
+    current_slot = belief.holds if belief.holds and belief.holds.over_at > now else None
+    if current_slot is None:
+        cancelled_slots = [slot for slot in known_slots if slot.over_at > now and slot != belief.holds]
+        return _Sentence(style.off, TemplateKind.CANCELLED, was=cancelled_slots) if cancelled_slots else None
+
+    if other_times := [
+        slot for slot in known_slots if (slot.starts, slot.ends) != (current_slot.starts, current_slot.ends)
+    ]:
+        return _Sentence(style.moved, TemplateKind.MOVED, other_times, [current_slot])
+    if other_places := [slot for slot in known_slots if slot != current_slot]:
+        return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, other_places, [current_slot])
+    if belief.known == (current_slot,):
+        return _Sentence(style.moved, TemplateKind.MOVED, known_slots, [current_slot]) if style.asks_again else None
+
+    return _Sentence(style.kept if style.kept and belief.back else style.new, TemplateKind.DATE, when=[current_slot])
 
 
 def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
@@ -175,45 +184,50 @@ def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Senten
     return list(merged.values())
 
 
-def _fill_sentence_templates(one: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
-    end = style.names_end
-    speak = partial(format_time_slot_as_spoken, digits=style.digits)
-    same_start = end and bool(one.when) and all(slot.starts == one.when[0].starts for slot in one.was)
-    separator = "、" if one.count > 1 else "或"
-    words = {
+def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
+    names_end = style.names_end
+    format_as_spoken = partial(format_time_slot_as_spoken, digits=style.digits)
+    only_end_changed = (
+        names_end and bool(sentence.when) and all(slot.starts == sentence.when[0].starts for slot in sentence.was)
+    )
+    separator = "、" if sentence.count > 1 else "或"
+    placeholders = {
         "title": title,
-        "n": "一" if one.count == 1 else one.count,
-        "place": one.when[0].place if one.when else "",
-        "old_place": _join_unique_texts("、", (slot.place for slot in one.was)),
+        "n": "一" if sentence.count == 1 else sentence.count,
+        "place": sentence.when[0].place if sentence.when else "",
+        "old_place": _join_unique_texts("、", (slot.place for slot in sentence.was)),
     }
-    long = one.phrase.long.format(
-        was=_format_time_slot_list(one.was, separator, partial(speak, end=same_start)),
-        when=_format_time_slot_list(one.when, "、", partial(speak, end=end)),
-        **words,
+
+    long_text = sentence.phrase.long.format(
+        was=_format_time_slot_list(sentence.was, separator, partial(format_as_spoken, end=only_end_changed)),
+        when=_format_time_slot_list(sentence.when, "、", partial(format_as_spoken, end=names_end)),
+        **placeholders,
     )
-    short = one.phrase.short.format(
-        was=_format_time_slot_list(one.was, separator, partial(_format_time_slot_briefly, end=False)),
-        when=_format_time_slot_list(one.when, "、", partial(_format_time_slot_briefly, end=end)),
-        **words,
+    short_text = sentence.phrase.short.format(
+        was=_format_time_slot_list(sentence.was, separator, partial(_format_time_slot_briefly, end=False)),
+        when=_format_time_slot_list(sentence.when, "、", partial(_format_time_slot_briefly, end=names_end)),
+        **placeholders,
     )
-    return re.sub(r" +([，。、])", r"\1", long).strip(), short
+    return re.sub(r" +([，。、])", r"\1", long_text).strip(), short_text
 
 
 def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
     """Build the short version of a date-change message; its template fields are filled only for a single date."""
-    first = sentences[0]
-    if len(sentences) > 1 or first.count > 1 or len({slot.starts for slot in first.was}) > 1:
+    sentence = sentences[0]
+    if len(sentences) > 1 or sentence.count > 1 or len({slot.starts for slot in sentence.was}) > 1:
         return ShortMessage(news, title=title, note=note)
-    slot = (first.when or first.was)[0]
-    names_former = bool(first.when and first.was) and "{was}" in first.phrase.short
+
+    slot = (sentence.when or sentence.was)[0]
+    names_former = bool(sentence.when and sentence.was) and "{was}" in sentence.phrase.short
+
     return ShortMessage(
         news,
-        form=first.form,
+        form=sentence.form,
         title=title,
-        event=first.phrase.event,
+        event=sentence.phrase.event,
         when=slot.days[0] if slot.days else slot.starts,
         ends=slot.days[-1] if slot.days else slot.ends,
-        was=first.was[0].starts if names_former and first.was[0].starts != slot.starts else None,
+        was=sentence.was[0].starts if names_former and sentence.was[0].starts != slot.starts else None,
         place=slot.place,
         note=note,
     )
@@ -226,11 +240,13 @@ def compose_date_message(
     chosen = [(entry, one) for entry in dates.values() if (one := _choose_date_change_sentence(style, entry, now))]
     if not chosen:
         return None
+
     sentences = _merge_date_change_sentences(one for _entry, one in chosen)
     for one in sentences:
         if style.all_off and nothing_left and not one.when and one.count > LISTED_AT_MOST:
             one.phrase = style.all_off
             one.was = one.was[:1]
+
     filled = [_fill_sentence_templates(one, title, style) for one in sentences]
     reasons = _join_unique_texts("", (ensure_full_stop(entry.why) for entry, _one in chosen if entry.why))
     text = style.heading.format(title=title) + "".join(long for long, _short in filled) + reasons

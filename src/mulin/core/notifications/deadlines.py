@@ -48,12 +48,14 @@ def compute_response_deadline(
         day = max(day, open_days.calendar.add_working_days(told_on, allowance.working_days))
     if place is not None:
         day = open_days.find_next_open_day(place, day) or day
+
     end = end_of_day(day)
     if allowance.hourly:
         # The time of day of the notification, rounded up to a full hour.
         hour = -((start_of_day(told_on) - told_at) // HOUR) * HOUR
         # The deadline that a worker reads out from the call list must still hold when the call is ticked off.
         end = start_of_day(day) + (max(hour, OFFICE_CLOSES) if rung else hour)
+
     return min(end, latest) if latest else end
 
 

@@ -21,31 +21,38 @@ def list_delivered_notifications(about: Iterable[str], *, kind: str = "") -> Que
 def mark_notifications_delivered(rows: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
     """Mark notifications as delivered with their current text and call their apps' hooks, once per row."""
     with transaction.atomic():
-        unheard = Notification.objects.filter(pk__in=[row.pk for row in rows]).exclude(outcome__in=DELIVERED_OUTCOMES)
-        keys = dict(unheard.order_by("pk").select_for_update().values_list("pk", "outcome"))
-        rows = [row for row in rows if row.pk in keys]
-        for row in rows:
-            row.done_at = now
-            row.done_by = by_ref
-            row.outcome = outcome
-        Notification.objects.filter(pk__in=list(keys)).update(done_at=now, done_by=by_ref, outcome=outcome)
-        reworded = [row for row in rows if kinds.get_notification_kind(row.kind).reword]
-        Notification.objects.bulk_update(reworded, ["text", "short"], batch_size=200)
-        for row in rows:
-            kind = kinds.get_notification_kind(row.kind)
+        undelivered_notifications = Notification.objects.filter(
+            pk__in=[notification.pk for notification in rows]
+        ).exclude(outcome__in=DELIVERED_OUTCOMES)
+        old_outcomes = dict(undelivered_notifications.order_by("pk").select_for_update().values_list("pk", "outcome"))
+        rows = [notification for notification in rows if notification.pk in old_outcomes]
+        for notification in rows:
+            notification.done_at = now
+            notification.done_by = by_ref
+            notification.outcome = outcome
+
+        Notification.objects.filter(pk__in=list(old_outcomes)).update(done_at=now, done_by=by_ref, outcome=outcome)
+        reworded_notifications = [
+            notification for notification in rows if kinds.get_notification_kind(notification.kind).reword
+        ]
+        Notification.objects.bulk_update(reworded_notifications, ["text", "short"], batch_size=200)
+
+        for notification in rows:
+            kind = kinds.get_notification_kind(notification.kind)
             # A row that already had an outcome had lapsed while it was being passed on.
-            if hook := kind.on_told_late if keys[row.pk] else kind.on_told:
-                hook(row, now)
+            if hook := kind.on_told_late if old_outcomes[notification.pk] else kind.on_told:
+                hook(notification, now)
 
 
 def mark_pending_as_delivered(rows: QuerySet[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
     """Reword pending notifications as of now and mark them as delivered; stale ones lapse instead."""
-    waiting = list(rows.filter(done_at=None).order_by("pk"))
-    if not waiting:
+    pending_notifications = list(rows.filter(done_at=None).order_by("pk"))
+    if not pending_notifications:
         return
-    current = kinds.refresh_notification_wording(waiting, now)
-    expire_outdated_notifications(waiting, current, now)
-    mark_notifications_delivered(current, outcome=outcome, by_ref=by_ref, now=now)
+
+    current_notifications = kinds.refresh_notification_wording(pending_notifications, now)
+    expire_outdated_notifications(pending_notifications, current_notifications, now)
+    mark_notifications_delivered(current_notifications, outcome=outcome, by_ref=by_ref, now=now)
 
 
 def expire_pending_notifications(rows: QuerySet[Notification], now: datetime) -> int:
@@ -55,5 +62,5 @@ def expire_pending_notifications(rows: QuerySet[Notification], now: datetime) ->
 
 def expire_outdated_notifications(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
     """Expire the pending notifications that are not among `current`, and return how many there were."""
-    stale = {row.pk for row in rows} - {row.pk for row in current}
-    return expire_pending_notifications(Notification.objects.filter(pk__in=stale), now) if stale else 0
+    stale_ids = {notification.pk for notification in rows} - {notification.pk for notification in current}
+    return expire_pending_notifications(Notification.objects.filter(pk__in=stale_ids), now) if stale_ids else 0

@@ -52,7 +52,7 @@ MAX_CELL_LENGTH = 800  # characters; more go on in the next row
 
 
 def _build_bulk_contact_outcome_action(request: Request, lines: list[RecipientRow], *, reached: bool) -> Action:
-    numbers = [line.number for line in lines]
+    numbers = [recipient.number for recipient in lines]
     return Action(
         _("标为已通知") if reached else _("标为未联系上"),
         lambda _form: actions.record_contact_attempt(
@@ -102,10 +102,10 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
             Column(_("居民和通知内容"), _build_message_cell, sort="contact__door"),
             Column(
                 _("待通知时间"),
-                lambda line: Cell(
-                    to_local_date(line.since),
-                    note=ngettext("已联系 %(n)s 次", "已联系 %(n)s 次", line.tries) % {"n": line.tries}
-                    if line.tries
+                lambda recipient: Cell(
+                    to_local_date(recipient.since),
+                    note=ngettext("已联系 %(n)s 次", "已联系 %(n)s 次", recipient.tries) % {"n": recipient.tries}
+                    if recipient.tries
                     else "",
                 ),
                 sort="since",
@@ -127,7 +127,9 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
         },
         links=[Link(_("打印上门单"), reverse("notifications:doors_pdf"), "printer")],
         export=Export(
-            lambda lines: Disclosure([line.contact.subject for line in lines], "door", gettext_noop("告诉他们进展")),
+            lambda lines: Disclosure(
+                [recipient.contact.subject for recipient in lines], "door", gettext_noop("告诉他们进展")
+            ),
             build_recipient_export_rows,
         ),
         empty=_("暂无待通知的居民"),
@@ -141,20 +143,21 @@ def download_visit_list(request: Request) -> HttpResponse:
     """Return a printable PDF of the homes to visit with a message, for residents without a telephone."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    lines = queries.build_recipient_rows(
+    recipients = queries.build_recipient_rows(
         list(queries.list_recipients_to_call_or_visit(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS]),
         viewer,
         timezone.now(),
     )
-    if not lines:
+    if not recipients:
         messages.info(request, _("暂无需要上门通知的居民，无需打印。"))
         return redirect("notifications:waiting")
+
     path = next((grant.path for grant in viewer.grants if grant.verb == "people.edit"), "")
-    home = find_community_of_path(path) or find_subdistrict()
+    community = find_community_of_path(path) or find_subdistrict()
     sheet = typeset.ListSheet(
         title=_("上门通知单"),
-        community=home.name if home else _("睦邻"),
-        phone=get_duty_phone(home),
+        community=community.name if community else _("睦邻"),
+        phone=get_duty_phone(community),
         day=today,
         columns=[
             typeset.Column(_("门牌"), 3),
@@ -163,25 +166,25 @@ def download_visit_list(request: Request) -> HttpResponse:
             typeset.Column(pgettext("notification", "已通知"), 3),
         ],
         rows=[
-            (line.contact.door, line.contact.name, words, "□")
-            for line in lines
-            for words in textwrap.wrap("".join(text.text for text in line.texts), MAX_CELL_LENGTH)
+            (recipient.contact.door, recipient.contact.name, words, "□")
+            for recipient in recipients
+            for words in textwrap.wrap("".join(text.text for text in recipient.texts), MAX_CELL_LENGTH)
         ],
         intro=[_("以下居民需上门通知。通知后请在系统中标为已通知。")],
         row_mm=12,
         english=is_english_active(),
     )
-    discloses = Disclosure([line.contact.subject for line in lines], "door", gettext_noop("上门说一声"))
-    return render_pdf_response("list", sheet, file="doors", place_path=path, discloses=discloses)
+    disclosure = Disclosure([recipient.contact.subject for recipient in recipients], "door", gettext_noop("上门说一声"))
+    return render_pdf_response("list", sheet, file="doors", place_path=path, discloses=disclosure)
 
 
 def _get_return_url(request: Request) -> str:
     """Return the URL of the filtered list from which a button was pressed."""
     url = reverse("notifications:waiting")
-    back = request.POST.get("back", "")
+    back_url = request.POST.get("back", "")
     way = request.POST.get("way", "")
-    if back.startswith(f"{url}?") and url_has_allowed_host_and_scheme(back, None):
-        return back
+    if back_url.startswith(f"{url}?") and url_has_allowed_host_and_scheme(back_url, None):
+        return back_url
     return f"{url}?way={way}" if way in actions.MANUAL_CHANNELS else url
 
 
@@ -189,9 +192,12 @@ def _get_return_url(request: Request) -> str:
 def record_contact_outcome(request: Request, number: str) -> HttpResponse:
     """Record that a resident was notified, or that nobody answered."""
     reached = (request.POST.get("outcome") or request.GET.get("outcome")) == "told"
-    said = request.POST.get("said") or request.GET.get("said", "")
-    actions.record_contact_attempt(numbers=[number], reached=reached, said=said, by=request.viewer, now=timezone.now())
-    if reached and said and queries.has_pending_messages(request.viewer, number):
+    shown_ids = request.POST.get("said") or request.GET.get("said", "")
+    actions.record_contact_attempt(
+        numbers=[number], reached=reached, said=shown_ids, by=request.viewer, now=timezone.now()
+    )
+
+    if reached and shown_ids and queries.has_pending_messages(request.viewer, number):
         messages.warning(request, _("已标为已通知。其间有新的变动，请一并告知本人。"))
     else:
         messages.success(request, _("已标为已通知。") if reached else _("已标为未联系上，请稍后再联系。"))
@@ -204,14 +210,20 @@ def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     hers = {"first": number}
     row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**hers).first()
-    line = next(iter(queries.build_recipient_rows([row] if row else [], viewer, timezone.now())), None)
-    if line is None:
+    recipient = next(iter(queries.build_recipient_rows([row] if row else [], viewer, timezone.now())), None)
+    if recipient is None:
         raise Http404
+
     with log_access(
-        subjects=[line.contact.subject], field="phone", purpose=line.shown_number, by=viewer, now=timezone.now()
+        subjects=[recipient.contact.subject],
+        field="phone",
+        purpose=recipient.shown_number,
+        by=viewer,
+        now=timezone.now(),
     ):
-        digits = line.contact.phone
-    context = {"line": line, "digits": digits, "back": _get_return_url(request)}
+        phone = recipient.contact.phone
+
+    context = {"line": recipient, "digits": phone, "back": _get_return_url(request)}
     response = render(request, "notifications/phone.html", context)
     # The page shows a telephone number and each view of it is logged, so it must not be cached.
     response["Cache-Control"] = "no-store"

@@ -15,7 +15,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 
 APP = "direct"
-# register numbers are upper case
+# The prefixes are lower case so that they cannot collide with register numbers.
 PERSON = "p"
 UNIT = "u"
 DIGITS = 23
@@ -37,17 +37,24 @@ def _format_unit_recipient_number(unit: Group) -> str:
 
 def resolve_person_and_unit_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return contact details of residents, units and name-only people, from their uuid-based recipient numbers."""
-    wanted = set(numbers)
-    people = {number for number in wanted if number.startswith(PERSON)}
+    recipient_numbers = set(numbers)
+    person_numbers = {number for number in recipient_numbers if number.startswith(PERSON)}
     # Read from the rows: after two records were merged, the number still comes from the other one.
-    rows = Notification.objects.filter(number__in=people, done_at=None).select_related("person__place")
-    found = {
-        row.number: Contact(row.person.name, row.person.place.title, row.person.phone, row.person.uuid)
-        for row in rows
-        if row.person
+    notifications = Notification.objects.filter(number__in=person_numbers, done_at=None).select_related("person__place")
+    contacts = {
+        notification.number: Contact(
+            notification.person.name,
+            notification.person.place.title,
+            notification.person.phone,
+            notification.person.uuid,
+        )
+        for notification in notifications
+        if notification.person
     }
-    found |= bare_names.find_name_only_contacts(wanted)
-    for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in wanted) else ():
-        if (number := _format_unit_recipient_number(unit)) in wanted:
-            found[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
-    return found
+    contacts |= bare_names.find_name_only_contacts(recipient_numbers)
+
+    for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in recipient_numbers) else ():
+        if (number := _format_unit_recipient_number(unit)) in recipient_numbers:
+            contacts[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
+
+    return contacts

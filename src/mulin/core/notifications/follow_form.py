@@ -43,7 +43,7 @@ class FollowButtonState:
     form: FollowForm
     meeting: bool
     going_on: bool
-    hers: Follow | None = None
+    hers: Follow | None = None  # the viewer's own subscription
     done: bool = False
 
 
@@ -54,29 +54,35 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
     residents who come from their own list.
     """
     viewer = request.viewer
-    meeting = thread.kind == "meeting"
-    sent = request.method == "POST"
-    worker = viewer.can_somewhere("people.edit")
-    if sent and not (worker or viewer.person):
+    is_meeting = thread.kind == "meeting"
+    is_submitted = request.method == "POST"
+    is_worker = viewer.can_somewhere("people.edit")
+    if is_submitted and not (is_worker or viewer.person):
         raise Http404
-    form = FollowForm(request.POST if sent else None, worker=worker)
+
+    form = FollowForm(request.POST if is_submitted else None, worker=is_worker)
     if form.is_valid():
         with refusal_as_form_error(form):
-            person = resolve_person_field(form, "who", viewer) if worker else Person.objects.get(uuid=viewer.person)
+            person = resolve_person_field(form, "who", viewer) if is_worker else Person.objects.get(uuid=viewer.person)
             if form.cleaned_data["do"] == "unfollow":
                 following.unfollow_thread(thread=thread, person=person, by=viewer)
                 messages.success(request, _("已取消关注，不再通知%(name)s。") % {"name": person.name})
             else:
-                require(going_on, _("会议已开始或已取消。") if meeting else _("这件事已结案。"))
-                following.follow_thread(thread=thread, person=person, comes=meeting, by=viewer, now=timezone.now())
-                said = _("已为%(name)s报名，如改期会另行通知。") if meeting else _("已关注，有进展会通知%(name)s。")
-                messages.success(request, said % {"name": person.name})
-            return FollowButtonState(form, meeting, going_on, done=True)
-    if worker or not viewer.person or not (going_on or "followed" in request.GET):
-        return FollowButtonState(form, meeting, going_on)
+                require(going_on, _("会议已开始或已取消。") if is_meeting else _("这件事已结案。"))
+                following.follow_thread(thread=thread, person=person, comes=is_meeting, by=viewer, now=timezone.now())
+                message = (
+                    _("已为%(name)s报名，如改期会另行通知。") if is_meeting else _("已关注，有进展会通知%(name)s。")
+                )
+                messages.success(request, message % {"name": person.name})
+
+            return FollowButtonState(form, is_meeting, going_on, done=True)
+
+    if is_worker or not viewer.person or not (going_on or "followed" in request.GET):
+        return FollowButtonState(form, is_meeting, going_on)
+
     return FollowButtonState(
         form,
-        meeting,
+        is_meeting,
         going_on,
         following.list_thread_subscriptions([thread.number]).filter(person__uuid=viewer.person).first(),
     )

@@ -33,8 +33,9 @@ def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, 
     if not thread.public:
         raise Http404
     require(person.left_on is None, _("%(name)s已不在本地居住，无法安排。") % {"name": person.name})
-    said = {"comes": comes, "at": now, "recorded_by": by.ref}
-    Follow.objects.update_or_create(thread=thread, person=person, defaults=said)
+
+    columns = {"comes": comes, "at": now, "recorded_by": by.ref}
+    Follow.objects.update_or_create(thread=thread, person=person, defaults=columns)
 
 
 def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> None:
@@ -55,11 +56,13 @@ def list_thread_subscriptions(numbers: Collection[str], *, gone_too: bool = Fals
 
 def list_thread_followers(number: str) -> list[Person]:
     """List the residents who follow one thread; their ids are queried first, as most threads have none."""
-    keys = list(_FOLLOWERS.filter(Q(thread__number=number) | Q(thread__continues_in=number)))
-    return list(Person.objects.filter(pk__in=keys, left_on=None).order_by("pk")) if keys else []
+    person_ids = list(_FOLLOWERS.filter(Q(thread__number=number) | Q(thread__continues_in=number)))
+    return list(Person.objects.filter(pk__in=person_ids, left_on=None).order_by("pk")) if person_ids else []
 
 
 def list_threads_followed_by_viewer(viewer: Viewer) -> QuerySet[Follow]:
     """List the threads that the viewer follows, most recently changed first."""
-    rows = gate.filter_visible(Follow.objects.filter(person__uuid=viewer.person, thread__public=True), viewer, "list")
-    return rows.select_related("thread").order_by("-thread__changed_at", "-pk")
+    follows = gate.filter_visible(
+        Follow.objects.filter(person__uuid=viewer.person, thread__public=True), viewer, "list"
+    )
+    return follows.select_related("thread").order_by("-thread__changed_at", "-pk")

@@ -64,16 +64,27 @@ def list_reworded_kinds() -> list[str]:
 def refresh_notification_wording(rows: Iterable[Notification], now: datetime) -> list[Notification]:
     """Update each pending notification's text as of now, without saving; return those that are not stale."""
     rows = list(rows)
-    waiting = [row for row in rows if row.done_at is None]
-    stale = {row.pk for row in waiting if row.stale_at and row.stale_at <= now}
-    for name in sorted({row.kind for row in waiting}):
+    pending_notifications = [notification for notification in rows if notification.done_at is None]
+    stale_ids = {
+        notification.pk
+        for notification in pending_notifications
+        if notification.stale_at and notification.stale_at <= now
+    }
+
+    for name in sorted({notification.kind for notification in pending_notifications}):
         if (compose := get_notification_kind(name).reword) is None:
             continue
-        own = {row.pk: row for row in waiting if row.kind == name and row.pk not in stale}
+
+        own = {
+            notification.pk: notification
+            for notification in pending_notifications
+            if notification.kind == name and notification.pk not in stale_ids
+        }
         for key, wording in compose(list(own.values()), now).items() if own else ():
             if wording is None:
-                stale.add(key)
+                stale_ids.add(key)
             else:
                 own[key].text = wording.text
                 own[key].short = wording.short.serialize_fields() if wording.short else {}
-    return [row for row in rows if row.pk not in stale]
+
+    return [notification for notification in rows if notification.pk not in stale_ids]

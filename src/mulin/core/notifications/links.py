@@ -31,11 +31,12 @@ def build_message_url(row: Notification) -> str:
 def find_message_by_token(token: str) -> Notification | None:
     """Return the notification of a valid link token, unless it has been reassigned to another person."""
     try:
-        row, person = signing.loads(token, salt=SALT, max_age=LINK_LIFETIME)
+        notification_uuid, person_uuid = signing.loads(token, salt=SALT, max_age=LINK_LIFETIME)
     except signing.BadSignature:
         return None
+
     return (
-        Notification.objects.filter(RECIPIENT_NOT_DEPARTED, uuid=row, person__uuid=person)
+        Notification.objects.filter(RECIPIENT_NOT_DEPARTED, uuid=notification_uuid, person__uuid=person_uuid)
         .select_related("person")
         .first()
     )

@@ -58,51 +58,59 @@ def build_text_message(to: str, text: str, key: str, now: datetime, short: Short
     return Message(to, text, key, variables, form=fields["form"])
 
 
-def _read_notification_short_version(row: Notification) -> dict[str, str]:
+def _read_notification_short_version(notification: Notification) -> dict[str, str]:
     """Return a notification's short form, or derive a title and news from its plain text."""
-    if row.short:
-        return dict(row.short)
-    titled = TITLED.fullmatch(row.text)
-    return {"title": titled[1], "news": titled[2]} if titled else {"news": row.text}
+    if notification.short:
+        return dict(notification.short)
+
+    titled = TITLED.fullmatch(notification.text)
+    return {"title": titled[1], "news": titled[2]} if titled else {"news": notification.text}
 
 
-def _merge_short_message_versions(rows: Sequence[Notification]) -> dict[str, str]:
+def _merge_short_message_versions(notifications: Sequence[Notification]) -> dict[str, str]:
     """Merge the short forms of several notifications into one that omits nothing."""
-    shorts = [_read_notification_short_version(row) for row in rows]
-    if len(shorts) == 1:
-        return shorts[0]
-    title = shorts[-1].get("title", "")
+    short_versions = [_read_notification_short_version(notification) for notification in notifications]
+    if len(short_versions) == 1:
+        return short_versions[0]
+
+    title = short_versions[-1].get("title", "")
     parts = []
-    for one in shorts:
-        own_title = one.get("title", "") if one.get("title") != title else ""
-        parts += [f"{own_title}{one.get('news', '')}", one.get("note", "")]
+    for version in short_versions:
+        own_title = version.get("title", "") if version.get("title") != title else ""
+        parts += [f"{own_title}{version.get('news', '')}", version.get("note", "")]
+
     return {"title": title, "news": "".join(f"{part.removesuffix('。')}。" for part in parts if part)}
 
 
 def compose_gateway_message(rows: Sequence[Notification], to: str) -> Message:
     """Compose one gateway message from several notifications; `news` and `note` cover them all."""
-    latest = rows[-1]
-    home = find_community_of_path(latest.place_path) or find_subdistrict()
-    short = _merge_short_message_versions(rows)
-    variables = {name: short.get(name, "") for name in CONTENT} | {
-        "community": home.name if home else "",
-        "phone": get_duty_phone(home),
+    latest_notification = rows[-1]
+    community = find_community_of_path(latest_notification.place_path) or find_subdistrict()
+    short_version = _merge_short_message_versions(rows)
+    variables = {name: short_version.get(name, "") for name in CONTENT} | {
+        "community": community.name if community else "",
+        "phone": get_duty_phone(community),
         "count": str(len(rows)),
-        "number": latest.about,
-        "time": _format_time_to_minute(latest.at),
+        "number": latest_notification.about,
+        "time": _format_time_to_minute(latest_notification.at),
     }
-    text = "\n".join(f"{row.text}（{row.about}）" if row.about else row.text for row in rows)
-    # of exactly these rows: a gateway that saw the key may drop the text, and a new line must not go with it
-    key = hashlib.sha256(b"".join(row.uuid.bytes for row in rows)).hexdigest()[:32]
+
+    text = "\n".join(
+        f"{notification.text}（{notification.about}）" if notification.about else notification.text
+        for notification in rows
+    )
+    # The key covers exactly these rows: a gateway drops a key that it has seen, so added news needs a new key.
+    key = hashlib.sha256(b"".join(notification.uuid.bytes for notification in rows)).hexdigest()[:32]
+
     return Message(
         to,
         text,
         key,
         variables,
-        retry=latest.tries > 1,
-        form=short.get("form", TemplateKind.NEWS),
-        link=links.build_message_url(latest),
-        own_number=all(row.about == row.number for row in rows),
+        retry=latest_notification.tries > 1,
+        form=short_version.get("form", TemplateKind.NEWS),
+        link=links.build_message_url(latest_notification),
+        own_number=all(notification.about == notification.number for notification in rows),
     )
 
 

@@ -62,7 +62,7 @@ class Notification(models.Model):
         LAPSED = "lapsed", _("已过期")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    app = models.CharField(max_length=20)
+    app = models.CharField(max_length=20)  # the app that can resolve `number` to a contact
     number = models.CharField(max_length=24, db_index=True)
     about = models.CharField(max_length=24, db_index=True)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, null=True, related_name="notifications")
@@ -72,13 +72,13 @@ class Notification(models.Model):
     short = models.JSONField(default=dict)
     dates = models.JSONField(default=dict)
     link = models.CharField(max_length=200, blank=True, default="")
-    stale_at = models.DateTimeField(null=True)
+    stale_at = models.DateTimeField(null=True)  # when the message expires if still undelivered
     announced_at = models.DateTimeField(null=True)
     at = models.DateTimeField()
     way = models.CharField(max_length=10, choices=Channel.choices)
-    ready_at = models.DateTimeField()
+    ready_at = models.DateTimeField()  # the earliest time for the next attempt
     tries = models.PositiveSmallIntegerField(default=0)
-    done_at = models.DateTimeField(null=True)
+    done_at = models.DateTimeField(null=True)  # when it was delivered or lapsed; None while pending
     done_by = models.CharField(max_length=60, blank=True)
     outcome = models.CharField(max_length=10, choices=Outcome.choices, blank=True)
 

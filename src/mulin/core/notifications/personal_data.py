@@ -17,21 +17,23 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    where = _("通知居民")
+    location = _("通知居民")
     for wish in Wish.objects.filter(person=person):
-        said = [str(wish.get_way_display()), wish.address, str(wish.get_pace_display())]
-        yield PersonalDataRow(wish.set_at, _("通知设置"), " · ".join(part for part in said if part), where)
-    for one in Follow.objects.filter(person=person).select_related("thread").order_by("pk"):
+        parts = [str(wish.get_way_display()), wish.address, str(wish.get_pace_display())]
+        yield PersonalDataRow(wish.set_at, _("通知设置"), " · ".join(part for part in parts if part), location)
+
+    for follow in Follow.objects.filter(person=person).select_related("thread").order_by("pk"):
         yield PersonalDataRow(
-            one.at, _("已报名参加") if one.comes else _("已关注"), one.thread.title, one.thread.number
+            follow.at, _("已报名参加") if follow.comes else _("已关注"), follow.thread.title, follow.thread.number
         )
-    for row in Notification.objects.filter(person=person).exclude(text="").order_by("pk"):
-        state = str(row.get_outcome_display()) or _("待通知")
+
+    for notification in Notification.objects.filter(person=person).exclude(text="").order_by("pk"):
+        state = str(notification.get_outcome_display()) or _("待通知")
         yield PersonalDataRow(
-            row.at,
-            f"{row.get_way_display()} · {state}",
-            row.text,
-            row.about if row.app == direct_recipients.APP else row.number,
+            notification.at,
+            f"{notification.get_way_display()} · {state}",
+            notification.text,
+            notification.about if notification.app == direct_recipients.APP else notification.number,
         )
 
 

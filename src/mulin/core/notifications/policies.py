@@ -34,21 +34,21 @@ class NotificationPolicy:
     """Policy for notifications: visible to the recipient and to the workers of the recipient's place."""
 
     def visible(self, rows: QuerySet[Notification], viewer: Viewer, purpose: str) -> QuerySet[Notification]:  # noqa: ARG002
-        own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.build_scope_filter("people.edit")).filter(build_not_withheld_filter(viewer))
+        is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
+        return rows.filter(is_own | viewer.build_scope_filter("people.edit")).filter(build_not_withheld_filter(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Notification) -> bool:
         """Allow reading any visible notification, and other actions only to the workers of its place."""
-        allowed = verb == "read" or viewer.can("people.edit", row.place_path)
-        return allowed and self.visible(Notification.objects.filter(pk=row.pk), viewer, "read").exists()
+        is_allowed = verb == "read" or viewer.can("people.edit", row.place_path)
+        return is_allowed and self.visible(Notification.objects.filter(pk=row.pk), viewer, "read").exists()
 
 
 class NotificationPreferencePolicy:
     """Policy for preferences and follows: open to the resident and to the workers of the resident's place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
-        return rows.filter(own | viewer.build_scope_filter("people.edit", "person__place_path"))
+        is_own = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
+        return rows.filter(is_own | viewer.build_scope_filter("people.edit", "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Wish | Follow) -> bool:  # noqa: ARG002
         """Allow the resident, or a worker of the resident's place, to do anything with the row."""

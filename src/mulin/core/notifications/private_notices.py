@@ -38,19 +38,21 @@ def queue_personal_notes(
     With `gone_too`, a note for a person recorded as departed is held in case that record is reverted.
     """
     messages = []
-    own = []
+    actor_uuids = []
     for note in notes:
         acts = str(note.person.uuid) == by.person
         if (gone_too or note.person.left_on is None) and (not acts or kinds.get_notification_kind(note.kind).on_told):
             draft = direct_recipients.build_person_addressee(note.person)
             row = actions.build_notification(direct_recipients.APP, draft, note.about, note.text, note)
             messages.append((draft, row))
-            own += [row.uuid] if acts else []
+            actor_uuids += [row.uuid] if acts else []
+
     actions.save_deliverable_notifications(messages, now)
-    if own:  # the actor sees the result on the page, and the app waits for the delivery
+    if actor_uuids:  # the actor sees the result on the page, and the app waits for the delivery
         delivery_records.mark_pending_as_delivered(
-            Notification.objects.filter(uuid__in=own), outcome=Outcome.READ, by_ref=by.ref, now=now
+            Notification.objects.filter(uuid__in=actor_uuids), outcome=Outcome.READ, by_ref=by.ref, now=now
         )
+
     if rung:
         mark_calls_as_made([note.about for note in notes], by_ref=by.ref, now=now)
 

@@ -37,16 +37,19 @@ OUTCOMES: dict[str, Text] = {
 
 
 def _list_notification_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
-    for row in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
+    for notification in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
         text = (
-            row.text if row.app == direct_recipients.APP else f"{row.text} {row.about}"
+            notification.text
+            if notification.app == direct_recipients.APP
+            else f"{notification.text} {notification.about}"
         )  # only these have a reference number
-        yield HistoryItem(row.at, OUTCOMES[row.outcome], text, str(CHANNEL_LABELS[row.way]))
+        yield HistoryItem(notification.at, OUTCOMES[notification.outcome], text, str(CHANNEL_LABELS[notification.way]))
 
 
 def _build_notification_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     if not viewer.can("people.edit", person.place_path):
         return profile.ProfileSection()
+
     wish = gate.filter_visible(Wish.objects.filter(person=person), viewer, "read").first()
     url = reverse("notifications:hers", args=[person.uuid])
     return profile.ProfileSection(

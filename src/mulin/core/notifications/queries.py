@@ -39,7 +39,7 @@ class RecipientRow:
     @property
     def words(self) -> str:
         """Return all pending messages for this recipient as one text."""
-        return " ".join(one.text for one in self.texts)
+        return " ".join(message.text for message in self.texts)
 
     @property
     def said(self) -> str:
@@ -54,7 +54,9 @@ class RecipientRow:
     @property
     def shown_number(self) -> str:
         """Return a register number to display: the recipient's own, or that of the thread the message is about."""
-        return next((one.number for one in self.texts if one.app != direct_recipients.APP), self.texts[0].about)
+        return next(
+            (message.number for message in self.texts if message.app != direct_recipients.APP), self.texts[0].about
+        )
 
 
 def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
@@ -64,15 +66,16 @@ def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[
     reports they made.
     """
     ways = [way] if way else list(MANUAL_CHANNELS)
-    rows = Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=ways).filter(
+    notifications = Notification.objects.filter(RECIPIENT_NOT_DEPARTED, done_at=None, way__in=ways).filter(
         build_worker_scope_filter(viewer)
     )
-    who = Coalesce(Cast("person", CharField()), F("number"), output_field=CharField())
-    grouped = rows.annotate(who=who).values("who", "way")
-    grouped = grouped.annotate(
+
+    recipient_key = Coalesce(Cast("person", CharField()), F("number"), output_field=CharField())
+    recipients = notifications.annotate(who=recipient_key).values("who", "way")
+    recipients = recipients.annotate(
         first=Min("number"), since=Min("at"), tried=Max("tries"), lost=Count("pk", filter=HAS_NO_ADDRESS)
     )
-    return grouped.order_by("tried", "since", "first")
+    return recipients.order_by("tried", "since", "first")
 
 
 def build_recipient_rows(
@@ -84,38 +87,45 @@ def build_recipient_rows(
     With `now`, the messages are worded as of that moment and stale ones are left out.
     """
     numbers = [row["first"] for row in rows]
-    people = [row["who"] for row in rows if row["who"] != row["first"]]
-    hers = Q(number__in=numbers) | Q(person__in=people)
-    if viewer is not None:  # a unit of the whole street waits in several communities
-        hers &= build_worker_scope_filter(viewer)
-    texts: dict[tuple[str, str], list[Notification]] = {}
-    listed = list(Notification.objects.filter(hers, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk"))
-    for one in kinds.refresh_notification_wording(listed, now) if now else listed:
-        texts.setdefault((str(one.person_id or one.number), one.way), []).append(one)
-    known: dict[str, Contact] = {}
-    apps = {one.number: one.app for one in listed if one.number in numbers}
-    for app in sorted(set(apps.values())):
-        known |= resolve_contacts(app, [number for number in apps if apps[number] == app])
+    person_ids = [row["who"] for row in rows if row["who"] != row["first"]]
+    is_to_recipients = Q(number__in=numbers) | Q(person__in=person_ids)
+    if viewer is not None:  # a sub-district's unit can have pending messages in several communities
+        is_to_recipients &= build_worker_scope_filter(viewer)
+
+    messages_by_recipient: dict[tuple[str, str], list[Notification]] = {}
+    pending_messages = list(
+        Notification.objects.filter(is_to_recipients, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk")
+    )
+    for message in kinds.refresh_notification_wording(pending_messages, now) if now else pending_messages:
+        messages_by_recipient.setdefault((str(message.person_id or message.number), message.way), []).append(message)
+
+    contacts: dict[str, Contact] = {}
+    apps_by_number = {message.number: message.app for message in pending_messages if message.number in numbers}
+    for app in sorted(set(apps_by_number.values())):
+        contacts |= resolve_contacts(app, [number for number in apps_by_number if apps_by_number[number] == app])
+
     return [
         RecipientRow(
             number=row["first"],
             way=row["way"],
             since=row["since"],
             tries=row["tried"],
-            contact=known[row["first"]],
-            texts=texts[row["who"], row["way"]],
+            contact=contacts[row["first"]],
+            texts=messages_by_recipient[row["who"], row["way"]],
             nowhere=row["lost"] > 0,
         )
         for row in rows
-        if row["first"] in known and (row["who"], row["way"]) in texts
+        if row["first"] in contacts and (row["who"], row["way"]) in messages_by_recipient
     ]
 
 
 def has_pending_messages(viewer: Viewer, number: str) -> bool:
     """Return whether a call or visit is still pending for the person listed under a number."""
-    people = Notification.objects.filter(number=number).values("person")
-    rows = Notification.objects.filter(build_worker_scope_filter(viewer), done_at=None, way__in=MANUAL_CHANNELS)
-    return rows.filter(Q(number=number) | Q(person__in=people)).exists()
+    person_ids = Notification.objects.filter(number=number).values("person")
+    pending_messages = Notification.objects.filter(
+        build_worker_scope_filter(viewer), done_at=None, way__in=MANUAL_CHANNELS
+    )
+    return pending_messages.filter(Q(number=number) | Q(person__in=person_ids)).exists()
 
 
 def list_unread_notifications(rows: QuerySet[Notification], now: datetime) -> list[Notification]:
@@ -125,5 +135,5 @@ def list_unread_notifications(rows: QuerySet[Notification], now: datetime) -> li
 
 def list_person_notifications(person: Person) -> QuerySet[Notification]:
     """List a person's past and pending notifications, latest first."""
-    replaced = Q(kind__startswith=DATE_KIND_PREFIX, outcome=Notification.Outcome.LAPSED)
-    return Notification.objects.filter(person=person).exclude(replaced).order_by("-at", "-pk")
+    is_superseded = Q(kind__startswith=DATE_KIND_PREFIX, outcome=Notification.Outcome.LAPSED)
+    return Notification.objects.filter(person=person).exclude(is_superseded).order_by("-at", "-pk")

@@ -20,8 +20,8 @@ def _list_expired_notifications(now: datetime, days: int) -> QuerySet[Notificati
 
 
 def _list_expired_thread_subscriptions(now: datetime, days: int) -> QuerySet[Follow]:
-    since = compute_retention_cutoff(now, days)
-    return Follow.objects.filter(at__lt=since, thread__changed_at__lt=since, thread__due=None).order_by("pk")
+    cutoff = compute_retention_cutoff(now, days)
+    return Follow.objects.filter(at__lt=cutoff, thread__changed_at__lt=cutoff, thread__due=None).order_by("pk")
 
 
 def register_retention() -> None:

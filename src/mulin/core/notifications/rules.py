@@ -12,11 +12,12 @@ MORNING = time(8, 0)
 NIGHT = time(21, 0)
 DIGEST = time(18, 0)
 FRIDAY = 4
-RETRY_DELAYS = tuple(timedelta(minutes=minutes) for minutes in (2, 10, 50, 240))  # a gateway that is down comes back
+# Growing pauses give a failed gateway time to recover.
+RETRY_DELAYS = tuple(timedelta(minutes=minutes) for minutes in (2, 10, 50, 240))
 DIGEST_MARGIN = timedelta(days=2)  # time for a worker to ring, should the digest fail
 TIME_TO_CALL = timedelta(hours=18)  # has some office hours in it, also when it spans a night
 MAX_FAILED_CONTACTS = 3  # calls or visits in vain, after which another way must be found
-MAX_PENDING_AGE = timedelta(days=30)  # a list of calls is for news, not for history
+MAX_PENDING_AGE = timedelta(days=30)  # an older message is no longer news and leaves the call list
 
 
 def skip_quiet_hours(moment: datetime) -> datetime:
@@ -28,10 +29,10 @@ def skip_quiet_hours(moment: datetime) -> datetime:
     >>> skip_quiet_hours(datetime(2026, 3, 2, 14, 0, tzinfo=UTC)).isoformat()  # ten in the evening in Shanghai
     '2026-03-03T00:00:00+00:00'
     """
-    local = moment.astimezone(ZONE)
-    if MORNING <= local.time() < NIGHT:
+    local_time = moment.astimezone(ZONE)
+    if MORNING <= local_time.time() < NIGHT:
         return moment
-    day = local.date() + timedelta(days=1 if local.time() >= NIGHT else 0)
+    day = local_time.date() + timedelta(days=1 if local_time.time() >= NIGHT else 0)
     return datetime.combine(day, MORNING, ZONE).astimezone(moment.tzinfo)
 
 
@@ -55,10 +56,12 @@ def compute_send_time(at: datetime, pace: str, needed_by: datetime | None = None
     """Return when a notification goes out at a given frequency; at once if the digest would be too late."""
     if pace == Pace.ONCE:
         return skip_quiet_hours(at)
+
     day = to_local_date(at)
     if at.astimezone(ZONE).time() >= DIGEST:
         day += timedelta(days=1)
     if pace == Pace.WEEK:
         day += timedelta(days=(FRIDAY - day.weekday()) % 7)
-    digest = datetime.combine(day, DIGEST, ZONE).astimezone(at.tzinfo)
-    return skip_quiet_hours(at) if needed_by and digest + DIGEST_MARGIN > needed_by else digest
+
+    digest_at = datetime.combine(day, DIGEST, ZONE).astimezone(at.tzinfo)
+    return skip_quiet_hours(at) if needed_by and digest_at + DIGEST_MARGIN > needed_by else digest_at

@@ -34,19 +34,23 @@ def _list_most_urgent_notification(viewer: Viewer, _now: datetime) -> QuerySet[N
     """
     next_day = F("ready_at") + A_DAY
     due_at = Greatest("ready_at", Least(next_day, Coalesce(F("stale_at") - A_DAY, next_day)))
-    first = _list_pending_calls_and_visits(viewer).annotate(due_at=due_at).order_by("due_at", "pk").values("pk")[:1]
-    return Notification.objects.filter(pk__in=first).annotate(due_at=due_at)
+    most_urgent_id = (
+        _list_pending_calls_and_visits(viewer).annotate(due_at=due_at).order_by("due_at", "pk").values("pk")[:1]
+    )
+    return Notification.objects.filter(pk__in=most_urgent_id).annotate(due_at=due_at)
 
 
 def _list_unreachable_recipients(viewer: Viewer, now: datetime) -> QuerySet[Notification]:
     """Return one message for each person who has no telephone or address, or was tried repeatedly in vain."""
-    rows = (
+    notifications = (
         _list_pending_calls_and_visits(viewer)
         .filter(HAS_NO_ADDRESS | Q(tries__gte=rules.MAX_FAILED_CONTACTS))
         .exclude(stale_at__lte=now)
     )
-    earlier = rows.filter(Q(person=OuterRef("person")) | Q(number=OuterRef("number")), pk__lt=OuterRef("pk"))
-    return rows.exclude(Exists(earlier))
+    earlier_notifications = notifications.filter(
+        Q(person=OuterRef("person")) | Q(number=OuterRef("number")), pk__lt=OuterRef("pk")
+    )
+    return notifications.exclude(Exists(earlier_notifications))
 
 
 def register_tasks() -> None:

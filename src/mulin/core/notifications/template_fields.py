@@ -12,7 +12,7 @@ from mulin.core.dates import ZONE
 class TemplateKind(StrEnum):
     """The kinds of event for which an operator may configure separate provider templates."""
 
-    NEWS = "news"  # a step of a case, or anything else without a time
+    NEWS = "news"  # a step of a matter, or anything else without a time
     DATE = "date"  # come at `when` to `place`
     MOVED = "moved"  # it is now at `when` in `place`
     CANCELLED = "cancelled"  # nothing takes place at `when`
@@ -52,9 +52,11 @@ def _format_time_for_template(when: datetime | date | None, ends: datetime | dat
     """Format a date, a time or a time span in the form that both the SMS and WeChat providers accept."""
     if not isinstance(when, datetime):
         return "~".join(dict.fromkeys(day.isoformat() for day in (when, ends) if day))
+
     start = when.astimezone(ZONE)
     if not isinstance(ends, datetime):
         return f"{start:%Y-%m-%d %H:%M}"
+
     end = ends.astimezone(ZONE)
     return f"{start:%Y-%m-%d %H:%M}~" + (f"{end:%H:%M}" if end.date() == start.date() else f"{end:%Y-%m-%d %H:%M}")
 
@@ -67,5 +69,5 @@ def format_brief_time(when: datetime | date) -> str:
     """
     if not isinstance(when, datetime):
         return f"{when.month}月{when.day}日"
-    local = when.astimezone(ZONE)
-    return f"{local.month}月{local.day}日{local.hour}:{local.minute:02}"
+    local_time = when.astimezone(ZONE)
+    return f"{local_time.month}月{local_time.day}日{local_time.hour}:{local_time.minute:02}"

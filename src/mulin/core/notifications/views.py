@@ -30,17 +30,24 @@ PAGE_SIZE = 20
 
 def build_preference_form_context(request: Request, person: Person) -> tuple[dict[str, Any], dict[str, Any]]:
     """Return the initial values of a person's preference form, and the context for the WeChat QR code."""
-    row = Wish.objects.filter(person=person).first()
-    initial = {"way": row.way, "address": row.address, "pace": row.pace} if row else {"way": Channel.CALL}
+    preference = Wish.objects.filter(person=person).first()
+    initial = (
+        {"way": preference.way, "address": preference.address, "pace": preference.pace}
+        if preference
+        else {"way": Channel.CALL}
+    )
+
     link = wechat_linking.build_wechat_link(request, person)
-    linked = bool(link and row and row.way == Channel.WECHAT and backends.OPENID.fullmatch(row.address))
-    context = {"link": link, "linked": linked, "qr": qr.render_qr_svg(link, _("绑定微信")) if link else ""}
-    return {**initial, "address": ""} if linked else initial, context
+    is_linked = bool(
+        link and preference and preference.way == Channel.WECHAT and backends.OPENID.fullmatch(preference.address)
+    )
+    context = {"link": link, "linked": is_linked, "qr": qr.render_qr_svg(link, _("绑定微信")) if link else ""}
+    return {**initial, "address": ""} if is_linked else initial, context
 
 
-def _build_unread_messages_context(rows: QuerySet[Notification]) -> dict[str, Any]:
-    unread = queries.list_unread_notifications(rows, timezone.now())
-    return {"unread": unread, "said": actions.encode_shown_message_ids(unread)}
+def _build_unread_messages_context(notifications: QuerySet[Notification]) -> dict[str, Any]:
+    unread_notifications = queries.list_unread_notifications(notifications, timezone.now())
+    return {"unread": unread_notifications, "said": actions.encode_shown_message_ids(unread_notifications)}
 
 
 def _confirm_messages_read(request: Request, person: Person, by: Viewer) -> HttpResponse:
@@ -53,17 +60,21 @@ def _confirm_messages_read(request: Request, person: Person, by: Viewer) -> Http
 @never_cache
 def show_linked_message(request: Request) -> HttpResponse:
     """Show the full text behind a notification's link, with the other messages on the same subject."""
-    row = links.find_message_by_token(request.GET.get("t", ""))
-    if row is None or row.person is None:
+    notification = links.find_message_by_token(request.GET.get("t", ""))
+    if notification is None or notification.person is None:
         return render(request, "notifications/message.html", {"expired": True})
+
     # The signed link stands in for signing in: the visitor acts as the recipient, with no other rights.
-    holder = Viewer(ref=str(row.person.uuid), person=str(row.person.uuid))
+    link_viewer = Viewer(ref=str(notification.person.uuid), person=str(notification.person.uuid))
     if request.method == "POST":
-        return _confirm_messages_read(request, row.person, holder)
-    rows = gate.filter_visible(queries.list_person_notifications(row.person).filter(about=row.about), holder, "read")
+        return _confirm_messages_read(request, notification.person, link_viewer)
+
+    rows = gate.filter_visible(
+        queries.list_person_notifications(notification.person).filter(about=notification.about), link_viewer, "read"
+    )
     context = {
         "heard": rows.filter(outcome__in=DELIVERED_OUTCOMES)[:PAGE_SIZE],
-        "more": row.link,
+        "more": notification.link,
     } | _build_unread_messages_context(rows)
     return render(request, "notifications/message.html", context)
 
@@ -76,6 +87,7 @@ def show_my_notifications(request: Request) -> HttpResponse:
     person = get_signed_in_resident(request.viewer)
     if request.POST.get("do") == "read":
         return _confirm_messages_read(request, person, viewer)
+
     initial, context = build_preference_form_context(request, person)
     form = NotificationPreferenceForm(request.POST or None, initial=initial)
     if form.is_valid():
@@ -83,13 +95,14 @@ def show_my_notifications(request: Request) -> HttpResponse:
             actions.set_notification_preference(person=person, by=viewer, now=timezone.now(), **form.cleaned_data)
             messages.success(request, _("通知设置已保存。"))
             return redirect("notifications:mine")
-    hers = queries.list_person_notifications(person).filter(build_not_withheld_filter(viewer))
-    shown = Paginator(hers.exclude(done_at=None), PAGE_SIZE).get_page(request.GET.get("page"))
-    context |= _build_unread_messages_context(hers)
+
+    notifications = queries.list_person_notifications(person).filter(build_not_withheld_filter(viewer))
+    page = Paginator(notifications.exclude(done_at=None), PAGE_SIZE).get_page(request.GET.get("page"))
+    context |= _build_unread_messages_context(notifications)
     context |= {
         "form": form,
         "person": person,
-        "page": shown,
+        "page": page,
         "followed": following.list_threads_followed_by_viewer(viewer),
     }
     return render(request, "notifications/mine.html", context, status=get_form_status_code(request))

@@ -45,6 +45,7 @@ def _resolve_link_token(token: str) -> tuple[Person, Viewer] | None:
         uuid, ref, version = signing.loads(token, salt=SALT, max_age=LINK_LIFETIME)
     except signing.BadSignature:
         return None
+
     person = Person.with_guests.filter(uuid=uuid, left_on=None).first()
     if person is None or _get_preference_version(person) != version:
         return None
@@ -63,13 +64,16 @@ def link_wechat_account(request: Request) -> HttpResponse:
         return render(request, TEMPLATE, {"state": "expired"})
     if not code:
         return redirect(gateway.authorize_url(_build_linking_url(request, token)))
+
     person, by = holder
     if request.method != "POST":
         # Whoever holds the link sees this page without signing in; it shows only the surname.
         return render(request, TEMPLATE, {"state": "ask", "surname": person.name[:1]})
+
     try:
         openid = gateway.openid(code)
     except OSError:
         return render(request, TEMPLATE, {"state": "failed", "again": _build_linking_url(request, token)}, status=422)
+
     actions.switch_to_wechat_notifications(person=person, openid=openid, by=by, now=timezone.now())
     return render(request, TEMPLATE, {"state": "linked"})

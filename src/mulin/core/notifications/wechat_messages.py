@@ -42,6 +42,7 @@ def parse_wechat_xml(data: bytes) -> dict[str, str]:
         root = etree.fromstring(_NOT_XML.sub("", data.decode(errors="replace")).encode(), parser)
     except etree.XMLSyntaxError as error:
         raise BadMessageError from error
+
     if root.tag != "xml" or root.getroottree().docinfo.doctype:
         raise BadMessageError
     return {child.tag: child.text or "" for child in root if isinstance(child.tag, str)}
@@ -51,8 +52,8 @@ def build_wechat_xml(**fields: str | int) -> bytes:
     """Return a flat XML message with its texts in CDATA, as WeChat's examples have them."""
     root = etree.Element("xml")
     for name, value in fields.items():
-        plain = isinstance(value, int) or "]]>" in value
-        etree.SubElement(root, name).text = str(value) if plain else etree.CDATA(value)
+        is_plain = isinstance(value, int) or "]]>" in value
+        etree.SubElement(root, name).text = str(value) if is_plain else etree.CDATA(value)
     return bytes(etree.tostring(root, encoding="utf-8"))
 
 
@@ -81,6 +82,7 @@ class WeChatEnvelope:
         if not self.aes_key:
             self.verify_signature(query, now)
             return parse_wechat_xml(body)
+
         encrypted = parse_wechat_xml(body).get("Encrypt")
         if not encrypted:
             raise BadSignatureError
@@ -89,20 +91,21 @@ class WeChatEnvelope:
 
     def write_reply(self, to: Mapping[str, str], text: str, now: datetime) -> bytes:
         """Return the passive text reply to a message."""
-        moment = int(now.timestamp())
+        timestamp = int(now.timestamp())
         reply = build_wechat_xml(
             ToUserName=to["FromUserName"],
             FromUserName=to.get("ToUserName", ""),
-            CreateTime=moment,
+            CreateTime=timestamp,
             MsgType="text",
             Content=text,
         )
         if not self.aes_key:
             return reply
+
         encrypted = self.encrypt(reply)
         nonce = str(secrets.randbelow(10**9))
-        signature = compute_wechat_signature(self.token, str(moment), nonce, encrypted)
-        return build_wechat_xml(Encrypt=encrypted, MsgSignature=signature, TimeStamp=moment, Nonce=nonce)
+        signature = compute_wechat_signature(self.token, str(timestamp), nonce, encrypted)
+        return build_wechat_xml(Encrypt=encrypted, MsgSignature=signature, TimeStamp=timestamp, Nonce=nonce)
 
     def _build_cipher(self) -> Cipher[modes.CBC]:
         key = base64.b64decode(f"{self.aes_key}=")
@@ -110,10 +113,10 @@ class WeChatEnvelope:
 
     def encrypt(self, message: bytes) -> str:
         """Encrypt a WeChat message, framed by 16 random bytes, its length and the AppID."""
-        whole = secrets.token_hex(8).encode() + len(message).to_bytes(4, "big") + message + self.app_id.encode()
+        frame = secrets.token_hex(8).encode() + len(message).to_bytes(4, "big") + message + self.app_id.encode()
         padder = padding.PKCS7(PADDING_BITS).padder()
         encryptor = self._build_cipher().encryptor()
-        padded = padder.update(whole) + padder.finalize()
+        padded = padder.update(frame) + padder.finalize()
         return base64.b64encode(encryptor.update(padded) + encryptor.finalize()).decode()
 
     def decrypt(self, encrypted: str) -> bytes:
@@ -122,10 +125,13 @@ class WeChatEnvelope:
         decryptor = self._build_cipher().decryptor()
         try:
             padded = decryptor.update(base64.b64decode(encrypted)) + decryptor.finalize()
-            whole = unpadder.update(padded) + unpadder.finalize()
+            frame = unpadder.update(padded) + unpadder.finalize()
         except ValueError as error:
             raise BadMessageError from error
-        end = 20 + int.from_bytes(whole[16:20], "big")
-        if whole[end:] != self.app_id.encode():
+
+        # The frame is 16 random bytes, the message's length in 4 bytes, the message and the AppID.
+        end = 20 + int.from_bytes(frame[16:20], "big")
+        if frame[end:] != self.app_id.encode():
             raise BadSignatureError
-        return whole[20:end]
+
+        return frame[20:end]

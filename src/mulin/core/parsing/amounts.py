@@ -47,10 +47,10 @@ def parse_amount(text: str, unit: str = "") -> int:
     >>> parse_amount("35.5 平方米", "平方米")
     3550
     """
-    read = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
-    if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))):
+    quantity = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
+    if not quantity.hundredths or quantity.rounded or (unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))):
         raise parsing.build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
-    return read.hundredths
+    return quantity.hundredths
 
 
 def strip_line_numbers(lines: Sequence[str]) -> list[str]:
@@ -66,16 +66,18 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
     ]
 
 
-def _parse_option_name_and_cost(line: str, words: str, unit: str) -> tuple[str, int]:
-    words = " ".join(words.split())
-    require(len(words) <= LONGEST_LINE, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
-    found = _COST_LAST.fullmatch(_strip_unit_from_amount(words, unit))
-    name = " ".join(found[1].rstrip(_BETWEEN).split()) if found else ""
-    if not found or not name or _UNCLEAR.search(name):
-        why = _("无法识别“%(line)s”的总额。请每行填写一项，末尾写总额，例如“长凳两张 4600”。")
-        raise Refusal(why % {"line": line.strip()[:40]})
+def _parse_option_name_and_cost(line: str, bare_line: str, unit: str) -> tuple[str, int]:
+    bare_line = " ".join(bare_line.split())
+    require(len(bare_line) <= LONGEST_LINE, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
+
+    match = _COST_LAST.fullmatch(_strip_unit_from_amount(bare_line, unit))
+    name = " ".join(match[1].rstrip(_BETWEEN).split()) if match else ""
+    if not match or not name or _UNCLEAR.search(name):
+        message = _("无法识别“%(line)s”的总额。请每行填写一项，末尾写总额，例如“长凳两张 4600”。")
+        raise Refusal(message % {"line": line.strip()[:40]})
+
     require(len(name) <= LONGEST_NAME, _("每项名称不能超过 %(n)s 个字。") % {"n": LONGEST_NAME})
-    return name, parse_amount(found[2], unit)
+    return name, parse_amount(match[2], unit)
 
 
 def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[str, int]]:
@@ -85,12 +87,12 @@ def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[st
     [('长凳两张', 460000), ('7号楼雨棚', 300000)]
     """
     lines = [line for line in text.replace("\x00", "").splitlines() if line.strip()]
-    found = [
-        _parse_option_name_and_cost(line, words, unit)
-        for line, words in zip(lines, strip_line_numbers(lines), strict=True)
+    options = [
+        _parse_option_name_and_cost(line, bare_line, unit)
+        for line, bare_line in zip(lines, strip_line_numbers(lines), strict=True)
     ]
-    validate_costed_options(found, money, unit)
-    return found
+    validate_costed_options(options, money, unit)
+    return options
 
 
 def validate_costed_options(listed: list[tuple[str, int]], money: int, unit: str = "") -> None:
@@ -98,8 +100,8 @@ def validate_costed_options(listed: list[tuple[str, int]], money: int, unit: str
     require(2 <= len(listed) <= MOST_OPTIONS, _("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
     require(len({name for name, _cost in listed}) == len(listed), _("选项不能重复。"))
     for name, cost in listed:
-        facts = {"name": name, "cost": format_amount(cost, unit), "money": format_amount(money, unit)}
-        require(0 < cost <= money, _("“%(name)s”需要 %(cost)s，超出总额 %(money)s，无法实施。") % facts)
+        placeholders = {"name": name, "cost": format_amount(cost, unit), "money": format_amount(money, unit)}
+        require(0 < cost <= money, _("“%(name)s”需要 %(cost)s，超出总额 %(money)s，无法实施。") % placeholders)
 
 
 def format_hundredths(hundredths: int) -> str:

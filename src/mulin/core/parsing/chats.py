@@ -60,33 +60,36 @@ class ChatMessage:
         return "\n".join(self.lines)
 
 
-def _parse_chat_date(found: re.Match[str], today: date) -> date | None:
+def _parse_chat_date(match: re.Match[str], today: date) -> date | None:
     """Return the date in a regex match; for a weekday or a date without a year, the latest such day."""
-    if found["ago"]:
-        return today - timedelta(days=("今天", "昨天", "前天").index(found["ago"]))
-    if found["weekday"]:
-        return today - timedelta(days=(today.weekday() - min("一二三四五六日天".index(found["weekday"]), 6)) % 7 or 7)
-    if not found["month"]:
+    if match["ago"]:
+        return today - timedelta(days=("今天", "昨天", "前天").index(match["ago"]))
+    if match["weekday"]:
+        return today - timedelta(days=(today.weekday() - min("一二三四五六日天".index(match["weekday"]), 6)) % 7 or 7)
+    if not match["month"]:
         return None
-    month = int(found["month"])
-    day = int(found["day"])
-    year = found["year"] or (found["late_year"] and f"20{found['late_year'][-2:]}")
+
+    month = int(match["month"])
+    day = int(match["day"])
+    year = match["year"] or (match["late_year"] and f"20{match['late_year'][-2:]}")
     return date(int(year or today.year - ((month, day) > (today.month, today.day))), month, day)
 
 
-def _parse_chat_timestamp(found: re.Match[str], day: date | None, now: datetime) -> datetime | None:
+def _parse_chat_timestamp(match: re.Match[str], day: date | None, now: datetime) -> datetime | None:
     """Return the datetime in a regex match, or None if invalid; a time without a date is the latest such time."""
-    hour = int(found["hour"])
-    half = found["half"] or found["pm"]
-    if half in {"下午", "傍晚", "晚上", "PM"} or (half == "中午" and hour < 3):
+    hour = int(match["hour"])
+    part_of_day = match["half"] or match["pm"]
+    if part_of_day in {"下午", "傍晚", "晚上", "PM"} or (part_of_day == "中午" and hour < 3):
         hour = hour % 12 + 12
-    elif half in {"凌晨", "AM"}:
+    elif part_of_day in {"凌晨", "AM"}:
         hour %= 12
+
     try:
-        day = _parse_chat_date(found, now.date()) or day
-        at = datetime.combine(day or now.date(), time(hour, int(found["minute"])), now.tzinfo)
+        day = _parse_chat_date(match, now.date()) or day
+        at = datetime.combine(day or now.date(), time(hour, int(match["minute"])), now.tzinfo)
     except ValueError:
         return None
+
     return at - timedelta(days=1) if day is None and at > now else at
 
 
@@ -100,26 +103,27 @@ def is_timestamp_line(line: str) -> bool:
     return _STAMP_ALONE.fullmatch(normalize_input(line)) is not None
 
 
-def _is_machine_timestamp(found: re.Match[str]) -> bool:
+def _is_machine_timestamp(match: re.Match[str]) -> bool:
     """Return whether a timestamp has a year or seconds, which chat programs write and people do not."""
-    return bool(found["year"] or found["late_year"] or found["second"])
+    return bool(match["year"] or match["late_year"] or match["second"])
 
 
 def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str] | None:
     if len(line) > 240 or _STAMP_ALONE.fullmatch(line):
         return None
-    found = next((found for head in _HEADS if (found := head.fullmatch(line))), None)
-    if found is None and any_name and (found := _ANY_NAME_HEAD.fullmatch(line)) and not _is_machine_timestamp(found):
+
+    match = next((match for head in _HEADS if (match := head.fullmatch(line))), None)
+    if match is None and any_name and (match := _ANY_NAME_HEAD.fullmatch(line)) and not _is_machine_timestamp(match):
         return None
-    return None if found and not _is_machine_timestamp(found) and _LABEL.fullmatch(found["name"]) else found
+    return None if match and not _is_machine_timestamp(match) and _LABEL.fullmatch(match["name"]) else match
 
 
 def parse_speaker_name(line: str) -> str:
     """Return the speaker's name from a message header with a full timestamp, or "" for any other line."""
-    found = _match_message_header(normalize_input(line))
+    match = _match_message_header(normalize_input(line))
     return (
-        _WECOM.sub("", found["name"])
-        if found and _is_machine_timestamp(found) and not found.groupdict().get("words")
+        _WECOM.sub("", match["name"])
+        if match and _is_machine_timestamp(match) and not match.groupdict().get("words")
         else ""
     )
 
@@ -132,15 +136,16 @@ def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
     written = [line.strip() for line in text.splitlines()]
     lines = [line for line in written if line]
     begins = [not above for above, line in pairwise(["", *written]) if line]
-    stamps = {at: found for at, line in enumerate(lines) if (found := _STAMP_ALONE.fullmatch(normalize_input(line)))}
+    stamps = {at: match for at, line in enumerate(lines) if (match := _STAMP_ALONE.fullmatch(normalize_input(line)))}
     if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[at - 1])) for at in stamps):
         joined = set(stamps)
     else:
         joined = {
             at
-            for at, found in stamps.items()
-            if at and _is_machine_timestamp(found) and (begins[at - 1] or 1 in stamps)
+            for at, match in stamps.items()
+            if at and _is_machine_timestamp(match) and (begins[at - 1] or 1 in stamps)
         } - {at + 1 for at in stamps}
+
     kept = [at for at in range(len(lines)) if at not in joined]
     return (
         [f"{lines[at]} {lines[at + 1]}" if at + 1 in joined else lines[at] for at in kept],
@@ -150,45 +155,59 @@ def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
 
 def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
     """Return the message that a line with a speaker's name begins, or None, in a paste without timestamps."""
-    found = _NAME_AND_WORDS.fullmatch(line) if inline else _NAME_ALONE.fullmatch(normalize_input(line))
-    if found is None or _LABEL.fullmatch(found["name"]):
+    match = _NAME_AND_WORDS.fullmatch(line) if inline else _NAME_ALONE.fullmatch(normalize_input(line))
+    if match is None or _LABEL.fullmatch(match["name"]):
         return None
-    return ChatMessage(found["name"], lines=[found["words"]] if inline else [])
+    return ChatMessage(match["name"], lines=[match["words"]] if inline else [])
 
 
-def _get_date_layout(found: re.Match[str]) -> str:
+def _get_date_layout(match: re.Match[str]) -> str:
     """Return the layout of a message header's date with its digits zeroed: 0-0 or 0月0."""
-    return re.sub(r"\d+", "0", found.string[found.start("year" if found["year"] else "month") : found.end("day")])
+    return re.sub(r"\d+", "0", match.string[match.start("year" if match["year"] else "month") : match.end("day")])
 
 
-def _find_message_headers(lines: list[str], begins: set[int]) -> dict[int, re.Match[str]]:
+def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[int, re.Match[str]]:
     """Return the chat lines that give a speaker and a time, by position.
 
     A message may end in a time too. So a line is text if it follows a header or writes its date unlike
     the headers, unless only a program would write so. A copied picture may leave a header without text.
     """
-    heads: dict[int, re.Match[str]] = {}
-    last: re.Match[str] | None = None
-    for at, line in enumerate(lines):
-        found = _match_message_header(
-            normalize_input(line), any_name=at in begins or bool(last and _is_machine_timestamp(last))
+    headers: dict[int, re.Match[str]] = {}
+    last_header: re.Match[str] | None = None
+    for index, line in enumerate(lines):
+        match = _match_message_header(
+            normalize_input(line),
+            any_name=index in paragraph_starts or bool(last_header and _is_machine_timestamp(last_header)),
         )
-        if found is None:
+        if match is None:
             continue
-        dated_alike = last and last["month"] and found["month"] and _get_date_layout(found) == _get_date_layout(last)
-        follows_head = last and at - 1 in heads and not last.groupdict().get("words")
-        differs = last and at not in begins and (last["year"] or (last["month"] and found["month"]))
-        has_text = found.groupdict().get("words") or at + 1 < len(lines)
-        if dated_alike or (has_text and (_is_machine_timestamp(found) or not (follows_head or differs))):
-            heads[at] = last = found
-    return heads
+
+        is_dated_alike = (
+            last_header
+            and last_header["month"]
+            and match["month"]
+            and _get_date_layout(match) == _get_date_layout(last_header)
+        )
+        follows_header = last_header and index - 1 in headers and not last_header.groupdict().get("words")
+        is_dated_otherwise = (
+            last_header
+            and index not in paragraph_starts
+            and (last_header["year"] or (last_header["month"] and match["month"]))
+        )
+        has_text = match.groupdict().get("words") or index + 1 < len(lines)
+        if is_dated_alike or (
+            has_text and (_is_machine_timestamp(match) or not (follows_header or is_dated_otherwise))
+        ):
+            headers[index] = last_header = match
+
+    return headers
 
 
 def _parse_chat_date_separator_line(line: str, now: datetime) -> date | None:
     """Return the date on a line that holds nothing else, or None."""
-    found = _DAY_ALONE.fullmatch(normalize_input(line))
+    match = _DAY_ALONE.fullmatch(normalize_input(line))
     try:
-        return _parse_chat_date(found, now.date()) if found else None
+        return _parse_chat_date(match, now.date()) if match else None
     except ValueError:
         return None
 
@@ -201,42 +220,48 @@ def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | 
         messages.append(ChatMessage(at=at, lines=[line]))
 
 
-def _parse_timestamped_messages(lines: list[str], heads: dict[int, re.Match[str]], now: datetime) -> list[ChatMessage]:
+def _parse_timestamped_messages(
+    lines: list[str], headers: dict[int, re.Match[str]], now: datetime
+) -> list[ChatMessage]:
     messages: list[ChatMessage] = []
     day = None
     for at, line in enumerate(lines):
-        if found := heads.get(at):
-            message = ChatMessage(_WECOM.sub("", found["name"]).strip(), _parse_chat_timestamp(found, day, now))
-            if found.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
-                colons = found.string.count(":", 0, found.start("words"))
+        if match := headers.get(at):
+            message = ChatMessage(_WECOM.sub("", match["name"]).strip(), _parse_chat_timestamp(match, day, now))
+            if match.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
+                colons = match.string.count(":", 0, match.start("words"))
                 message.lines.append(re.split("[:：]", line, maxsplit=colons)[-1].strip())
             messages.append(message)
         elif line[0] in "-—=" and (divider := _parse_chat_date_separator_line(line, now)):
             day = divider
         else:
             _append_message_text(messages, line)
+
     return messages
 
 
-def _parse_untimed_messages(lines: list[str], begins: set[int], now: datetime) -> list[ChatMessage]:
+def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: datetime) -> list[ChatMessage]:
     """Parse messages headed by a name alone; a line with a time applies to the messages below it."""
     named = [at for at, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
     inline = not named or (named[0] > 1 and any(_parse_speaker_line(line, inline=True) for line in lines[: named[0]]))
-    spaced = not inline and any(at in begins for at in named[1:])  # then a name without a gap above it is text
+    spaced = not inline and any(
+        at in paragraph_starts for at in named[1:]
+    )  # then a name without a gap above it is text
     messages: list[ChatMessage] = []
     since = None
     for at, line in enumerate(lines):
         if messages and not messages[-1].lines:
             messages[-1].lines.append(line)
-        elif found := _STAMP_ALONE.fullmatch(normalize_input(line)):
-            since = _parse_chat_timestamp(found, None, now)
+        elif match := _STAMP_ALONE.fullmatch(normalize_input(line)):
+            since = _parse_chat_timestamp(match, None, now)
         elif (begun := _parse_speaker_line(line, inline=inline)) and not (
-            spaced and at != named[0] and at not in begins and not is_timestamp_line(lines[at - 1])
+            spaced and at != named[0] and at not in paragraph_starts and not is_timestamp_line(lines[at - 1])
         ):
             begun.at = since
             messages.append(begun)
         else:
             _append_message_text(messages, line, since)
+
     return messages
 
 
@@ -248,8 +273,14 @@ def parse_chat_messages(text: str, now: datetime) -> list[ChatMessage]:
     [('王阿姨', '20 09:12', '灯坏了\n三天了'), ('小李', '20 09:15', '收到')]
     """
     require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
-    lines, begins = _split_chat_lines(text)
-    heads = _find_message_headers(lines, begins)
-    messages = _parse_timestamped_messages(lines, heads, now) if heads else _parse_untimed_messages(lines, begins, now)
+
+    lines, paragraph_starts = _split_chat_lines(text)
+    headers = _find_message_headers(lines, paragraph_starts)
+    messages = (
+        _parse_timestamped_messages(lines, headers, now)
+        if headers
+        else _parse_untimed_messages(lines, paragraph_starts, now)
+    )
+
     require(len(messages) <= MOST_MESSAGES, _("每次最多粘贴 %(n)s 条消息。") % {"n": MOST_MESSAGES})
     return [message for message in messages if message.lines]

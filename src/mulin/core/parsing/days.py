@@ -16,7 +16,7 @@ from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_p
 from mulin.core.parsing.times import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day
 from mulin.core.refusals import Refusal
 
-YEARS = range(1850, 2150)  # any other year is a slip of the finger
+YEARS = range(1850, 2150)  # any other year is a typing mistake
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")
 _AROUND = re.compile(r"^(?:自|从|截至|截止到?)|(?<=[日号\d]) ?(?:起|止|为止)$|(?<=[日号])[之以]?前$")  # still that day
@@ -57,56 +57,64 @@ _NO_DAY = (
 )
 
 
-def _normalize_english_date(written: str) -> str:
+def _normalize_english_date(text: str) -> str:
     """Rewrite a date with an English month name as 2026-11-03, leaving other text unchanged."""
-    found = next((found for form in _ENGLISH_DAYS if (found := form.fullmatch(written))), None)
+    found = next((found for form in _ENGLISH_DAYS if (found := form.fullmatch(text))), None)
     if found is None:
-        return written
+        return text
     return f"{found['year']}-{_MONTHS.index(found['month']) + 1}-{found['day']}{found['time'] or ''}"
 
 
 def _parse_leading_date(text: str) -> tuple[date, str]:
     """Return the date that a text begins with, and the rest of the text."""
-    written = _normalize_english_date(normalize_for_parsing(text))
-    if not written:
+    normalized_text = _normalize_english_date(normalize_for_parsing(text))
+    if not normalized_text:
         raise Refusal(_("请填写此项"))
-    weekday = _WEEKDAY.search(written)
-    spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", written).strip())).replace("年元月", "年1月")
-    written = (
+
+    weekday_match = _WEEKDAY.search(normalized_text)
+    spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", normalized_text).strip())).replace("年元月", "年1月")
+    normalized_text = (
         "" if _ROUGHLY.search(spelled) or ROUGH_TIME.search(spelled) else convert_chinese_numerals(spelled).strip()
     )
-    found = next((found for form in _DAYS if (found := form.match(written))), None)
-    if found is None:
+    match = next((match for form in _DAYS if (match := form.match(normalized_text))), None)
+    if match is None:
         other = _("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。")
-        raise build_invalid_input_refusal(next((why for form, why in _NO_DAY if form.fullmatch(written)), other), text)
-    if found["day"] is None:
+        raise build_invalid_input_refusal(
+            next((why for form, why in _NO_DAY if form.fullmatch(normalized_text)), other), text
+        )
+    if match["day"] is None:
         raise build_invalid_input_refusal(_("“%(text)s”缺少具体日期，请按 2026-11-03 的格式填写。"), text)
+
     try:
-        read = date(int(found["year"]), int(found["month"]), int(found["day"]))
+        parsed_date = date(int(match["year"]), int(match["month"]), int(match["day"]))
     except ValueError as error:
         raise build_invalid_input_refusal(_("日期“%(text)s”不存在，请核对。"), text) from error
-    if read.year not in YEARS:
+
+    if parsed_date.year not in YEARS:
         raise build_invalid_input_refusal(_("请核对“%(text)s”的年份。"), text)
-    if weekday and "一二三四五六日".index(weekday[1].replace("天", "日")) != read.weekday():
+    if weekday_match and "一二三四五六日".index(weekday_match[1].replace("天", "日")) != parsed_date.weekday():
         raise build_invalid_input_refusal(_("“%(text)s”的日期与星期不符，请核对。"), text)
-    return read, written[found.end() :].strip()
+
+    return parsed_date, normalized_text[match.end() :].strip()
 
 
-def _parse_time_and_zone(written: str) -> tuple[ParsedTime, tzinfo] | None:
+def _parse_time_and_zone(text: str) -> tuple[ParsedTime, tzinfo] | None:
     """Return the time of day and its time zone, or None if the text is no time."""
-    found = _ZONED.fullmatch(written)
-    read = match_time_of_day(found["clock"]) if found else None
-    if found is None or read is None:
+    match = _ZONED.fullmatch(text)
+    parsed_time = match_time_of_day(match["clock"]) if match else None
+    if match is None or parsed_time is None:
         return None
-    zone = found["zone"]
+
+    zone = match["zone"]
     if not zone:
-        return read, ZONE
+        return parsed_time, ZONE
     if zone in {"z", "utc"}:
-        return read, UTC
-    if zone[0] == "-" and not (found["iso"] or found["clock"].count(":") == 2):  # 9:00-10:00 is not a time in Hawaii
+        return parsed_time, UTC
+    if zone[0] == "-" and not (match["iso"] or match["clock"].count(":") == 2):  # 9:00-10:00 is not a time in Hawaii
         return None
-    ahead = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
-    return (read, timezone(-ahead if zone[0] == "-" else ahead)) if ahead < timedelta(days=1) else None
+
+    offset = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
+    return (parsed_time, timezone(-offset if zone[0] == "-" else offset)) if offset < timedelta(days=1) else None
 
 
 def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
@@ -119,14 +127,16 @@ def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
     >>> parse_typed_datetime("2026年11月3日 下午8时5分").isoformat(), parse_typed_datetime("20261103 0805").isoformat()
     ('2026-11-03T20:05:00+08:00', '2026-11-03T08:05:00+08:00')
     """
-    begun, rest = _parse_leading_date(text)
-    found = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
-    if found is None:
+    day, rest = _parse_leading_date(text)
+    time_and_zone = _parse_time_and_zone(rest) if rest else (ParsedTime(timedelta(), certain=True), ZONE)
+    if time_and_zone is None:
         raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 2026-11-03 08:05 的格式填写。"), text)
-    read, zone = found
-    if read.doubtful and (read.spoken or not twenty_four):
-        raise build_am_pm_refusal(read, text)
-    return (datetime.combine(begun, time(), tzinfo=zone) + read.after_midnight).astimezone(ZONE)
+
+    parsed_time, zone = time_and_zone
+    if parsed_time.doubtful and (parsed_time.spoken or not twenty_four):
+        raise build_am_pm_refusal(parsed_time, text)
+
+    return (datetime.combine(day, time(), tzinfo=zone) + parsed_time.after_midnight).astimezone(ZONE)
 
 
 def parse_typed_date(text: str) -> date:
@@ -143,14 +153,14 @@ def parse_typed_date(text: str) -> date:
     >>> parse_typed_date("二〇二四年三月五日").isoformat()
     '2024-03-05'
     """
-    begun, rest = _parse_leading_date(text)
-    found = _parse_time_and_zone(rest) if rest else None
-    if rest and found is None and not re.fullmatch(DAY_PART_PATTERN, rest):
+    day, rest = _parse_leading_date(text)
+    time_and_zone = _parse_time_and_zone(rest) if rest else None
+    if rest and time_and_zone is None and not re.fullmatch(DAY_PART_PATTERN, rest):
         raise build_invalid_input_refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。"), text)
-    return begun if found is None or found[1] is ZONE else parse_typed_datetime(text).date()
+    return day if time_and_zone is None or time_and_zone[1] is ZONE else parse_typed_datetime(text).date()
 
 
-@lru_cache(maxsize=1000)  # a roll of a whole street names some hundred of them
+@lru_cache(maxsize=1000)  # a sub-district's roll holds only a few hundred different values
 def parse_birth_year(text: str) -> int:
     """Parse a year of birth, also from a full date or month of birth.
 
@@ -159,23 +169,27 @@ def parse_birth_year(text: str) -> int:
     >>> [parse_birth_year(text) for text in ("1944", "1944.3", "1944年3月生", "19440305", "一九四四年", "1,944.00")]
     [1944, 1944, 1944, 1944, 1944, 1944]
     """
-    written = re.sub(r" ?(?:出生|生人|生)$", "", convert_chinese_numerals(normalize_for_parsing(text)))
-    if republic := _REPUBLIC.fullmatch(written):
+    normalized_text = re.sub(r" ?(?:出生|生人|生)$", "", convert_chinese_numerals(normalize_for_parsing(text)))
+    if republic := _REPUBLIC.fullmatch(normalized_text):
         return 1911 + int(republic[1])
-    written = _LUNAR.sub(r"\1", written)
-    if _COUNTED_YEAR.fullmatch(written):  # a spreadsheet took it for an amount: 1,944 or 1944.00
-        written = written.partition(".")[0].replace(",", "")
-    found = _YEAR.fullmatch(written)
-    read = int(found["year"]) if found else 0
-    if not found and re.match(r"\d{8}(?!\d)|\d{4}\D", written):
-        read = parse_typed_date(written).year
-    if not found and not read and re.search(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$", written):
+
+    normalized_text = _LUNAR.sub(r"\1", normalized_text)
+    if _COUNTED_YEAR.fullmatch(normalized_text):  # a spreadsheet took it for an amount: 1,944 or 1944.00
+        normalized_text = normalized_text.partition(".")[0].replace(",", "")
+
+    match = _YEAR.fullmatch(normalized_text)
+    year = int(match["year"]) if match else 0
+    if not match and re.match(r"\d{8}(?!\d)|\d{4}\D", normalized_text):
+        year = parse_typed_date(normalized_text).year
+    if not match and not year and re.search(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$", normalized_text):
         raise build_invalid_input_refusal(_("无法识别出生日期“%(text)s”，请按 1944-03-05 的格式填写。"), text)
-    if read not in YEARS:
+
+    if year not in YEARS:
         raise build_invalid_input_refusal(
             _("无法识别出生年份“%(text)s”。请填写四位数的年份（如 1944），不要填年龄。"), text
         )
-    return read
+
+    return year
 
 
 def parse_date_range(text: str) -> tuple[date, date]:
@@ -186,16 +200,24 @@ def parse_date_range(text: str) -> tuple[date, date]:
     >>> [parse_typed_date.isoformat() for parse_typed_date in parse_date_range("2024.1.1-2028.12.31")]
     ['2024-01-01', '2028-12-31']
     """
-    written = normalize_for_parsing(text)
-    found = set()
-    for mark in _UNTIL.finditer(written):  # a dash also stands inside a day, so every one is tried
+    normalized_text = normalize_for_parsing(text)
+    readings = set()
+    for separator in _UNTIL.finditer(normalized_text):  # a dash also stands inside a day, so every one is tried
         with suppress(Refusal):
-            found.add((parse_typed_date(written[: mark.start()]), parse_typed_date(written[mark.end() :])))
-    if len(found) != 1:
+            readings.add(
+                (
+                    parse_typed_date(normalized_text[: separator.start()]),
+                    parse_typed_date(normalized_text[separator.end() :]),
+                )
+            )
+
+    if len(readings) != 1:
         raise build_invalid_input_refusal(
             _("无法识别期限“%(text)s”。请填写完整的起止日期，例如 2024-01-01至2028-12-31。"), text
         )
-    first, last = found.pop()
-    if last < first:
+
+    first_day, last_day = readings.pop()
+    if last_day < first_day:
         raise build_invalid_input_refusal(_("“%(text)s”的结束日期早于开始日期，请核对。"), text)
-    return first, last
+
+    return first_day, last_day

@@ -44,35 +44,38 @@ def is_masked_identity_number(text: str) -> bool:
 
 def parse_identity_number(text: str) -> str:
     """Validate an identity number and return its 18 characters, extending an old 15-digit one."""
-    written = normalise_identity_number(text)
-    if is_masked_identity_number(written):
+    number = normalise_identity_number(text)
+    if is_masked_identity_number(number):
         raise Refusal(_("身份证号部分被遮盖，无法登记。请填写完整号码或留空。"))
-    if _ROUNDED.fullmatch(written):
+    if _ROUNDED.fullmatch(number):
         raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
-    if not re.fullmatch(r"[0-9]+X?", written):
+    if not re.fullmatch(r"[0-9]+X?", number):
         raise Refusal(_("身份证号只能包含数字，末位可以是 X。此处不登记护照等其他证件号码。"))
-    if len(written) == OLD_LENGTH and written.isdigit():
-        written = f"{written[:6]}19{written[6:]}"
-        written += compute_identity_check_digit(written)
-    if len(written) != LENGTH:
-        raise Refusal(_("身份证号应为 18 位，当前为 %(n)s 位。") % {"n": len(written)})
-    if written[-1] != compute_identity_check_digit(written[:-1]):
-        if written.endswith("000"):
+
+    if len(number) == OLD_LENGTH and number.isdigit():
+        number = f"{number[:6]}19{number[6:]}"
+        number += compute_identity_check_digit(number)
+    if len(number) != LENGTH:
+        raise Refusal(_("身份证号应为 18 位，当前为 %(n)s 位。") % {"n": len(number)})
+
+    if number[-1] != compute_identity_check_digit(number[:-1]):
+        if number.endswith("000"):
             raise Refusal(_("身份证号被表格软件当作数字，末尾几位已丢失。请将该列设为“文本”格式后重新填写。"))
         raise Refusal(_("身份证号校验不通过，请对照证件核对。"))
-    extract_birth_date(written)
-    return written
+
+    extract_birth_date(number)  # refuses an impossible date
+    return number
 
 
 def extract_birth_date(number: str) -> date:
     """Return the date of birth in an 18-character identity number."""
     try:
-        born = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
+        birth_date = date(int(number[6:10]), int(number[10:12]), int(number[12:14]))
     except ValueError:
-        born = date.min
-    if born.year < _FIRST_YEAR:
+        birth_date = date.min
+    if birth_date.year < _FIRST_YEAR:
         raise Refusal(_("身份证号中的出生日期无效，请对照证件核对。"))
-    return born
+    return birth_date
 
 
 def is_male_identity_number(number: str) -> bool:
@@ -88,4 +91,4 @@ def mask_identity_numbers_in_text(text: str) -> str:
     >>> mask_identity_numbers_in_text("号码 99010119350308012X，电话 13800000001")
     '号码 990101********012X，电话 13800000001'
     """
-    return _INSIDE.sub(lambda found: f"{found[1]}{'*' * 8}{found[2]}", text)
+    return _INSIDE.sub(lambda match: f"{match[1]}{'*' * 8}{match[2]}", text)

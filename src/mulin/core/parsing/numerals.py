@@ -35,66 +35,79 @@ def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
     >>> [str(parse_number(text)) for text in ("1,200", "一万二", "1万2000", "十万零五", "一点五万", "三四千", "1万25")]
     ['1200', '12000', '12000', '100005', '15000', 'None', 'None']
     """
-    spoken = written.translate(_AS_SPOKEN)
+    spoken_form = written.translate(_AS_SPOKEN)
     if len(written) > LONGEST:
         return None
-    if _DIGIT_BY_DIGIT.fullmatch(spoken):
-        return Fraction(spoken.translate(_AS_DIGITS))
-    return _parse_chinese_numeral_by_magnitude(spoken.translate(_TENS), clipped=clipped and spoken == written)
+    if _DIGIT_BY_DIGIT.fullmatch(spoken_form):
+        return Fraction(spoken_form.translate(_AS_DIGITS))
+
+    return _parse_chinese_numeral_by_magnitude(spoken_form.translate(_TENS), clipped=clipped and spoken_form == written)
 
 
-def _parse_chinese_numeral_by_magnitude(written: str, *, clipped: bool) -> Fraction | None:
+def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fraction | None:
     """Parse a numeral by splitting at its largest unit, into a multiplier before and a remainder after."""
-    if _FIGURE.fullmatch(written) or (len(written) == 1 and written in _SPOKEN):
-        return Fraction(written.translate(_AS_DIGITS).replace(",", ""))
-    if "点" in written and "万" not in written and "亿" not in written:
-        return _parse_decimal(written)
-    sign = next((sign for sign in _UNITS if sign in written), "")
-    if not sign or written.count(sign) > 1:
+    if _FIGURE.fullmatch(numeral) or (len(numeral) == 1 and numeral in _SPOKEN):
+        return Fraction(numeral.translate(_AS_DIGITS).replace(",", ""))
+    if "点" in numeral and "万" not in numeral and "亿" not in numeral:
+        return _parse_decimal(numeral)
+
+    sign = next((sign for sign in _UNITS if sign in numeral), "")
+    if not sign or numeral.count(sign) > 1:
         return None
-    before, _sign, behind = written.partition(sign)
+
+    multiplier_text, _sign, remainder_text = numeral.partition(sign)
     unit = _UNITS[sign]
-    count = _parse_chinese_numeral_by_magnitude(before or ("一" if sign == "十" else ""), clipped=False)
-    if not count or (unit < 10**4 and not _is_valid_numeral_multiplier(before, sign, alone=not behind)):
+    count = _parse_chinese_numeral_by_magnitude(multiplier_text or ("一" if sign == "十" else ""), clipped=False)
+    if not count or (
+        unit < 10**4 and not _is_valid_numeral_multiplier(multiplier_text, sign, alone=not remainder_text)
+    ):
         return None
-    if not behind:
+    if not remainder_text:
         return count * unit
-    rest = _parse_numeral_after_magnitude(behind, unit, clipped=clipped)
+
+    rest = _parse_numeral_after_magnitude(remainder_text, unit, clipped=clipped)
     return count * unit + rest if rest and rest < unit and count.denominator == 1 else None
 
 
-def _is_valid_numeral_multiplier(before: str, sign: str, *, alone: bool) -> bool:
+def _is_valid_numeral_multiplier(multiplier_text: str, sign: str, *, alone: bool) -> bool:
     """Return whether text may multiply 十, 百 or 千: one digit, or any figure before a final 千 (1.5千)."""
     if sign == "十":
-        return not before or _DIGIT.fullmatch(before) is not None
-    return bool(before == "两" or _DIGIT.fullmatch(before) or (alone and sign == "千" and _FIGURE.fullmatch(before)))
+        return not multiplier_text or _DIGIT.fullmatch(multiplier_text) is not None
+    return bool(
+        multiplier_text == "两"
+        or _DIGIT.fullmatch(multiplier_text)
+        or (alone and sign == "千" and _FIGURE.fullmatch(multiplier_text))
+    )
 
 
-def _parse_numeral_after_magnitude(behind: str, unit: int, *, clipped: bool) -> Fraction | None:
+def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) -> Fraction | None:
     """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千."""
-    if _DIGIT.fullmatch(behind):
-        return Fraction(behind.translate(_AS_DIGITS)) * (unit // 10) if clipped or unit == 10 else None
-    if unit == 10 or behind.endswith("两"):
+    if _DIGIT.fullmatch(numeral):
+        return Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10) if clipped or unit == 10 else None
+    if unit == 10 or numeral.endswith("两"):
         return None
-    if behind[0] in "零〇○" or (behind[0] == "0" and not _FIGURE.fullmatch(behind)):
-        return _parse_chinese_numeral_by_magnitude(behind[1:], clipped=False)
-    if _FIGURE.fullmatch(behind):
+    if numeral[0] in "零〇○" or (numeral[0] == "0" and not _FIGURE.fullmatch(numeral)):
+        return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
+
+    if _FIGURE.fullmatch(numeral):
         return (
-            _parse_chinese_numeral_by_magnitude(behind, clipped=False)
-            if len(behind.partition(".")[0]) == len(str(unit)) - 1
+            _parse_chinese_numeral_by_magnitude(numeral, clipped=False)
+            if len(numeral.partition(".")[0]) == len(str(unit)) - 1
             else None
         )
-    if unit == 10**8 and "万" not in behind:
+
+    if unit == 10**8 and "万" not in numeral:
         return None
-    return _parse_chinese_numeral_by_magnitude(behind, clipped=clipped)
+
+    return _parse_chinese_numeral_by_magnitude(numeral, clipped=clipped)
 
 
-def _parse_decimal(written: str) -> Fraction | None:
-    before, _point, decimals = written.partition("点")
-    units = _parse_chinese_numeral_by_magnitude(before, clipped=False)
-    if units is None or "." in before or not _DECIMALS.fullmatch(decimals):
+def _parse_decimal(numeral: str) -> Fraction | None:
+    whole_text, _point, decimals = numeral.partition("点")
+    whole_part = _parse_chinese_numeral_by_magnitude(whole_text, clipped=False)
+    if whole_part is None or "." in whole_text or not _DECIMALS.fullmatch(decimals):
         return None
-    return units + Fraction(f"0.{decimals.translate(_AS_DIGITS)}")
+    return whole_part + Fraction(f"0.{decimals.translate(_AS_DIGITS)}")
 
 
 def convert_chinese_numerals(text: str) -> str:
@@ -109,7 +122,7 @@ def convert_chinese_numerals(text: str) -> str:
     >>> convert_chinese_numerals("一百二")
     '120'
     """
-    return _IN_TEXT.sub(lambda found: _numeral_to_digits(found[0]), text.translate(_TENS))
+    return _IN_TEXT.sub(lambda match: _numeral_to_digits(match[0]), text.translate(_TENS))
 
 
 def _numeral_to_digits(numeral: str) -> str:
@@ -121,9 +134,9 @@ def _numeral_to_digits(numeral: str) -> str:
 
 def parse_int(text: str) -> int:
     """Parse a whole number such as 12, １２, 1,200 or 十二, refusing ambiguous ones such as 七八 and 3.000."""
-    written = normalize_for_parsing(text).removesuffix("个")  # any other unit may be the wrong one for its field
-    unsigned = written[1:] if written[:1] in {"+", "-"} else written
-    value = parse_number(unsigned)
-    if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned):
+    signed_text = normalize_for_parsing(text).removesuffix("个")  # any other unit may be the wrong one for its field
+    unsigned_text = signed_text[1:] if signed_text[:1] in {"+", "-"} else signed_text
+    value = parse_number(unsigned_text)
+    if value is None or value.denominator != 1 or value >= 10**15 or _NOT_A_COUNT.search(unsigned_text):
         raise build_invalid_input_refusal(_("“%(text)s”不是整数，请只填写数字，例如 12。"), text)
-    return -int(value) if written[0] == "-" else int(value)
+    return -int(value) if signed_text[0] == "-" else int(value)

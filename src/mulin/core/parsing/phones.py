@@ -41,31 +41,40 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
 
     """
     if _MOBILE.fullmatch(text) or text in stored:
-        return text  # as nearly all are written; and a new range of mobile numbers opens before the library lists it
-    kept = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一")).removesuffix(
+        return text  # the usual case; the library may not know a new range of mobile numbers yet
+
+    phone = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一")).removesuffix(
         ".0"
     )  # a spreadsheet's number
-    kept = kept[label.end() :] if (label := _LABEL.match(kept)) and label.end() < len(kept) else kept
-    refuse_identity_number(kept)
-    kept = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", kept))
-    kept = dialled[1] if (dialled := _DIALLED.fullmatch(kept)) else kept
-    if not kept:
+    phone = phone[label.end() :] if (label := _LABEL.match(phone)) and label.end() < len(phone) else phone
+    refuse_identity_number(phone)
+    phone = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", phone))
+    phone = dialled[1] if (dialled := _DIALLED.fullmatch(phone)) else phone
+    if not phone:
         return ""
-    own = _CHINA.sub("", kept.partition("转")[0])
-    said = {"text": kept[:40]}
-    if _TWO.search(own):
-        raise Refusal(_("“%(text)s”似乎包含两个电话号码，请只填写一个。") % said)
-    if _BORN.fullmatch(own):
-        raise Refusal(_("“%(text)s”似乎是出生年月，不是电话号码。") % said)
-    if not _WRITTEN.fullmatch(kept) or len(extract_phone_digits(kept)) < 3:
+
+    main_number = _CHINA.sub("", phone.partition("转")[0])
+    placeholders = {"text": phone[:40]}
+    if _TWO.search(main_number):
+        raise Refusal(_("“%(text)s”似乎包含两个电话号码，请只填写一个。") % placeholders)
+    if _BORN.fullmatch(main_number):
+        raise Refusal(_("“%(text)s”似乎是出生年月，不是电话号码。") % placeholders)
+    if not _WRITTEN.fullmatch(phone) or len(extract_phone_digits(phone)) < 3:
         raise Refusal(_("电话号码只能填写数字，例如 13800001234 或 0571-88001234。"))
-    if re.match(r"1[3-9]", extract_phone_digits(own)) and len(extract_phone_digits(own)) not in {*range(7), 11}:
+
+    if re.match(r"1[3-9]", extract_phone_digits(main_number)) and len(extract_phone_digits(main_number)) not in {
+        *range(7),
+        11,
+    }:
         raise Refusal(
-            _("手机号码应为 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**said, "n": len(extract_phone_digits(own))}
+            _("手机号码应为 11 位，“%(text)s”有 %(n)s 位，请核对。")
+            % {**placeholders, "n": len(extract_phone_digits(main_number))}
         )
-    if not _is_possible_phone_number(own):
-        raise build_invalid_input_refusal(_("“%(text)s”不是有效的电话号码，请核对位数和区号。"), kept)
-    return kept
+
+    if not _is_possible_phone_number(main_number):
+        raise build_invalid_input_refusal(_("“%(text)s”不是有效的电话号码，请核对位数和区号。"), phone)
+
+    return phone
 
 
 def refuse_identity_number(text: str) -> None:
@@ -76,10 +85,11 @@ def refuse_identity_number(text: str) -> None:
 
 def _is_possible_phone_number(number: str) -> bool:
     """Return whether a telephone number can exist; an extension may follow it after a dash."""
-    figures = extract_phone_digits(number)
-    at_home = _LOCAL.fullmatch(figures) or _MOBILE.fullmatch(figures) or figures.startswith(_INVENTED)
-    if _SHORT.fullmatch(number) or (at_home and "+" not in number):
+    digits = extract_phone_digits(number)
+    is_domestic = _LOCAL.fullmatch(digits) or _MOBILE.fullmatch(digits) or digits.startswith(_INVENTED)
+    if _SHORT.fullmatch(number) or (is_domestic and "+" not in number):
         return True
+
     import phonenumbers  # noqa: PLC0415 - slow to load, and most numbers are mobile ones
 
     try:
@@ -89,8 +99,9 @@ def _is_possible_phone_number(number: str) -> bool:
             return True
     except phonenumbers.NumberParseException:
         return False
-    own, _dash, extension = number.rpartition("-")
-    return len(extract_phone_digits(own)) > 6 and len(extension) < 5 and _is_complete_landline(own)
+
+    main_number, _dash, extension = number.rpartition("-")
+    return len(extract_phone_digits(main_number)) > 6 and len(extension) < 5 and _is_complete_landline(main_number)
 
 
 def _is_complete_landline(number: str) -> bool:
@@ -123,12 +134,13 @@ def parse_phone_search(text: str) -> str:
     >>> parse_phone_search("王桂芳"), parse_phone_search("3-201"), parse_phone_search("0571-88001234转801")
     ('', '', '057188001234')
     """
-    written = convert_chinese_numerals(normalize_input(text[: LONGEST + 1]).replace("幺", "一"))
-    own = re.sub(r"(?<=\d)[.·](?=\d)", "-", _EXTENSION.sub("转", written).partition("转")[0])
-    if not looks_like_phone_number(own):
+    normalized_text = convert_chinese_numerals(normalize_input(text[: LONGEST + 1]).replace("幺", "一"))
+    main_number = re.sub(r"(?<=\d)[.·](?=\d)", "-", _EXTENSION.sub("转", normalized_text).partition("转")[0])
+    if not looks_like_phone_number(main_number):
         return ""
-    found = extract_phone_digits(own)
-    return found[2:] if re.fullmatch(r"861[3-9]\d{9}", found) else found
+
+    digits = extract_phone_digits(main_number)
+    return digits[2:] if re.fullmatch(r"861[3-9]\d{9}", digits) else digits
 
 
 def extract_phone_digits(text: str) -> str:

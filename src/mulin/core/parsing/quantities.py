@@ -67,19 +67,19 @@ class Quantity:
 
 def _normalize_quantity_text(text: str) -> str:
     """Normalise a quantity for parsing; a space between two digits stays, so that no pattern matches it."""
-    written = re.sub(r"(?<=\d)。(?=\d)", ".", normalize_for_parsing(text))
-    if _APART.search(written):
-        return written
-    return _SHORTHAND.sub(lambda sign: "万" if sign[0] == "w" else "千", written.replace(" ", ""))
+    normalized_text = re.sub(r"(?<=\d)。(?=\d)", ".", normalize_for_parsing(text))
+    if _APART.search(normalized_text):
+        return normalized_text
+    return _SHORTHAND.sub(lambda match: "万" if match[0] == "w" else "千", normalized_text.replace(" ", ""))
 
 
 def _build_unreadable_amount_error(text: str) -> Refusal:
     return build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
 
 
-def _parse_number_part(written: str | None, text: str, *, clipped: bool = True) -> Fraction:
+def _parse_number_part(number_text: str | None, text: str, *, clipped: bool = True) -> Fraction:
     """Parse one numeric part of `text`, giving zero for an absent part."""
-    value = parse_number(written, clipped=clipped) if written else Fraction(0)
+    value = parse_number(number_text, clipped=clipped) if number_text else Fraction(0)
     if value is None:
         raise _build_unreadable_amount_error(text)
     return value
@@ -104,38 +104,44 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     >>> parse_money("35", "万元"), parse_money("800元", "万元").own_unit, parse_money("壹万贰仟元整").hundredths
     (Quantity(hundredths=35000000, own_unit='', rounded=False), '元', 1200000)
     """
-    written = _normalize_quantity_text(text)
-    written = _CURRENCY.sub("", written, count=1)
-    found = _SUM.fullmatch(written)
-    if found is None:
-        return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(written, text), "元", text)
-    value = _parse_number_part(found["number"], text)
-    sign = _find_largest_chinese_magnitude(found["number"])
-    own_unit = f"{sign}元" if sign or found["yuan"] else ""
+    normalized_text = _normalize_quantity_text(text)
+    normalized_text = _CURRENCY.sub("", normalized_text, count=1)
+    match = _SUM.fullmatch(normalized_text)
+    if match is None:
+        return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(normalized_text, text), "元", text)
+
+    value = _parse_number_part(match["number"], text)
+    magnitude = _find_largest_chinese_magnitude(match["number"])
+    own_unit = f"{magnitude}元" if magnitude or match["yuan"] else ""
     if not own_unit and not unit:
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
         )
-    if sign == "千" and not found["yuan"] and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]:  # 三千 under 万元
+
+    if magnitude == "千" and not match["yuan"] and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]:  # 三千 under 万元
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是元还是万元，请注明单位，例如 8000元 或 1.2万元。"), text
         )
-    if (own_unit or unit) == "元" and _THREE_DECIMALS.search(found["number"]):
+
+    if (own_unit or unit) == "元" and _THREE_DECIMALS.search(match["number"]):
         raise _build_unreadable_amount_error(text)
+
     return _round_quantity_to_hundredths(value if own_unit else value * MONEY_UNITS[unit], own_unit, text)
 
 
-def _parse_yuan_jiao_fen(written: str, text: str) -> Fraction:
-    found = _WITH_CHANGE.fullmatch(written)
-    if found is None:
+def _parse_yuan_jiao_fen(normalized_text: str, text: str) -> Fraction:
+    match = _WITH_CHANGE.fullmatch(normalized_text)
+    if match is None:
         raise _build_unreadable_amount_error(text)
-    yuan = _parse_number_part(found["number"], text, clipped=False)
+
+    yuan = _parse_number_part(match["number"], text, clipped=False)
     change = (
-        _parse_number_part(found["jiao"] or found["last"], text) / 10
-        + _parse_number_part(found["fen"] or found["least"], text) / 100
+        _parse_number_part(match["jiao"] or match["last"], text) / 10
+        + _parse_number_part(match["fen"] or match["least"], text) / 100
     )
     if not change or yuan.denominator != 1:
         raise _build_unreadable_amount_error(text)
+
     return yuan + change
 
 
@@ -147,29 +153,32 @@ def parse_area(text: str, unit: str = "") -> Quantity:
     >>> [parse_area(text, "亩").hundredths for text in ("1,200 ㎡", "一亩半", "3")]
     [120000, 100000, 200000]
     """
-    written = re.sub(
+    normalized_text = re.sub(
         "^(?:大约|约)", "", _normalize_quantity_text(text)
     )  # every area on a list is measured only so exactly
-    found = _AREA.fullmatch(written)
-    if found is None:
-        return _round_quantity_to_hundredths(_parse_area_in_mu(written, text) * AREA_UNITS["亩"], "亩", text)
-    own_unit = _AREA_WORDS.get(found["word"], "")
-    if not own_unit and (not unit or (unit.startswith("万") and _find_largest_chinese_magnitude(found["number"]))):
+    match = _AREA.fullmatch(normalized_text)
+    if match is None:
+        return _round_quantity_to_hundredths(_parse_area_in_mu(normalized_text, text) * AREA_UNITS["亩"], "亩", text)
+
+    own_unit = _AREA_WORDS.get(match["word"], "")
+    if not own_unit and (not unit or (unit.startswith("万") and _find_largest_chinese_magnitude(match["number"]))):
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是亩还是平方米，请注明单位，例如 3.5亩 或 120平方米。"), text
         )
+
     return _round_quantity_to_hundredths(
-        _parse_number_part(found["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text
+        _parse_number_part(match["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text
     )
 
 
-def _parse_area_in_mu(written: str, text: str) -> Fraction:
-    found = _MU_AND_PARTS.fullmatch(written)
-    mu = _parse_number_part(found["number"], text, clipped=False) if found else Fraction(0)
-    if found is None or mu.denominator != 1:
+def _parse_area_in_mu(normalized_text: str, text: str) -> Fraction:
+    match = _MU_AND_PARTS.fullmatch(normalized_text)
+    mu = _parse_number_part(match["number"], text, clipped=False) if match else Fraction(0)
+    if match is None or mu.denominator != 1:
         raise _build_unreadable_amount_error(text)
-    tenths = Fraction(5) if found["half"] else _parse_number_part(found["fen"] or found["last"], text)
-    return mu + tenths / 10 + _parse_number_part(found["li"], text) / 100
+
+    tenths = Fraction(5) if match["half"] else _parse_number_part(match["fen"] or match["last"], text)
+    return mu + tenths / 10 + _parse_number_part(match["li"], text) / 100
 
 
 @lru_cache(maxsize=64)  # asked for every row of a sheet
@@ -192,9 +201,9 @@ def parse_percent(text: str, unit: str = "") -> Quantity:
     >>> [parse_percent(text, "%").hundredths for text in ("5%", "百分之二点五", "5‰", "3")]
     [500, 250, 50, 300]
     """
-    found = _PERCENT.fullmatch(_normalize_quantity_text(text))
-    value = parse_number(found["number"]) if found else None
-    named = [word for word in (found["before"], found["sign"]) if word] if found else []
+    match = _PERCENT.fullmatch(_normalize_quantity_text(text))
+    value = parse_number(match["number"]) if match else None
+    named = [word for word in (match["before"], match["sign"]) if word] if match else []
     if value is None or len(named) > 1 or not (named or (unit and not 0 < value < 1)):
         raise build_invalid_input_refusal(_("无法识别“%(text)s”，请加上百分号，例如 5%%。"), text)
     return _round_quantity_to_hundredths(
@@ -208,10 +217,10 @@ def parse_counted_quantity(text: str, *units: str) -> Quantity:
     >>> parse_counted_quantity("7.5股", "股", "份"), parse_counted_quantity("两百", "小时").hundredths
     (Quantity(hundredths=750, own_unit='股', rounded=False), 20000)
     """
-    written = _normalize_quantity_text(text)
+    normalized_text = _normalize_quantity_text(text)
     endings = {unit: normalize_input(unit).lower().replace(" ", "") for unit in units}
-    own_unit = next((unit for unit, ending in endings.items() if ending and written.endswith(ending)), "")
-    number = written.removesuffix(endings.get(own_unit, ""))
+    own_unit = next((unit for unit, ending in endings.items() if ending and normalized_text.endswith(ending)), "")
+    number = normalized_text.removesuffix(endings.get(own_unit, ""))
     if not number:
         raise _build_unreadable_amount_error(text)
     return _round_quantity_to_hundredths(_parse_number_part(number, text), own_unit, text)

@@ -71,7 +71,7 @@ _WITHDRAWN = re.compile(
     r"|[来去到赶]不[了成及上到]|没法|缺席|报错|写错|重复|删[除掉了]|划掉|退[了掉订费]|算了"
     r"|[让转换改][给成为]|(?i:cancel)|(?<![\d.-])[0零] ?[人位个名张]"
 )
-# These words leave open whether she comes; a negation counts only next to a word of coming, so 不吃辣 passes.
+# These words leave open whether the writer comes; a negation counts only beside a word of coming, so 不吃辣 passes.
 _HESITANT = re.compile(
     r"[不没无][一-鿿]{0,2}[来去到参报空]|未[报参]|不[行了要]|不确定|未定|暂|有事|可能|也许|大概|尽量|再说|再定|看情况|如果|要是|考虑"
     r"|住院|出差|生病|在外地|回老家|(?<!\S)(?:不方便|不|否|退|删|(?i:no))(?!\S)|吗|\?"
@@ -117,20 +117,21 @@ def _split_off_first_regex_match(pattern: re.Pattern[str], text: str) -> tuple[r
     return found, f"{text[: found.start()]} {text[found.end() :]}" if found else text
 
 
-def _sum_matched_numbers(found: re.Match[str] | None) -> int:
-    return sum(int(numerals.convert_chinese_numerals(count)) for count in found.groups() if count) if found else 0
+def _sum_matched_numbers(match: re.Match[str] | None) -> int:
+    return sum(int(numerals.convert_chinese_numerals(count)) for count in match.groups() if count) if match else 0
 
 
 def _extract_party_size(text: str) -> tuple[int, str]:
     """Return the party's size and the remaining text; a stated total wins over the sum of its parts."""
-    family, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)
-    more, text = _split_off_first_regex_match(_MORE, text)
-    pair, text = _split_off_first_regex_match(_PAIR, text)
-    total, text = _split_off_first_regex_match(_TOTAL, text)
-    if total is None:
-        total, text = _split_off_first_regex_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
-    companions = _sum_matched_numbers(more) + bool(pair)
-    return _sum_matched_numbers(total) or (_sum_matched_numbers(family) or 1) + companions, text
+    family_match, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)
+    companions_match, text = _split_off_first_regex_match(_MORE, text)
+    pair_match, text = _split_off_first_regex_match(_PAIR, text)
+    total_match, text = _split_off_first_regex_match(_TOTAL, text)
+    if total_match is None:
+        total_match, text = _split_off_first_regex_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
+
+    companions = _sum_matched_numbers(companions_match) + bool(pair_match)
+    return _sum_matched_numbers(total_match) or (_sum_matched_numbers(family_match) or 1) + companions, text
 
 
 def looks_like_full_name(word: str) -> bool:
@@ -154,6 +155,7 @@ def _extract_door_number(text: str) -> tuple[str, str]:
         == re.findall(r"\d+", numerals.convert_chinese_numerals(again[0]))
     ):
         text = rest
+
     return door[0].strip() if door else "", text
 
 
@@ -169,8 +171,8 @@ def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
 
 def _find_joined_words(text: str, line: str, door: str) -> frozenset[str]:
     """Return the words that a sign ties together, unless it parts all the line's fields, as in 3-201+张三+上午."""
-    beside_door = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", line) if door else None
-    separators = beside_door.groups() if beside_door else ()
+    door_match = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", line) if door else None
+    separators = door_match.groups() if door_match else ()
     pairs = [(left, right) for left, sign, right in _JOINED_WORDS.findall(text) if sign not in separators]
     return frozenset(word for pair in pairs for word in pair)
 
@@ -186,9 +188,9 @@ def choose_written_name(party: SignUpParty, known_names: Sequence[str] = ()) -> 
     if party.for_another:
         return " ".join(party.words)
 
-    known = [name for name in known_names if any(name in word for word in party.words)]
-    likely = [word for word in party.words if may_be_personal_name(word) or _TITLED.fullmatch(word)]
-    return "、".join(dict.fromkeys(known or likely or party.words[:1]))
+    matching_names = [name for name in known_names if any(name in word for word in party.words)]
+    likely_names = [word for word in party.words if may_be_personal_name(word) or _TITLED.fullmatch(word)]
+    return "、".join(dict.fromkeys(matching_names or likely_names or party.words[:1]))
 
 
 def parse_sign_up_line(line: str) -> SignUpParty:

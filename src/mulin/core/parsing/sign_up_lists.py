@@ -100,123 +100,140 @@ class _PastedLine:
 
 def _split_sign_ups_on_one_line(line: str) -> list[str]:
     """Split a line that holds several entries, as when line breaks were lost: 1.张三 2.李四 3.王五."""
-    first = _NUMBER.match(normalize_input(line))
-    last = int(first[1]) if first and first[1] else 0
+    leading_match = _NUMBER.match(normalize_input(line))
+    last_number = int(leading_match[1]) if leading_match and leading_match[1] else 0
     cuts = [0]
-    for found in _RUN_ON.finditer(line):
-        number = int(found[1] or found[2])
-        if number == last + 1 or (len(cuts) > 1 and last <= number <= last + 3):  # people double and skip numbers
-            cuts.append(found.start())
-            last = number
-    if not first and len(cuts) < 3:  # a heading may mention one number
+    for match in _RUN_ON.finditer(line):
+        number = int(match[1] or match[2])
+        if number == last_number + 1 or (
+            len(cuts) > 1 and last_number <= number <= last_number + 3
+        ):  # people double and skip numbers
+            cuts.append(match.start())
+            last_number = number
+
+    if not leading_match and len(cuts) < 3:  # a heading may mention one number
         return [line]
+
     return [line[start:end].strip() for start, end in pairwise([*cuts, len(line)])]
 
 
-def _split_off_line_numbers(written: list[str]) -> list[_PastedLine]:
+def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
     """Split the list number off each line; in "5 201" the 5 is a building unless the previous number is 4."""
     lines = []
-    last = 0
-    for line in written:
-        text = normalize_input(line)
-        found = None if _NO_NUMBER.match(text) else _NUMBER.match(text)
-        number = int(numerals.convert_chinese_numerals(found[1] or found[2])) if found else None
-        if found is None or number is None or (_NUMBER_OR_DOOR.match(text) and number != last + 1):
-            lines.append(_PastedLine(line, None, text))
+    last_number = 0
+    for raw_line in raw_lines:
+        text = normalize_input(raw_line)
+        match = None if _NO_NUMBER.match(text) else _NUMBER.match(text)
+        number = int(numerals.convert_chinese_numerals(match[1] or match[2])) if match else None
+        if match is None or number is None or (_NUMBER_OR_DOOR.match(text) and number != last_number + 1):
+            lines.append(_PastedLine(raw_line, None, text))
         else:
-            lines.append(_PastedLine(line, last := number, text[found.end() :].lstrip(" .、,")))
+            lines.append(_PastedLine(raw_line, last_number := number, text[match.end() :].lstrip(" .、,")))
+
     return lines
 
 
 def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
     """Return speakers' names by the position of their message header, and mark headers as no sign-ups."""
-    loose = {at: line for at, line in enumerate(lines) if line.number is None}
-    named = {
-        at: line.text[:-1]
-        for at, line in loose.items()
+    unnumbered_lines = {index: line for index, line in enumerate(lines) if line.number is None}
+    names_before_colon = {
+        index: line.text[:-1]
+        for index, line in unnumbered_lines.items()
         if line.text.endswith(":") and not _SENTENCE.search(line.text[:-1])
     }
-    speakers = named if 0 in named and len(named) > 1 else {}
-    for at, line in loose.items():
+    speakers = names_before_colon if 0 in names_before_colon and len(names_before_colon) > 1 else {}
+
+    for index, line in unnumbered_lines.items():
         if name := chats.parse_speaker_name(line.text):
-            speakers[at] = name
+            speakers[index] = name
         elif (
-            at - 1 in loose
+            index - 1 in unnumbered_lines
             and chats.is_timestamp_line(line.text)
-            and (name := chats.parse_speaker_name(f"{lines[at - 1].text} {line.text}"))
+            and (name := chats.parse_speaker_name(f"{lines[index - 1].text} {line.text}"))
         ):
-            speakers[at] = name
-            lines[at - 1].aside = True
-        line.aside = at in speakers or chats.is_timestamp_line(line.text)
+            speakers[index] = name
+            lines[index - 1].aside = True
+
+        line.aside = index in speakers or chats.is_timestamp_line(line.text)
+
     return speakers
 
 
 def _classify_pasted_chat_messages(lines: list[_PastedLine]) -> None:
     """Mark system notices as no sign-ups, and prefix a message such as 我也去 with its speaker's name."""
     speakers = _find_message_speakers(lines)
-    for at, line in enumerate(lines):
+    for index, line in enumerate(lines):
         if line.number is not None or line.aside:
             continue
         if chats.is_system_line(line.written) or _MEDIA.fullmatch(line.text):
             line.aside = True
-        elif at - 1 in speakers and not line.is_sentence:
+        elif index - 1 in speakers and not line.is_sentence:
             line.unsure = not _COMING.search(line.text)
-            line.text = f"{speakers[at - 1]} {line.text}"
+            line.text = f"{speakers[index - 1]} {line.text}"
 
 
 def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list[_PastedLine], list[_PastedLine]]]:
     """Split pasted lines where the numbering restarts, pairing each numbered run with the lines above it."""
     runs: list[tuple[list[_PastedLine], list[_PastedLine]]] = []
-    loose: list[_PastedLine] = []
-    last = 0
+    unnumbered_lines: list[_PastedLine] = []
+    last_number = 0
     for line in lines:
         if line.number is None:
-            loose.append(line)
+            unnumbered_lines.append(line)
             continue
-        if not runs or (line.number == 1 and (last > 1 or loose)):
-            runs.append((loose, [line]))
+
+        if not runs or (line.number == 1 and (last_number > 1 or unnumbered_lines)):
+            runs.append((unnumbered_lines, [line]))
         else:
-            runs[-1][1].extend([*loose, line])
-        loose = []
-        last = line.number
+            runs[-1][1].extend([*unnumbered_lines, line])
+
+        unnumbered_lines = []
+        last_number = line.number
+
     if not runs:
-        return [([], loose)]
-    runs[-1][1].extend(loose)
+        return [([], unnumbered_lines)]
+
+    runs[-1][1].extend(unnumbered_lines)
     return runs
 
 
 def _join_continuation_lines(run: list[_PastedLine]) -> None:
     """Join to a sign-up the lines below it that only add a door, phone or party size, or fill an empty number."""
-    above = None
+    line_above = None
     for line in list(run):
-        if above and line.number is None and not (line.aside or above.aside or line.is_sentence):
-            said = parse_sign_up_line(above.text)
-            more = parse_sign_up_line(line.text)
-            adds = (more.door or more.phone or more.size > 1) and not (more.words or more.doubt)
-            repeats = (more.door and said.door) or (more.phone and said.phone) or line.text.startswith("+")
-            if not above.text or (adds and not repeats):
-                above.text = f"{above.text} {line.text}".strip()
-                run[:] = [one for one in run if one is not line]
+        if line_above and line.number is None and not (line.aside or line_above.aside or line.is_sentence):
+            party_above = parse_sign_up_line(line_above.text)
+            party = parse_sign_up_line(line.text)
+            adds_detail = (party.door or party.phone or party.size > 1) and not (party.words or party.doubt)
+            repeats_detail = (
+                (party.door and party_above.door) or (party.phone and party_above.phone) or line.text.startswith("+")
+            )
+            if not line_above.text or (adds_detail and not repeats_detail):
+                line_above.text = f"{line_above.text} {line.text}".strip()
+                run[:] = [other_line for other_line in run if other_line is not line]
                 continue
-        above = line
+
+        line_above = line
 
 
-def _is_list_of_event_rules(above: list[_PastedLine], run: list[_PastedLine]) -> bool:
+def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLine]) -> bool:
     """Return whether a numbered run of lines lists an event's rules rather than sign-ups."""
-    numbered = [line for line in run if line.number is not None and line.text]
-    if any(line.is_personal and not line.is_sentence for line in numbered):
+    numbered_lines = [line for line in run if line.number is not None and line.text]
+    if any(line.is_personal and not line.is_sentence for line in numbered_lines):
         return False
-    return 2 * sum(line.is_sentence for line in numbered) >= len(numbered) or bool(
-        above and _RULES.search(above[-1].text)
+
+    return 2 * sum(line.is_sentence for line in numbered_lines) >= len(numbered_lines) or bool(
+        lines_above and _RULES.search(lines_above[-1].text)
     )
 
 
-def _mark_heading_lines(above: list[_PastedLine], run: list[_PastedLine], *, first: bool) -> None:
+def _mark_heading_lines(lines_above: list[_PastedLine], run: list[_PastedLine], *, first: bool) -> None:
     """Mark the heading of a numbered run as no sign-up; a line with a door may be a sign-up anywhere."""
-    missing = (run[0].number or 1) - 1 if run else 0  # whoever wrote above number 3 may be 1 and 2
-    for at, line in enumerate(reversed(above)):
-        line.aside |= line.is_sentence or (first and at >= missing and not line.has_door)
-    for line in [*above, *run]:
+    missing_count = (run[0].number or 1) - 1 if run else 0  # whoever wrote above number 3 may be 1 and 2
+    for distance, line in enumerate(reversed(lines_above)):
+        line.aside |= line.is_sentence or (first and distance >= missing_count and not line.has_door)
+
+    for line in [*lines_above, *run]:
         if _HEADING.match(line.text) and not line.text.startswith("地址"):
             line.aside |= line.number is None or (first and line.text[0] != "#")
         if first and not line.aside:
@@ -245,31 +262,40 @@ def parse_sign_up_list(text: str) -> SignUpList:
     ([(1, ('王桂芳',), 1), (2, ('李志强',), 2)], ('#接龙', '剪纸课', '例 3-201 张三', '3.'))
     """
     require(len(text) <= LONGEST, _("每次最多粘贴 %(n)s 个字。") % {"n": LONGEST})
-    written = [
+    raw_lines = [
         part
         for line in text.translate(_CIRCLED).splitlines()
         if normalize_input(line)
         for part in _split_sign_ups_on_one_line(line.strip())
     ]
-    require(len(written) <= MOST_LINES, _("每次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
-    lines = _split_off_line_numbers(written)
+    require(len(raw_lines) <= MOST_LINES, _("每次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
+
+    lines = _split_off_line_numbers(raw_lines)
     _classify_pasted_chat_messages(lines)
+
     entries: list[SignUpLine] = []
     runs = _split_where_numbering_restarts(lines)
-    heading = set[str]()
-    for at, (above, run) in enumerate(runs):
-        for line in [*above, *run]:
-            line.aside |= bool(_EXAMPLE.match(line.text)) or (line.number is None and line.text in heading)
+    heading_texts = set[str]()
+    for index, (lines_above, run) in enumerate(runs):
+        for line in [*lines_above, *run]:
+            line.aside |= bool(_EXAMPLE.match(line.text)) or (line.number is None and line.text in heading_texts)
+
         _join_continuation_lines(run)
-        _mark_heading_lines(above, run, first=not entries)
-        rules = at + 1 < len(runs) and _is_list_of_event_rules(above, run)
-        heading |= {line.text for line in above if line.aside}
-        earlier = {entry.text for entry in entries}
-        is_copy = 2 * sum(line.text in earlier for line in run) > len(earlier)
+        _mark_heading_lines(lines_above, run, first=not entries)
+        is_rule_list = index + 1 < len(runs) and _is_list_of_event_rules(lines_above, run)
+
+        heading_texts |= {line.text for line in lines_above if line.aside}
+        earlier_texts = {entry.text for entry in entries}
+        is_copy = 2 * sum(line.text in earlier_texts for line in run) > len(earlier_texts)
         for line in run:
-            line.aside |= not line.text or (is_copy and line.text in earlier) or (rules and not line.has_door)
-        further = _build_sign_up_lines(run)
-        if earlier and further and not is_copy:
-            further[0] = replace(further[0], begins_list=True)
-        entries += [*_build_sign_up_lines(above), *further]
+            line.aside |= (
+                not line.text or (is_copy and line.text in earlier_texts) or (is_rule_list and not line.has_door)
+            )
+
+        run_entries = _build_sign_up_lines(run)
+        if earlier_texts and run_entries and not is_copy:
+            run_entries[0] = replace(run_entries[0], begins_list=True)
+
+        entries += [*_build_sign_up_lines(lines_above), *run_entries]
+
     return SignUpList(tuple(entries), tuple(line.written for line in lines if line.aside))

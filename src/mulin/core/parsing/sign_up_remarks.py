@@ -51,15 +51,7 @@ def may_be_personal_name(word: str) -> bool:
 
 
 def mentions_company(word: str, *, follows_name: bool) -> bool:
-    """Return whether a word beside a name says that somebody else comes too, or instead.
-
-    WeChat puts the nickname first, and one such as 幸福一家 or 乐乐奶奶 is the writer herself.
-
-    >>> mentions_company("和姐姐一起", follows_name=True), mentions_company("坐轮椅", follows_name=True)
-    (True, False)
-    >>> mentions_company("幸福一家", follows_name=False), mentions_company("我和", follows_name=False)
-    (False, True)
-    """
+    """Return whether a word beside a name says that somebody else comes too, or instead."""
     if follows_name:
         return bool(_COMPANY.search(word) or _PERSON_NOUN.search(word))
     return bool(_LEADS_TO_A_NAME.search(word))

@@ -35,10 +35,10 @@ def normalize_input(text: str) -> str:
 
 def normalize_for_parsing(text: str, longest: int = LONGEST) -> str:
     """Return the `normalize_input` text in lower case, refusing one that is too long to be a single value."""
-    short = " ".join(text.split())
-    if len(short) > longest:
-        raise build_invalid_input_refusal(_("“%(text)s…”过长，此处只能填写一项。"), short)
-    return normalize_input(short).lower()
+    collapsed_text = " ".join(text.split())
+    if len(collapsed_text) > longest:
+        raise build_invalid_input_refusal(_("“%(text)s…”过长，此处只能填写一项。"), collapsed_text)
+    return normalize_input(collapsed_text).lower()
 
 
 def build_invalid_input_refusal(why: str | Promise, text: str) -> Refusal:

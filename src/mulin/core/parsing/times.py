@@ -69,12 +69,14 @@ def match_time_of_day(written: str) -> ParsedTime | None:
     >>> match_time_of_day("晚上七点半").time.isoformat(), match_time_of_day("两点").doubtful, match_time_of_day("8 30")
     ('19:30:00', True, None)
     """
-    figures = convert_chinese_numerals(written)
-    if ROUGH_TIME.search(written) or _DIGITS_APART.search(figures):
+    in_digits = convert_chinese_numerals(written)
+    if ROUGH_TIME.search(written) or _DIGITS_APART.search(in_digits):
         return None
-    found = next((found for form in _FORMS if (found := form.fullmatch(figures.replace(" ", "")))), None)
+
+    found = next((found for form in _FORMS if (found := form.fullmatch(in_digits.replace(" ", "")))), None)
     if found is None:
         return None
+
     parts = {name: part for name, part in found.groupdict().items() if part}
     minute, short = (_QUARTERS.get(parts.get(name, ""), 0) or int(parts.get(name, 0)) for name in ("minute", "short"))
     second = int(parts.get("second", 0))
@@ -82,6 +84,7 @@ def match_time_of_day(written: str) -> ParsedTime | None:
     hour = _to_24_hour(parts)
     if hour is None or max(minute, short, second) > 59:
         return None
+
     read = timedelta(hours=hour, minutes=minute - short, seconds=second, microseconds=micro)
     certain = bool({"half", "after", "second"} & parts.keys()) or parts["hour"][0] == "0" or hour > 12
     spoken = "spoken" in parts
@@ -92,19 +95,20 @@ def match_time_of_day(written: str) -> ParsedTime | None:
 def _to_24_hour(parts: dict[str, str]) -> int | None:
     """Return the hour on a 24-hour clock, or None if the named part of the day has no such hour."""
     hour = int(parts["hour"])
-    halves = [parts[name] for name in ("half", "after") if name in parts]
-    if hour == 12 and ("am" in halves or ("上午" in halves and "second" in parts)):  # programs write midnight so
+    day_parts = [parts[name] for name in ("half", "after") if name in parts]
+    if hour == 12 and ("am" in day_parts or ("上午" in day_parts and "second" in parts)):  # programs write midnight so
         return 0
-    meant = (hour, hour + 12) if 0 < hour <= 12 or "pm" in halves or "下午" in halves else (hour,)
-    return next((one for one in meant if all(one in DAY_PART_HOURS[half] for half in halves)), None)
+
+    meant = (hour, hour + 12) if 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts else (hour,)
+    return next((one for one in meant if all(one in DAY_PART_HOURS[half] for half in day_parts)), None)
 
 
 def build_am_pm_refusal(read: ParsedTime, text: str) -> Refusal:
     """Build the refusal that asks whether an ambiguous time is morning or afternoon."""
-    early = read.time
-    late = ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
-    asked = _("无法确定“%(text)s”是 %(early)s 还是 %(late)s，请按 24 小时制填写。")
-    return Refusal(asked % {"text": text.strip()[:40], "early": f"{early:%H:%M}", "late": f"{late:%H:%M}"})
+    early_time = read.time
+    late_time = ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
+    message = _("无法确定“%(text)s”是 %(early)s 还是 %(late)s，请按 24 小时制填写。")
+    return Refusal(message % {"text": text.strip()[:40], "early": f"{early_time:%H:%M}", "late": f"{late_time:%H:%M}"})
 
 
 def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
@@ -112,11 +116,11 @@ def parse_time_of_day(text: str, *, twenty_four: bool = False) -> time:
 
     两点 is refused as ambiguous, and so is 2:30 unless the text is known to use a `twenty_four` hour clock.
     """
-    read = match_time_of_day(normalize_for_parsing(text))
-    if read is None:
+    parsed_time = match_time_of_day(normalize_for_parsing(text))
+    if parsed_time is None:
         raise build_invalid_input_refusal(_("无法识别时间“%(text)s”，请按 08:05 的格式填写。"), text)
-    if read.after_midnight == WHOLE_DAY:
+    if parsed_time.after_midnight == WHOLE_DAY:
         raise build_invalid_input_refusal(_("“%(text)s”即次日零点，请填写 00:00。"), text)
-    if read.doubtful and (read.spoken or not twenty_four):
-        raise build_am_pm_refusal(read, text)
-    return read.time
+    if parsed_time.doubtful and (parsed_time.spoken or not twenty_four):
+        raise build_am_pm_refusal(parsed_time, text)
+    return parsed_time.time

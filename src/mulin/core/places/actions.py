@@ -34,36 +34,40 @@ TOP_KINDS = (Kind.STREET, *queries.COMMUNITIES)
 
 def clean_place_name(name: str, longest: int = LONGEST_NAME) -> str:
     """Normalise a place name for storing, refusing an empty or overlong one."""
-    kept = clean_typed_name(name)
-    if not build_name_key(kept):
+    clean_name = clean_typed_name(name)
+    if not build_name_key(clean_name):
         raise Refusal(_("请填写名称。"))
-    if len(kept) > longest:
-        raise Refusal(_("名称最多 %(most)s 个字，当前为 %(now)s 个。") % {"most": longest, "now": len(kept)})
-    return kept
+    if len(clean_name) > longest:
+        raise Refusal(_("名称最多 %(most)s 个字，当前为 %(now)s 个。") % {"most": longest, "now": len(clean_name)})
+    return clean_name
 
 
 def clean_place_code(kind: str, code: str) -> str:
     """Normalise and validate a place's code: 45幢 becomes 45, and 3单元201室 becomes 3-201."""
-    kept = normalize_input(code).upper()
+    clean_code = normalize_input(code).upper()
     if kind in {Kind.BUILDING, Kind.DOOR}:
-        parts = _NUMBER_AFFIXES.sub("", kept.replace("单元", "-")).split("-")
-        kept = "-".join(map(address.normalize_address_number, parts)) if all(parts) else kept
+        parts = _NUMBER_AFFIXES.sub("", clean_code.replace("单元", "-")).split("-")
+        clean_code = "-".join(map(address.normalize_address_number, parts)) if all(parts) else clean_code
+
     if kind in {Kind.STREET, *queries.COMMUNITIES}:
-        if not NUMBERING_CODE.fullmatch(kept):
+        if not NUMBERING_CODE.fullmatch(clean_code):
             raise Refusal(_("街道和社区的代号用作编号前缀，须为 2 至 8 个大写字母，如 GH。"))
-    elif not CODE.fullmatch(kept) or len(kept) > LONGEST_CODE:
+    elif not CODE.fullmatch(clean_code) or len(clean_code) > LONGEST_CODE:
         raise Refusal(_("代号只能包含数字和大写字母，最多 20 位，如 3 或 3A。"))
-    return kept
+
+    return clean_code
 
 
 def validate_place_level(above: str | None, kind: str) -> None:
     """Refuse a kind of place that cannot stand under the given kind of parent (None: no parent)."""
     if kind not in Kind.values:
         raise Refusal(_("地点类别无效。"))
+
     if kind == Kind.STREET:
         if above is not None:
             raise Refusal(_("街道为最高层级，不能设置上级。"))
         return
+
     if above is None:
         raise Refusal(_("请选择上级地点。"))
     if LEVEL[Kind(above)] >= LEVEL[Kind(kind)]:
@@ -79,8 +83,8 @@ def validate_coordinates(lat_e7: int | None, lon_e7: int | None) -> None:
     if (lat_e7 is None) != (lon_e7 is None):
         raise Refusal(_("经度和纬度须同时填写。"))
     if lat_e7 is not None and lon_e7 is not None:
-        inside = abs(lat_e7) <= 90 * geometry.E7 and abs(lon_e7) <= 180 * geometry.E7
-        if not inside:
+        is_in_range = abs(lat_e7) <= 90 * geometry.E7 and abs(lon_e7) <= 180 * geometry.E7
+        if not is_in_range:
             raise Refusal(_("经纬度超出范围：纬度应在 -90 至 90 之间，经度应在 -180 至 180 之间。"))
 
 
@@ -115,39 +119,47 @@ def _create_place(
     point: tuple[int | None, int | None] = (None, None),
     shape: str = "",
 ) -> Place:
-    kept = clean_place_name(name)
-    short = clean_place_code(kind, code)
+    clean_name = clean_place_name(name)
+    clean_code = clean_place_code(kind, code)
     if parent and kind == Kind.DOOR:
-        kept = derive_door_name(kept, short, parent.name, parent.code)
+        clean_name = derive_door_name(clean_name, clean_code, parent.name, parent.code)
+
     validate_coordinates(*point)
-    path = f"{parent.path if parent else ''}{short}/"
+    path = f"{parent.path if parent else ''}{clean_code}/"
     if len(path) > LONGEST_PATH:
         raise Refusal(_("地点层级过多。"))
-    taken = Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": short})
+
+    duplicate_refusal = Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": clean_code})
     if Place.objects.filter(path=path).exists():
-        raise taken
+        raise duplicate_refusal
+
     try:
         with transaction.atomic():
-            if kind in queries.COMMUNITIES and Place.objects.filter(kind__in=queries.COMMUNITIES, code=short).exists():
-                raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": short})
+            if (
+                kind in queries.COMMUNITIES
+                and Place.objects.filter(kind__in=queries.COMMUNITIES, code=clean_code).exists()
+            ):
+                raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": clean_code})
+
             queries.NAMES.invalidate_cache()
             if point[0] is not None:
                 walking_network.invalidate_walking_map()
+
             return Place.objects.create(
                 parent=parent,
                 kind=kind,
-                code=short,
+                code=clean_code,
                 path=path,
-                name=kept,
-                name_key=build_name_key(kept, LONGEST_NAME),
+                name=clean_name,
+                name_key=build_name_key(clean_name, LONGEST_NAME),
                 name_en=collapse_whitespace(name_en)[:120],
                 phone=collapse_whitespace(phone)[:40],
                 lat_e7=point[0],
                 lon_e7=point[1],
                 shape=geometry.clean_geojson_outline(shape),
             )
-    except IntegrityError as raced:  # somebody made it in this very moment
-        raise taken from raced
+    except IntegrityError as error:  # a concurrent request has just created it
+        raise duplicate_refusal from error
 
 
 def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime) -> Place:  # noqa: ARG001
@@ -156,18 +168,25 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
     Anybody who registers residents may do this. Writes no register entry (reference data, no thread).
     """
     require_permission_at(by, "people.edit", community.path)
-    building, written = queries.resolve_address(community.path, text)
-    if not written.door:
+    building, parsed_address = queries.resolve_address(community.path, text)
+    if not parsed_address.door:
         return building
+
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=building.pk)  # two counters, one new door
-        found = queries.find_matching_doors(building, written)
-        if len(found) > 1:
-            raise Refusal(_("%(house)s有多个 %(door)s，请注明单元。") % {"house": building.name, "door": written.door})
-        if found:
-            return found[0]
+        doors = queries.find_matching_doors(building, parsed_address)
+        if len(doors) > 1:
+            raise Refusal(
+                _("%(house)s有多个 %(door)s，请注明单元。") % {"house": building.name, "door": parsed_address.door}
+            )
+        if doors:
+            return doors[0]
+
         return _create_place(
-            building, Kind.DOOR, written.code, format_door_name(building.name, written.unit, written.door)
+            building,
+            Kind.DOOR,
+            parsed_address.code,
+            format_door_name(building.name, parsed_address.unit, parsed_address.door),
         )
 
 
@@ -188,10 +207,10 @@ def compute_place_version(place: Place) -> str:
 
 
 def _lock_place_for_edit(place: Place, based_on: str) -> Place:
-    held = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
-    if based_on and compute_place_version(held) != based_on:
+    locked_place = Place.objects.select_for_update(no_key=True).get(pk=place.pk)
+    if based_on and compute_place_version(locked_place) != based_on:
         raise Changed(_("该地点已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
-    return held
+    return locked_place
 
 
 def rename_place(
@@ -210,30 +229,45 @@ def rename_place(
     The code stays, because register numbers begin with it. A building's doors are renamed with it.
     """
     require_permission_at(by, "places.edit", place.path)
-    kept = clean_place_name(name)
+    clean_name = clean_place_name(name)
+
     with transaction.atomic():
-        held = _lock_place_for_edit(place, based_on)
-        is_whole_site = held.kind in TOP_KINDS and _list_top_place_names() == [held.name, held.name]
-        if held.kind == Kind.DOOR and held.parent:
-            kept = derive_door_name(kept, held.code, held.parent.name, held.parent.code)
-        elif held.kind == Kind.BUILDING and kept != held.name:
-            _rename_doors(held, kept)
-        held.name = kept
-        held.name_key = build_name_key(kept, LONGEST_NAME)
+        locked_place = _lock_place_for_edit(place, based_on)
+        is_whole_site = locked_place.kind in TOP_KINDS and _list_top_place_names() == [
+            locked_place.name,
+            locked_place.name,
+        ]
+        if locked_place.kind == Kind.DOOR and locked_place.parent:
+            clean_name = derive_door_name(
+                clean_name, locked_place.code, locked_place.parent.name, locked_place.parent.code
+            )
+        elif locked_place.kind == Kind.BUILDING and clean_name != locked_place.name:
+            _rename_doors(locked_place, clean_name)
+
+        locked_place.name = clean_name
+        locked_place.name_key = build_name_key(clean_name, LONGEST_NAME)
         if name_en is not None:
-            held.name_en = collapse_whitespace(name_en)[:120]
+            locked_place.name_en = collapse_whitespace(name_en)[:120]
         if phone is not None:
-            held.phone = collapse_whitespace(phone)[:40]
-        if estate is not None and held.kind == Kind.COMPOUND:
-            held.estate = estate
-        held.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
+            locked_place.phone = collapse_whitespace(phone)[:40]
+        if estate is not None and locked_place.kind == Kind.COMPOUND:
+            locked_place.estate = estate
+
+        locked_place.save(update_fields=["name", "name_key", "name_en", "phone", "estate"])
         if is_whole_site:  # the community and the top of the tree are one place to everybody
-            both = Place.objects.filter(kind__in=TOP_KINDS)
-            both.update(name=held.name, name_key=held.name_key, name_en=held.name_en, phone=held.phone)
+            top_places = Place.objects.filter(kind__in=TOP_KINDS)
+            top_places.update(
+                name=locked_place.name,
+                name_key=locked_place.name_key,
+                name_en=locked_place.name_en,
+                phone=locked_place.phone,
+            )
+
         queries.NAMES.invalidate_cache()
-        if held.kind in TOP_KINDS:
+        if locked_place.kind in TOP_KINDS:
             transaction.on_commit(queries.clear_community_cache)
-    return held
+
+    return locked_place
 
 
 def _list_top_place_names() -> list[str]:
@@ -243,9 +277,9 @@ def _list_top_place_names() -> list[str]:
 
 def _rename_doors(building: Place, name: str) -> None:
     doors = list(building.children.filter(kind=Kind.DOOR))
-    for row in doors:
-        row.name = derive_door_name(row.name, row.code, name, building.code, former=building.name)
-        row.name_key = build_name_key(row.name, LONGEST_NAME)
+    for door in doors:
+        door.name = derive_door_name(door.name, door.code, name, building.code, former=building.name)
+        door.name_key = build_name_key(door.name, LONGEST_NAME)
     Place.objects.bulk_update(doors, ["name", "name_key"], batch_size=200)
 
 
@@ -263,12 +297,15 @@ def set_place_location(
     require_permission_at(by, "places.edit", place.path)
     validate_coordinates(lat_e7, lon_e7)
     outline = geometry.clean_geojson_outline(shape)
+
     with transaction.atomic():
-        held = _lock_place_for_edit(place, based_on)
-        if (held.lat_e7, held.lon_e7) != (lat_e7, lon_e7):
+        locked_place = _lock_place_for_edit(place, based_on)
+        if (locked_place.lat_e7, locked_place.lon_e7) != (lat_e7, lon_e7):
             walking_network.invalidate_walking_map()
-        held.lat_e7 = lat_e7
-        held.lon_e7 = lon_e7
-        held.shape = outline
-        held.save(update_fields=["lat_e7", "lon_e7", "shape"])
-    return held
+
+        locked_place.lat_e7 = lat_e7
+        locked_place.lon_e7 = lon_e7
+        locked_place.shape = outline
+        locked_place.save(update_fields=["lat_e7", "lon_e7", "shape"])
+
+    return locked_place

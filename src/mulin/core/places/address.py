@@ -95,69 +95,82 @@ def parse_address(text: str) -> Address | None:
     """
     if len(text) > LONGEST:
         return None
-    written = _ENTRANCE_ALONE.sub("", _strip_floor_from_address(_normalize_address_text(text)))
-    found = _DOOR.fullmatch(written) or _WHOLE.fullmatch(written)
-    if found is None or _NO_COMPOUND.search(found["compound"]):
+
+    normalized_text = _ENTRANCE_ALONE.sub("", _strip_floor_from_address(_normalize_address_text(text)))
+    match = _DOOR.fullmatch(normalized_text) or _WHOLE.fullmatch(normalized_text)
+    if match is None or _NO_COMPOUND.search(match["compound"]):
         return None
-    parts = {name: part or "" for name, part in found.groupdict().items()}
-    if _is_door_mistaken_for_building(written, parts):
+
+    parts = {name: part or "" for name, part in match.groupdict().items()}
+    if _is_door_mistaken_for_building(normalized_text, parts):
         return None
+
     building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
     if not all(
         normalize_address_number(part).isascii() and not _ROUGHLY.fullmatch(part) for part in (building, unit, door)
     ):
         return None
-    read = Address(
+
+    parsed_address = Address(
         normalize_address_number(building),
         door and normalize_address_number(door),
         unit and normalize_address_number(unit),
         parts["compound"].removesuffix("第"),
     )
-    printed = "building" in text.lower()  # the English pages join whatever numbers are registered with dashes
-    return _interpret_middle_address_number(read, parts["mark"], parts["what"]) if unit and not printed else read
+    is_from_english_page = (
+        "building" in text.lower()
+    )  # the English pages join whatever numbers are registered with dashes
+    return (
+        _interpret_middle_address_number(parsed_address, parts["mark"], parts["what"])
+        if unit and not is_from_english_page
+        else parsed_address
+    )
 
 
-def _is_door_mistaken_for_building(written: str, parts: dict[str, str]) -> bool:
+def _is_door_mistaken_for_building(normalized_text: str, parts: dict[str, str]) -> bool:
     """Return whether the supposed building number is really a door, as in 1号、2号, 3组12号-1 and 3弄5号."""
     if parts["what"] not in {"", "号"}:
         return False
     if not parts.get("door"):
         return re.search(rf"\d|[{_SPOKEN}][组队社]", parts["compound"]) is not None
-    two_doors = written.endswith("号") and not parts["unit"]
-    return bool(parts["what"]) and (two_doors or parts["compound"].endswith(_IN_VILLAGE))
+    names_two_doors = normalized_text.endswith("号") and not parts["unit"]
+    return bool(parts["what"]) and (names_two_doors or parts["compound"].endswith(_IN_VILLAGE))
 
 
 def _normalize_address_text(text: str) -> str:
     """Normalise an address for the grammar; return "" if it lists several numbers."""
-    written = normalize_input(text)
-    if _TWO_NUMBERS.search(written):
+    normalized_text = normalize_input(text)
+    if _TWO_NUMBERS.search(normalized_text):
         return ""
-    written = build_name_key(_BESIDE.sub("", _LOOSE.sub("~", written)))
-    for words, sign in _WORDS:
-        written = words.sub(sign, written)
-    return written
+
+    normalized_text = build_name_key(_BESIDE.sub("", _LOOSE.sub("~", normalized_text)))
+    for pattern, sign in _WORDS:
+        normalized_text = pattern.sub(sign, normalized_text)
+    return normalized_text
 
 
-def _strip_floor_from_address(written: str) -> str:
+def _strip_floor_from_address(normalized_text: str) -> str:
     """Remove a floor that the door number repeats; return "" if the floor contradicts it."""
-    floor = _FLOOR.search(written)
-    if floor is None:
-        return written
-    if floor["door"] and normalize_address_number(floor["door"])[:-2] != normalize_address_number(floor["floor"]):
+    match = _FLOOR.search(normalized_text)
+    if match is None:
+        return normalized_text
+    if match["door"] and normalize_address_number(match["door"])[:-2] != normalize_address_number(match["floor"]):
         return ""  # 3幢2楼1号 is 201 in some houses, and 1 in others
-    if floor["dash"] and normalize_address_number(floor["floor"]) == "1":
+    if match["dash"] and normalize_address_number(match["floor"]) == "1":
         return ""  # -1层 is the basement
-    return written[: floor.start()] + (floor["door"] or "") + written[floor.end() :]
+    return normalized_text[: match.start()] + (match["door"] or "") + normalized_text[match.end() :]
 
 
-def _interpret_middle_address_number(read: Address, mark: str, what: str) -> Address | None:
+def _interpret_middle_address_number(parsed_address: Address, mark: str, building_word: str) -> Address | None:
     """Interpret an unlabelled number between building and door; return None if it may mean two doors."""
     if mark not in {"-", "~"}:
-        return read
-    if what.endswith(_IN_VILLAGE):  # a village has no entrances: 12-1号 is the house built beside number 12
-        return replace(read, door=read.code, unit="") if mark == "-" else None
-    two_doors = len(read.unit) > 2 or (mark == "~" and what and len(read.door) < 3)  # 201-202, 3幢1/2号
-    return None if two_doors else read
+        return parsed_address
+    if building_word.endswith(_IN_VILLAGE):  # a village has no entrances: 12-1号 is the house built beside number 12
+        return replace(parsed_address, door=parsed_address.code, unit="") if mark == "-" else None
+    names_two_doors = len(parsed_address.unit) > 2 or (
+        mark == "~" and building_word and len(parsed_address.door) < 3
+    )  # 201-202, 3幢1/2号
+    return None if names_two_doors else parsed_address
 
 
 def has_numbered_entrances(building: str) -> bool:
@@ -190,14 +203,20 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     >>> is_address_parsed_literally("3幢2单元", dictated=True)
     False
     """
-    read = parse_address(text)
-    if read is None or read.compound.endswith("楼"):  # 敬老楼202 is a door, but only the places know that
+    parsed_address = parse_address(text)
+    if parsed_address is None or parsed_address.compound.endswith(
+        "楼"
+    ):  # 敬老楼202 is a door, but only the places know that
         return True
-    written = _normalize_address_text(text).removeprefix(read.compound)
-    if dictated and read.door and "百" not in written:
+
+    normalized_text = _normalize_address_text(text).removeprefix(parsed_address.compound)
+    if dictated and parsed_address.door and "百" not in normalized_text:
         return True
-    typed = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", written)
-    return list(map(normalize_address_number, typed)) == re.findall(r"\d+", f"{read.building}-{read.code}")
+
+    typed = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", normalized_text)
+    return list(map(normalize_address_number, typed)) == re.findall(
+        r"\d+", f"{parsed_address.building}-{parsed_address.code}"
+    )
 
 
 def describe_address(read: Address) -> str:
@@ -257,9 +276,10 @@ def translate_address_name(name: str) -> str:
     >>> translate_address_name("门卫室")
     '门卫室'
     """
-    found = _REGISTERED.fullmatch(name)
-    if found is None:
+    match = _REGISTERED.fullmatch(name)
+    if match is None:
         return name
-    parts = found.groupdict()
+
+    parts = match.groupdict()
     numbers = "-".join(part for part in (parts["building"], parts["unit"], parts["door"]) if part)
     return f"{_ENGLISH.get(parts['what'], 'Building')} {numbers}"

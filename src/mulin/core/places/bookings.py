@@ -56,8 +56,8 @@ def register(name: str, source: BookingSource) -> None:
 
 def list_bookable_rooms(day: date) -> QuerySet[Facility]:
     """Return the facilities in which people can gather on a day."""
-    there = Facility.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), need__in=ROOM_NEEDS, starts_on__lte=day)
-    return there.order_by("place_path", "name", "pk")
+    rooms = Facility.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), need__in=ROOM_NEEDS, starts_on__lte=day)
+    return rooms.order_by("place_path", "name", "pk")
 
 
 def find_room_by_name(text: str, path: str, day: date) -> Facility | None:
@@ -74,11 +74,11 @@ def find_room_by_name(text: str, path: str, day: date) -> Facility | None:
 
 def group_bookings_by_room(keys: Collection[int], first: datetime, last: datetime) -> dict[int, list[Booking]]:
     """Return the bookings of each of the rooms between two moments, in order of time."""
-    found: dict[int, list[Booking]] = defaultdict(list)
-    every = [booking for source in _SOURCES.values() for booking in source(keys, first, last)]
-    for booking in sorted(every, key=lambda one: one.starts):
-        found[booking.room].append(booking)
-    return found
+    bookings_by_room: dict[int, list[Booking]] = defaultdict(list)
+    all_bookings = [booking for source in _SOURCES.values() for booking in source(keys, first, last)]
+    for booking in sorted(all_bookings, key=lambda booking: booking.starts):
+        bookings_by_room[booking.room].append(booking)
+    return bookings_by_room
 
 
 def find_booking_conflicts(wanted: Sequence[Booking], *, instead_of: str = "") -> dict[Booking, Booking]:
@@ -88,42 +88,51 @@ def find_booking_conflicts(wanted: Sequence[Booking], *, instead_of: str = "") -
     """
     if not wanted:
         return {}
-    keys = sorted({one.room for one in wanted})
+
+    room_ids = sorted({one.room for one in wanted})
     # two who want one room in the same second wait for each other here
-    list(Facility.objects.select_for_update(no_key=True).filter(pk__in=keys).order_by("pk").values_list("pk"))
-    there = group_bookings_by_room(keys, min(one.starts for one in wanted), max(one.ends for one in wanted))
+    list(Facility.objects.select_for_update(no_key=True).filter(pk__in=room_ids).order_by("pk").values_list("pk"))
+    there = group_bookings_by_room(room_ids, min(one.starts for one in wanted), max(one.ends for one in wanted))
     others = [one for each in there.values() for one in each if not instead_of or one.what != instead_of]
-    found = {}
+    conflicts = {}
     for one in wanted:
-        other = next(filter(one.overlaps, others), None)
-        if other is None:
+        obstacle = next(filter(one.overlaps, others), None)
+        if obstacle is None:
             others.append(one)
         else:
-            found[one] = other
-    return found
+            conflicts[one] = obstacle
+
+    return conflicts
 
 
 def require_rooms_free(wanted: Sequence[Booking], *, instead_of: str = "", seats: int = 0) -> None:
     """Refuse if a wanted booking conflicts, saying what has the room and which other rooms are free."""
-    for one, other in find_booking_conflicts(wanted, instead_of=instead_of).items():
-        room = Facility.objects.get(pk=one.room)
-        instead = list_free_rooms(one.starts, one.ends, near=room, seats=seats)[:MOST_OFFERED]
+    for booking, obstacle in find_booking_conflicts(wanted, instead_of=instead_of).items():
+        room = Facility.objects.get(pk=booking.room)
+        free_rooms = list_free_rooms(booking.starts, booking.ends, near=room, seats=seats)[:MOST_OFFERED]
         advice = _("请更换时间或地点。")
-        if instead:
-            advice = _("该时段空闲的场地：%(rooms)s。") % {"rooms": _("、").join(each.title for each in instead)}
+        if free_rooms:
+            advice = _("该时段空闲的场地：%(rooms)s。") % {
+                "rooms": _("、").join(free_room.title for free_room in free_rooms)
+            }
+
         raise Refusal(
             _("%(room)s %(taken)s。%(advice)s")
-            % {"room": room.title, "taken": describe_booking(other), "advice": advice}
+            % {"room": room.title, "taken": describe_booking(obstacle), "advice": advice}
         )
 
 
 def list_free_rooms(starts: datetime, ends: datetime, *, near: Facility, seats: int = 0) -> list[Facility]:
     """Return the other activity rooms that are free then and not known to be too small, nearest first."""
-    others = list_bookable_rooms(to_local_date(starts)).filter(Q(capacity=None) | Q(capacity__gte=seats), need=OFFERED)
-    found = list(others.exclude(pk=near.pk))
-    there = group_bookings_by_room([room.pk for room in found], starts, ends)
+    large_rooms = list_bookable_rooms(to_local_date(starts)).filter(
+        Q(capacity=None) | Q(capacity__gte=seats), need=OFFERED
+    )
+    candidates = list(large_rooms.exclude(pk=near.pk))
+
+    bookings_by_room = group_bookings_by_room([room.pk for room in candidates], starts, ends)
     return sorted(
-        (room for room in found if not there[room.pk]), key=lambda room: _build_room_distance_sort_key(room, near)
+        (room for room in candidates if not bookings_by_room[room.pk]),
+        key=lambda room: _build_room_distance_sort_key(room, near),
     )
 
 

@@ -35,61 +35,68 @@ class BuildingRow:
 
 def list_place_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs above the lists of places; none for a viewer who may open only one list."""
-    views = [
+    tabs_with_verbs = [
         ("people.read", ListTab(_("楼栋"), reverse("places:buildings"))),
         ("people.read", ListTab(_("房屋"), reverse("people:doors"))),
         ("places.edit", ListTab(_("社区、小区和村"), reverse("places:list"))),
     ]
-    permitted = [view for verb, view in views if viewer.can_somewhere(verb)]
-    return permitted if len(permitted) > 1 else []
+    permitted_tabs = [tab for verb, tab in tabs_with_verbs if viewer.can_somewhere(verb)]
+    return permitted_tabs if len(permitted_tabs) > 1 else []
 
 
 def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
-    living = Q(people__left_on=None, people__merged_into=None, people__guest=False)
-    inside = Place.objects.filter(Q(parent__in=buildings) | Q(pk__in=[one.pk for one in buildings]))
-    doors = Counter[int | None]()
-    occupied = Counter[int | None]()
-    residents = Counter[int | None]()
-    for pk, parent, kind, n in inside.annotate(n=Count("people", filter=living)).values_list(
+    is_resident = Q(people__left_on=None, people__merged_into=None, people__guest=False)
+    places = Place.objects.filter(Q(parent__in=buildings) | Q(pk__in=[building.pk for building in buildings]))
+
+    door_counts = Counter[int | None]()
+    occupied_counts = Counter[int | None]()
+    resident_counts = Counter[int | None]()
+
+    for pk, parent, kind, n in places.annotate(n=Count("people", filter=is_resident)).values_list(
         "pk", "parent", "kind", "n"
     ):
         is_door = kind == Kind.DOOR
-        doors[parent] += is_door
-        occupied[parent] += is_door and n > 0
-        residents[parent if is_door else pk] += n
-    return [BuildingRow(one, doors[one.pk], occupied[one.pk], residents[one.pk]) for one in buildings]
+        door_counts[parent] += is_door
+        occupied_counts[parent] += is_door and n > 0
+        resident_counts[parent if is_door else pk] += n
+
+    return [
+        BuildingRow(building, door_counts[building.pk], occupied_counts[building.pk], resident_counts[building.pk])
+        for building in buildings
+    ]
 
 
-def _build_count_cell(words: str, n: int) -> Cell:
+def _build_count_cell(template: str, count: int) -> Cell:
     """Return a cell whose number says what it counts, because a phone shows rows without headings."""
-    return Cell(words % {"n": n}, value=n)
+    return Cell(template % {"n": count}, value=count)
 
 
-def _search_buildings(rows: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
+def _search_buildings(buildings: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
     """Filter buildings by text: an address finds its building, a compound or community all of its buildings."""
     if (written := address.parse_address(text)) and (houses := queries.find_matching_buildings("", written)):
-        return rows.filter(pk__in=[house.pk for house in houses])
-    named = queries.search_places(text, viewer=viewer).exclude(kind=Kind.DOOR).values("pk")
-    return rows.filter(Q(pk__in=named) | Q(parent__in=named) | Q(parent__parent__in=named))
+        return buildings.filter(pk__in=[house.pk for house in houses])
+
+    matching_ids = queries.search_places(text, viewer=viewer).exclude(kind=Kind.DOOR).values("pk")
+    return buildings.filter(Q(pk__in=matching_ids) | Q(parent__in=matching_ids) | Q(parent__parent__in=matching_ids))
 
 
 @declare_page_access(verb="people.read")
 def list_buildings(request: Request) -> HttpResponse:
     """List the buildings by compound and in numerical order."""
     viewer = request.viewer
-    rows = gate.filter_visible(
+    buildings = gate.filter_visible(
         Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING), viewer, "list"
     )
     grids = GridListing(request, "people.read", "path")
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),
-        rows=rows.select_related("parent")
+        rows=buildings.select_related("parent")
         .defer("shape", "parent__shape")
         .order_by("parent__path", Length("code"), "code"),
         views=list_place_tabs(viewer),
         filters=[
             SearchFilter(
-                _("楼号、组号或小区"), apply=lambda found, text: _search_buildings(found, text, viewer), storable=True
+                _("楼号、组号或小区"), apply=lambda rows, text: _search_buildings(rows, text, viewer), storable=True
             ),
             *build_compound_filters(viewer, "people.read", "path"),
             grids.build_filter(),

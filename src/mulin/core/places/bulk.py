@@ -32,57 +32,70 @@ BATCH = 500
 
 def get_places_by_path(paths: Sequence[str]) -> dict[str, Place]:
     """Return the places with these paths, keyed by path."""
-    found: dict[str, Place] = {}
+    places_by_path: dict[str, Place] = {}
     for start in range(0, len(paths), BATCH):
-        found.update({place.path: place for place in Place.objects.filter(path__in=paths[start : start + BATCH])})
-    return found
+        places_by_path.update(
+            {place.path: place for place in Place.objects.filter(path__in=paths[start : start + BATCH])}
+        )
+    return places_by_path
 
 
 def bulk_create_doors(*, wanted: Sequence[tuple[Place, Address]], by: Viewer, now: datetime) -> dict[str, Place]:  # noqa: ARG001
     """Create the missing doors from (building, address) pairs, and return all of them by path."""
-    rows: dict[str, Place] = {}
-    for building, written in wanted:
-        path = f"{building.path}{clean_place_code(Kind.DOOR, written.code)}/"
-        if path in rows:
+    doors_by_path: dict[str, Place] = {}
+    for building, door_address in wanted:
+        path = f"{building.path}{clean_place_code(Kind.DOOR, door_address.code)}/"
+        if path in doors_by_path:
             continue
+
         require_permission_at(by, "people.edit", path)
-        name = format_door_name(building.name, written.unit, written.door)[:LONGEST_NAME]
-        key = build_name_key(name, LONGEST_NAME)
-        rows[path] = Place(parent=building, kind=Kind.DOOR, code=written.code, path=path, name=name, name_key=key)
+        name = format_door_name(building.name, door_address.unit, door_address.door)[:LONGEST_NAME]
+        name_key = build_name_key(name, LONGEST_NAME)
+        doors_by_path[path] = Place(
+            parent=building, kind=Kind.DOOR, code=door_address.code, path=path, name=name, name_key=name_key
+        )
+
     with transaction.atomic():
-        Place.objects.bulk_create(rows.values(), batch_size=BATCH, ignore_conflicts=True)
-        return get_places_by_path(list(rows))
+        Place.objects.bulk_create(doors_by_path.values(), batch_size=BATCH, ignore_conflicts=True)
+        return get_places_by_path(list(doors_by_path))
 
 
 def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Validate and save unsaved places that have a path and kind; each parent is stored or among the rows."""
-    above = {row.path: row.path.rstrip("/").rpartition("/")[0] for row in rows}
+    parent_paths = {place.path: place.path.rstrip("/").rpartition("/")[0] for place in rows}
     with transaction.atomic():
-        stored = get_places_by_path(sorted({f"{path}/" for path in above.values() if path}))
-        for _same, some in groupby(sorted(rows, key=_get_place_level), key=_get_place_level):
-            new = list(some)
-            for row in new:
-                row.parent = stored.get(f"{above[row.path]}/")
+        stored_places = get_places_by_path(sorted({f"{path}/" for path in parent_paths.values() if path}))
+        for _level, level_group in groupby(sorted(rows, key=_get_place_level), key=_get_place_level):
+            new_places = list(level_group)
+            for row in new_places:
+                row.parent = stored_places.get(f"{parent_paths[row.path]}/")
                 _clean_new_place(row, by)
-            for place in get_places_by_path([row.path for row in new]).values():
+
+            for place in get_places_by_path([place.path for place in new_places]).values():
                 raise Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": place.code})
-            stored.update({row.path: row for row in Place.objects.bulk_create(new, batch_size=BATCH)})
-        if any(row.lat_e7 is not None for row in rows):
+
+            stored_places.update(
+                {place.path: place for place in Place.objects.bulk_create(new_places, batch_size=BATCH)}
+            )
+
+        if any(place.lat_e7 is not None for place in rows):
             walking_network.invalidate_walking_map()
-    if any(row.kind in COMMUNITIES for row in rows):
+
+    if any(place.kind in COMMUNITIES for place in rows):
         clear_community_cache()
 
 
-def _get_place_level(row: Place) -> int:
-    return LEVEL[Kind(row.kind)]
+def _get_place_level(place: Place) -> int:
+    return LEVEL[Kind(place.kind)]
 
 
-def _clean_new_place(row: Place, by: Viewer) -> None:
-    require_permission_at(by, "places.edit", row.parent.path if row.parent else "")
-    validate_place_level(row.parent.kind if row.parent else None, row.kind)
-    validate_coordinates(row.lat_e7, row.lon_e7)
-    row.name = clean_place_name(row.name)
-    row.code = clean_place_code(row.kind, row.code)
-    if row.parent and row.kind == Kind.DOOR:
-        row.name = derive_door_name(row.name, row.code, row.parent.name, row.parent.code)
-    row.name_key = build_name_key(row.name, LONGEST_NAME)
+def _clean_new_place(place: Place, by: Viewer) -> None:
+    require_permission_at(by, "places.edit", place.parent.path if place.parent else "")
+    validate_place_level(place.parent.kind if place.parent else None, place.kind)
+    validate_coordinates(place.lat_e7, place.lon_e7)
+
+    place.name = clean_place_name(place.name)
+    place.code = clean_place_code(place.kind, place.code)
+    if place.parent and place.kind == Kind.DOOR:
+        place.name = derive_door_name(place.name, place.code, place.parent.name, place.parent.code)
+    place.name_key = build_name_key(place.name, LONGEST_NAME)

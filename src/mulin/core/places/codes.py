@@ -30,5 +30,5 @@ def suggest_place_code(name: str, taken: Container[str] = ()) -> str:
     ('GH', 'HT', 'GHA')
     """
     initials = "".join(map(_find_pinyin_initial, _ENDING.sub("", name)))[:LONGEST]
-    endings = ("".join(letters) for length in range(4) for letters in product(ascii_uppercase, repeat=length))
-    return next(code for ending in endings if len(code := initials + ending) > 1 and code not in taken)
+    suffixes = ("".join(letters) for length in range(4) for letters in product(ascii_uppercase, repeat=length))
+    return next(code for ending in suffixes if len(code := initials + ending) > 1 and code not in taken)

@@ -45,13 +45,15 @@ def convert_to_wgs84(lon_e7: int, lat_e7: int, source: str) -> Point:
         return lon_e7, lat_e7
     if source == CoordinateSystem.BD09:
         lon, lat = _convert_bd09_to_gcj02(lon, lat)
-    x = lon
-    y = lat
-    for _round in range(ROUNDS):  # what, shifted, gives the point
-        east, north = _compute_gcj02_offset(x, y)
-        x = lon - east
-        y = lat - north
-    return _round_degrees_to_fixed_point(x), _round_degrees_to_fixed_point(y)
+
+    guessed_lon = lon
+    guessed_lat = lat
+    for _round in range(ROUNDS):  # the shift has no inverse formula, so approximate the point that it moves here
+        east, north = _compute_gcj02_offset(guessed_lon, guessed_lat)
+        guessed_lon = lon - east
+        guessed_lat = lat - north
+
+    return _round_degrees_to_fixed_point(guessed_lon), _round_degrees_to_fixed_point(guessed_lat)
 
 
 def _round_degrees_to_fixed_point(degrees: float) -> int:
@@ -63,23 +65,25 @@ def _is_within_china(lon: float, lat: float) -> bool:
     return 72.004 <= lon <= 137.8347 and 0.8293 <= lat <= 55.8271
 
 
-def _sum_sine_terms(x: float, lengths: tuple[tuple[float, float], ...]) -> float:
-    return sum(height * sin(x * pi * turns) for height, turns in lengths) * 2 / 3
+def _sum_sine_terms(x: float, terms: tuple[tuple[float, float], ...]) -> float:
+    return sum(height * sin(x * pi * turns) for height, turns in terms) * 2 / 3
 
 
 def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
     """Return the offset of GCJ-02 from WGS-84 at a point, in degrees east and north."""
     x = lon - 105
     y = lat - 35
-    both = _sum_sine_terms(x, ((20, 6), (20, 2))) + 0.1 * x * y
-    north = -100 + 2 * x + 3 * y + 0.2 * y * y + 0.2 * sqrt(abs(x)) + both
+
+    shared_term = _sum_sine_terms(x, ((20, 6), (20, 2))) + 0.1 * x * y
+    north = -100 + 2 * x + 3 * y + 0.2 * y * y + 0.2 * sqrt(abs(x)) + shared_term
     north += _sum_sine_terms(y, ((20, 1), (40, 1 / 3), (160, 1 / 12), (320, 1 / 30)))
-    east = 300 + x + 2 * y + 0.1 * x * x + 0.1 * sqrt(abs(x)) + both
+    east = 300 + x + 2 * y + 0.1 * x * x + 0.1 * sqrt(abs(x)) + shared_term
     east += _sum_sine_terms(x, ((20, 1), (40, 1 / 3), (150, 1 / 12), (300, 1 / 30)))
-    turned = lat / 180 * pi
-    flat = 1 - ECCENTRICITY * sin(turned) ** 2
-    metres_north = AXIS * (1 - ECCENTRICITY) / (flat * sqrt(flat))
-    metres_east = AXIS / sqrt(flat) * cos(turned)
+
+    lat_radians = lat / 180 * pi
+    curvature = 1 - ECCENTRICITY * sin(lat_radians) ** 2
+    metres_north = AXIS * (1 - ECCENTRICITY) / (curvature * sqrt(curvature))
+    metres_east = AXIS / sqrt(curvature) * cos(lat_radians)
     return east * 180 / pi / metres_east, north * 180 / pi / metres_north
 
 
@@ -87,6 +91,6 @@ def _convert_bd09_to_gcj02(lon: float, lat: float) -> tuple[float, float]:
     """Convert a point from Baidu's BD-09 to GCJ-02."""
     x = lon - 0.0065
     y = lat - 0.006
-    far = hypot(x, y) - 0.00002 * sin(y * TURN)
+    radius = hypot(x, y) - 0.00002 * sin(y * TURN)
     angle = atan2(y, x) - 0.000003 * cos(x * TURN)
-    return far * cos(angle), far * sin(angle)
+    return radius * cos(angle), radius * sin(angle)

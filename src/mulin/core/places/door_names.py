@@ -38,7 +38,9 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
         own = re.sub(r"^.*?(?:号楼|[幢栋棟座组队#])-?", "", name)
     else:
         own = name
+
     if not build_name_key(own):
         own = code
+
     joint = "-" if _NUMBERS_MEET.fullmatch(building[-1:] + own[:1]) else ""
     return f"{building[: max(LONGEST - len(joint + own), 0)]}{joint}{own}"[:LONGEST]

@@ -9,10 +9,10 @@ from mulin.core.records.indicator_definitions import MonthRange
 
 
 def _load_door_paths(within: str) -> dict[str, list[str]]:
-    found = defaultdict(list)
+    paths_by_building = defaultdict(list)
     for path in Place.objects.filter(kind=Kind.DOOR, path__startswith=within).values_list("path", flat=True):
-        found[path.rsplit("/", 2)[0] + "/"].append(path)
-    return found
+        paths_by_building[path.rsplit("/", 2)[0] + "/"].append(path)
+    return paths_by_building
 
 
 def group_doors_by_building(span: MonthRange) -> dict[str, list[str]]:

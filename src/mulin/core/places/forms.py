@@ -69,5 +69,5 @@ class NewPlaceForm(forms.Form):
 
     def __init__(self, *args: Any, parent: Place, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        below = [kind for kind in Kind if LEVEL[kind] > LEVEL[Kind(parent.kind)]]
-        self.fields["kind"].choices = [(kind.value, kind.label) for kind in below]  # type: ignore[attr-defined]
+        lower_kinds = [kind for kind in Kind if LEVEL[kind] > LEVEL[Kind(parent.kind)]]
+        self.fields["kind"].choices = [(kind.value, kind.label) for kind in lower_kinds]  # type: ignore[attr-defined]

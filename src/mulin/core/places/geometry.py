@@ -28,10 +28,10 @@ def parse_degrees(text: str | Decimal, limit: int) -> int:
     """
     try:
         value = Decimal(str(text).strip())
-        inside = abs(value) <= limit
+        is_in_range = abs(value) <= limit
     except InvalidOperation as error:
         raise Refusal(_("经纬度请填写小数，如 31.2304。")) from error
-    if not inside:
+    if not is_in_range:
         raise Refusal(_("经纬度超出范围：纬度应在 -90 至 90 之间，经度应在 -180 至 180 之间。"))
     return int((value * E7).to_integral_value())
 
@@ -65,10 +65,12 @@ def _parse_geojson_polygons(shape: Any) -> list[list[Ring]]:
     coordinates = shape.get("coordinates") if isinstance(shape, dict) else None
     if kind == "Polygon" and isinstance(coordinates, list) and coordinates:
         return [[_parse_geojson_ring(points) for points in coordinates]]
+
     if kind == "MultiPolygon" and isinstance(coordinates, list) and coordinates:
         if not all(isinstance(polygon, list) and polygon for polygon in coordinates):
             raise Refusal(_("边界中含有空的多边形。"))
         return [[_parse_geojson_ring(points) for points in polygon] for polygon in coordinates]
+
     raise Refusal(_("边界须为 GeoJSON 格式的 Polygon 或 MultiPolygon。"))
 
 
@@ -87,6 +89,7 @@ def clean_geojson_outline(text: str) -> str:
     """Validate a GeoJSON outline and return it for storing, with at most seven decimals; empty stays empty."""
     if not text.strip():
         return ""
+
     polygons = ", ".join(
         f"[{', '.join(_format_geojson_ring(ring) for ring in polygon)}]" for polygon in parse_geojson_outline(text)
     )
@@ -113,19 +116,19 @@ def _is_point_on_edge(point: Point, start: Point, end: Point) -> bool:
 def _is_point_in_ring(point: Point, ring: Ring) -> bool:
     """Return whether a point lies inside a ring, by the even-odd rule in exact integer arithmetic."""
     x, y = point
-    inside = False
+    is_inside = False
     for (x1, y1), (x2, y2) in pairwise(ring):
         if (y1 > y) != (y2 > y):
-            left = (x2 - x1) * (y - y1) - (x - x1) * (y2 - y1)
-            if (left > 0) == (y2 > y1):
-                inside = not inside
-    return inside
+            cross_product = (x2 - x1) * (y - y1) - (x - x1) * (y2 - y1)
+            if (cross_product > 0) == (y2 > y1):
+                is_inside = not is_inside
+    return is_inside
 
 
 def is_point_in_polygons(parts: list[list[Ring]], point: Point) -> bool:
     """Return whether the point lies in one of the polygons; edges, including those of holes, count as inside."""
     for polygon in parts:
-        if any(_is_point_on_edge(point, a, b) for ring in polygon for a, b in pairwise(ring)):
+        if any(_is_point_on_edge(point, start, end) for ring in polygon for start, end in pairwise(ring)):
             return True
         if _is_point_in_ring(point, polygon[0]) and not any(_is_point_in_ring(point, hole) for hole in polygon[1:]):
             return True

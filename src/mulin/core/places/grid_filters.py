@@ -34,11 +34,11 @@ class GridListing:
     def grids(self) -> list[Grid]:
         """Return the viewer's grids (workers' areas), limited to the communities the list is filtered by."""
         query = self.request.GET
-        homes = tuple(path for name in _COMMUNITY_PARAMETERS for path in query.getlist(name) if path) or ("",)
+        community_paths = tuple(path for name in _COMMUNITY_PARAMETERS for path in query.getlist(name) if path) or ("",)
         return [
             grid
             for grid in list_grids(self.request.viewer, self.verb)
-            if grid.place_path.startswith(homes) or str(grid.uuid) in query.getlist(PARAMETER)
+            if grid.place_path.startswith(community_paths) or str(grid.uuid) in query.getlist(PARAMETER)
         ]
 
     @property
@@ -55,13 +55,14 @@ class GridListing:
     def count_rows(self, rows: Rows) -> Counter[str]:
         """Count the list's rows in each grid (a worker's area)."""
         if isinstance(rows, QuerySet):
-            paths = Counter(path for _pk, path in rows.order_by().values_list("pk", self.column))
+            counts_by_path = Counter(path for _pk, path in rows.order_by().values_list("pk", self.column))
         else:
-            paths = Counter(resolve_attribute_path(row, self.column) for row in rows)
-        found = Counter[str]()
-        for path, number in paths.items():
-            found[self.map.get_filter_value(path)] += number
-        return found
+            counts_by_path = Counter(resolve_attribute_path(row, self.column) for row in rows)
+
+        counts_by_grid = Counter[str]()
+        for path, count in counts_by_path.items():
+            counts_by_grid[self.map.get_filter_value(path)] += count
+        return counts_by_grid
 
     def build_filter(self, *, counts: bool = True) -> ChoiceFilter:
         """Return the grid filter, with counts if only one community is shown."""

@@ -81,11 +81,12 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
     """Yield the names of a compound's buildings, with three or more consecutive ones as a range."""
     runs: list[list[Place]] = []
     for place in places:
-        last = runs[-1][-1].code if runs else ""
-        if last.isdecimal() and place.code == str(int(last) + 1):
+        last_code = runs[-1][-1].code if runs else ""
+        if last_code.isdecimal() and place.code == str(int(last_code) + 1):
             runs[-1].append(place)
         else:
             runs.append([place])
+
     for run in runs:
         names = [place.title for place in run]
         yield from [_("%(first)s至%(last)s") % {"first": names[0], "last": names[-1]}] if len(run) > 2 else names
@@ -93,19 +94,21 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
 
 def describe_grid_area(places: Iterable[Place]) -> str:
     """Describe a grid's places for residents (桂花新村 1幢至14幢); doors are private, so their building is named."""
-    whole = defaultdict[Place | None, list[Place]](list)
-    parts = dict[str, None]()
+    places_by_compound = defaultdict[Place | None, list[Place]](list)
+    partial_names = dict[str, None]()
     for place in sorted(places, key=lambda place: build_natural_sort_key(place.path)):
-        shown = coarsen_place_to_building(place)
-        compound = shown.parent if shown.parent and shown.parent.kind not in COMMUNITIES else None
-        if shown == place:
-            whole[compound].append(place)
+        public_place = coarsen_place_to_building(place)
+        compound = public_place.parent if public_place.parent and public_place.parent.kind not in COMMUNITIES else None
+        if public_place == place:
+            places_by_compound[compound].append(place)
         else:
-            parts[_("%(place)s（部分）") % {"place": f"{compound or ''} {shown}".strip()}] = None
+            partial_names[_("%(place)s（部分）") % {"place": f"{compound or ''} {public_place}".strip()}] = None
+
     named = (
-        f"{compound or ''} {_('、').join(_describe_building_ranges(some))}".strip() for compound, some in whole.items()
+        f"{compound or ''} {_('、').join(_describe_building_ranges(some))}".strip()
+        for compound, some in places_by_compound.items()
     )
-    return _("；").join([*named, *parts])
+    return _("；").join([*named, *partial_names])
 
 
 def select_places_with_grid() -> QuerySet[Any]:
@@ -142,14 +145,14 @@ class GridMap:
 
     def build_condition(self, value: str, column: str = "place_path") -> Q:
         """Return `build_within_grid_condition` as ranges of paths, which an index answers quickly."""
-        own = set(self.list_assigned_paths(value))
-        areas = tuple(path for path, kind, _grid_id in self._links if path in own and kind != Kind.DOOR)
-        has_exceptions = any(path.startswith(areas) and path not in own for path in self.by_path)
-        if value == NO_GRID or has_exceptions or len(own) > MOST_PATHS:
+        own_paths = set(self.list_assigned_paths(value))
+        area_paths = tuple(path for path, kind, _grid_id in self._links if path in own_paths and kind != Kind.DOOR)
+        has_exceptions = any(path.startswith(area_paths) and path not in own_paths for path in self.by_path)
+        if value == NO_GRID or has_exceptions or len(own_paths) > MOST_PATHS:
             return build_within_grid_condition(value, column)
 
-        doors = Q((f"{column}__in", sorted(own.difference(areas))))
-        return reduce(or_, (Q((f"{column}__below", path)) for path in areas), doors)
+        is_own_door = Q((f"{column}__in", sorted(own_paths.difference(area_paths))))
+        return reduce(or_, (Q((f"{column}__below", path)) for path in area_paths), is_own_door)
 
     def find_grid(self, path: str) -> Grid | None:
         """Return the grid in which a place path lies, or None."""

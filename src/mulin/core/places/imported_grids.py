@@ -16,7 +16,7 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import require
 
-VERB = "people.edit"  # who may say where somebody lives may say which grid that is
+VERB = "people.edit"  # whoever may record a resident's home may also record its grid
 
 
 @dataclass
@@ -28,25 +28,32 @@ class GridAssignment:
     moved: list[GridPlace] = field(default_factory=list)
 
 
-def _choose_places_to_assign_to_grids(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, Grid]:
+def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid_map: GridMap) -> dict[Place, Grid]:
     """Assign a whole building to a grid if that equals assigning its flats, or if it has no grid yet."""
-    chosen = {place: grid for place, grid in listed.items() if place.kind != Kind.DOOR}
-    buildings = defaultdict[Place, dict[Place, Grid]](dict)
-    for door, grid in listed.items():
+    assignments = {place: grid for place, grid in grids_by_place.items() if place.kind != Kind.DOOR}
+    doors_by_building = defaultdict[Place, dict[Place, Grid]](dict)
+    for door, grid in grids_by_place.items():
         if door.kind == Kind.DOOR and door.parent and door.parent.kind == Kind.BUILDING:
-            buildings[door.parent][door] = grid
+            doors_by_building[door.parent][door] = grid
         elif door.kind == Kind.DOOR:
-            chosen[door] = grid
-    lived_in = Q(people__isnull=False, people__left_on=None, people__merged_into=None)
-    others = Place.objects.filter(lived_in, parent__in=list(buildings)).values_list("parent", "pk").distinct()
-    named = {door.pk for door in listed}
-    partly = {building for building, door in others if door not in named}
-    for building, doors in buildings.items():
-        whole = chosen.get(building) or known.find_grid(building.path)
-        if building not in chosen and (whole is None or building.pk not in partly):
-            whole = chosen[building] = Counter(doors.values()).most_common(1)[0][0]
-        chosen |= {door: grid for door, grid in doors.items() if grid != whole or door.path in known.by_path}
-    return chosen
+            assignments[door] = grid
+
+    is_inhabited = Q(people__isnull=False, people__left_on=None, people__merged_into=None)
+    inhabited_doors = (
+        Place.objects.filter(is_inhabited, parent__in=list(doors_by_building)).values_list("parent", "pk").distinct()
+    )
+    listed_ids = {door.pk for door in grids_by_place}
+    partly_listed_ids = {building_id for building_id, door_id in inhabited_doors if door_id not in listed_ids}
+
+    for building, doors in doors_by_building.items():
+        building_grid = assignments.get(building) or grid_map.find_grid(building.path)
+        if building not in assignments and (building_grid is None or building.pk not in partly_listed_ids):
+            building_grid = assignments[building] = Counter(doors.values()).most_common(1)[0][0]
+        assignments |= {
+            door: grid for door, grid in doors.items() if grid != building_grid or door.path in grid_map.by_path
+        }
+
+    return assignments
 
 
 def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssignment:
@@ -54,29 +61,34 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
 
     The caller stores the links, so that it can note what stood there before.
     """
-    homes = {get_community_path(path) for path in names}
-    for home in homes:
-        require_permission_at(by, VERB, home)
-    communities = Place.objects.filter(path__in=homes).in_bulk(field_name="path")
-    done = GridAssignment()
-    grids = {(grid.place_path, grid.name_key): grid for grid in Grid.objects.filter(place_path__in=homes)}
-    listed = {}
+    community_paths = {get_community_path(path) for path in names}
+    for community_path in community_paths:
+        require_permission_at(by, VERB, community_path)
+
+    communities = Place.objects.filter(path__in=community_paths).in_bulk(field_name="path")
+    assignment = GridAssignment()
+    grids = {(grid.place_path, grid.name_key): grid for grid in Grid.objects.filter(place_path__in=community_paths)}
+    grids_by_place = {}
     for place in Place.objects.filter(path__in=list(names)).select_related("parent").order_by("path"):
-        home = get_community_path(place.path)
+        community_path = get_community_path(place.path)
         name = names[place.path]
-        if (key := (home, normalize_grid_name(name))) not in grids:
-            grids[key] = Grid.objects.create(community=communities[home], place_path=home, name=name, name_key=key[1])
-            done.grids.append(grids[key])
-        listed[place] = grids[key]
-    chosen = _choose_places_to_assign_to_grids(listed, GridMap())
-    links = {link.place_id: link for link in GridPlace.objects.filter(place__in=list(chosen))}
-    for place, grid in chosen.items():
+        if (key := (community_path, normalize_grid_name(name))) not in grids:
+            grids[key] = Grid.objects.create(
+                community=communities[community_path], place_path=community_path, name=name, name_key=key[1]
+            )
+            assignment.grids.append(grids[key])
+        grids_by_place[place] = grids[key]
+
+    chosen_grids = _choose_places_to_assign_to_grids(grids_by_place, GridMap())
+    links = {link.place_id: link for link in GridPlace.objects.filter(place__in=list(chosen_grids))}
+    for place, grid in chosen_grids.items():
         if place.pk not in links:
-            done.links.append(GridPlace(grid=grid, place=place))
+            assignment.links.append(GridPlace(grid=grid, place=place))
         elif links[place.pk].grid_id != grid.pk:
             links[place.pk].grid = grid
-            done.moved.append(links[place.pk])
-    return done
+            assignment.moved.append(links[place.pk])
+
+    return assignment
 
 
 def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> dict[int, str]:
@@ -84,10 +96,11 @@ def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> di
     grids = Grid.objects.filter(pk__in={row.pk if isinstance(row, Grid) else row.grid_id for row in rows})
     for path in set(grids.values_list("place_path", flat=True)):
         require_permission_at(by, VERB, path)
+
     GridPlace.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, GridPlace)]).delete()
-    made = Grid.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, Grid)])
-    made.filter(links=None).delete()
-    return dict.fromkeys(made.values_list("pk", flat=True), _("此后又划入了其他地点"))
+    imported_grids = Grid.objects.filter(pk__in=[row.pk for row in rows if isinstance(row, Grid)])
+    imported_grids.filter(links=None).delete()
+    return dict.fromkeys(imported_grids.values_list("pk", flat=True), _("此后又划入了其他地点"))
 
 
 def restore_previous_grid_of_place(*, link: GridPlace, grid: int, by: Viewer) -> None:

@@ -18,14 +18,14 @@ def build_place_filter(
 ) -> ChoiceFilter:
     """Return a filter that keeps the rows whose path in `column` is at or below a selected place."""
     choices = [(place.path, place.title) for place in places]
-    below = build_any_choice_filter(lambda path: Q((f"{column}__below", path)))
-    return ChoiceFilter(name, label or _("社区"), choices, apply=below)
+    keep_rows_below = build_any_choice_filter(lambda path: Q((f"{column}__below", path)))
+    return ChoiceFilter(name, label or _("社区"), choices, apply=keep_rows_below)
 
 
 def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
     """Return a filter of the communities where the viewer holds the permission; no choices if only one."""
-    mine = list(list_permitted_communities(viewer, verb))
-    return build_place_filter(mine if len(mine) > 1 else [], name="community")
+    communities = list(list_permitted_communities(viewer, verb))
+    return build_place_filter(communities if len(communities) > 1 else [], name="community")
 
 
 def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
@@ -37,6 +37,7 @@ def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path"
         name = "compound"
         label = _("小区或自然村")
         places = list(Place.objects.filter(parent=places[0], kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
+
     return [build_place_filter(places, column, name=name, label=label)] if len(places) > 1 else []
 
 

@@ -18,9 +18,12 @@ def _find_estates_of_namesakes(building_paths: set[str]) -> dict[str, Place]:
     """Return the estate of each of these buildings that shares its number with another of its community."""
     codes = {path.rstrip("/").rpartition("/")[2] for path in building_paths}
     communities = {get_community_path(path) for path in building_paths}
-    nearby = reduce(or_, (Q(path__below=community) for community in communities))
-    buildings = list(Place.objects.filter(nearby, kind=Kind.BUILDING, code__in=codes).select_related("parent"))
+    is_in_communities = reduce(or_, (Q(path__below=community) for community in communities))
+    buildings = list(
+        Place.objects.filter(is_in_communities, kind=Kind.BUILDING, code__in=codes).select_related("parent")
+    )
     counts = Counter((get_community_path(building.path), building.code) for building in buildings)
+
     return {
         building.path: building.parent
         for building in buildings
@@ -35,14 +38,16 @@ def name_places(places: Iterable[Place]) -> dict[str, str]:
 
     It sends at most one query, however many places are given.
     """
-    by_path = {place.path: place for place in places}
-    buildings = {path: path for path, place in by_path.items() if place.kind == Kind.BUILDING}
-    buildings |= {path: list_path_prefixes(path)[-2] for path, place in by_path.items() if place.kind == Kind.DOOR}
-    estates = _find_estates_of_namesakes(set(buildings.values())) if buildings else {}
+    places_by_path = {place.path: place for place in places}
+    building_paths = {path: path for path, place in places_by_path.items() if place.kind == Kind.BUILDING}
+    building_paths |= {
+        path: list_path_prefixes(path)[-2] for path, place in places_by_path.items() if place.kind == Kind.DOOR
+    }
+    estates = _find_estates_of_namesakes(set(building_paths.values())) if building_paths else {}
 
     names = {}
-    for path, place in by_path.items():
-        estate = estates.get(buildings.get(path, ""))
+    for path, place in places_by_path.items():
+        estate = estates.get(building_paths.get(path, ""))
         if estate is None or place.name.startswith(estate.name):
             names[path] = place.title
         elif is_english_active():

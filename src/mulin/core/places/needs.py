@@ -45,5 +45,5 @@ def seed_default_needs(*, using: str, **_more: Any) -> None:
     if Need.objects.using(using).exists():
         return
     Need.objects.using(using).bulk_create(
-        Need(**usual._asdict(), starts_on=SINCE, order=order) for order, usual in enumerate(DEFAULT_NEEDS)
+        Need(**need._asdict(), starts_on=SINCE, order=order) for order, need in enumerate(DEFAULT_NEEDS)
     )

@@ -38,9 +38,9 @@ def clean_typed_name(text: str) -> str:
     >>> clean_typed_name("Li Ming")
     'Li Ming'
     """
-    kept = collapse_whitespace(text).rstrip("。，、；")
-    bare = kept.replace(" ", "")
-    return bare if _SHORT.fullmatch(bare) else kept
+    name = collapse_whitespace(text).rstrip("。，、；")
+    unspaced_name = name.replace(" ", "")
+    return unspaced_name if _SHORT.fullmatch(unspaced_name) else name
 
 
 def collapse_whitespace(text: str) -> str:
@@ -49,8 +49,8 @@ def collapse_whitespace(text: str) -> str:
     >>> collapse_whitespace("  张  三 ")
     '张 三'
     """
-    kept = text.replace("\x00", "").encode("utf-8", "ignore").decode("utf-8")
-    return " ".join(kept.split())
+    storable_text = text.replace("\x00", "").encode("utf-8", "ignore").decode("utf-8")
+    return " ".join(storable_text.split())
 
 
 def build_natural_sort_key(path: str) -> list[str]:

@@ -41,13 +41,13 @@ class OpenDays:
 
     def find_next_open_day(self, facility: Facility, day: date) -> date | None:
         """Return a facility's first open day from the given day on, or None if there is none within 60 days."""
-        days = (day + timedelta(days=ahead) for ahead in range(MAX_SEARCH_DAYS))
-        return next((one for one in days if self.is_open_on(facility, one)), None)
+        days = (day + timedelta(days=offset) for offset in range(MAX_SEARCH_DAYS))
+        return next((candidate for candidate in days if self.is_open_on(facility, candidate)), None)
 
     def find_last_open_day(self, facility: Facility, first: date, last: date) -> date | None:
         """Return a facility's last open day from `first` to `last`, or None."""
-        days = (last - timedelta(days=back) for back in range((last - first).days + 1))
-        return next((one for one in days if self.is_open_on(facility, one)), None)
+        days = (last - timedelta(days=offset) for offset in range((last - first).days + 1))
+        return next((candidate for candidate in days if self.is_open_on(facility, candidate)), None)
 
 
 def is_permanently_closed(facility: Facility, day: date) -> bool:
@@ -58,9 +58,9 @@ def is_permanently_closed(facility: Facility, day: date) -> bool:
 def _is_within_opening_hours(hours: OpeningHours | None, starts: datetime, ends: datetime) -> bool:
     if hours is None:
         return True
-    first = minute_of_week(starts.astimezone(ZONE))
-    last = first + (ends - starts) // timedelta(minutes=1)
-    return any(opens <= first and last <= closes for opens, closes in hours.week)
+    first_minute = minute_of_week(starts.astimezone(ZONE))
+    last_minute = first_minute + (ends - starts) // timedelta(minutes=1)
+    return any(opens <= first_minute and last_minute <= closes for opens, closes in hours.week)
 
 
 class HoursHistory:
@@ -68,8 +68,8 @@ class HoursHistory:
 
     def __init__(self, facilities: Iterable[int]) -> None:
         self._former: dict[int, list[FormerHours]] = defaultdict(list)
-        for row in FormerHours.objects.filter(facility__in=set(facilities)).order_by("replaced_at", "pk"):
-            self._former[row.facility_id].append(row)
+        for former_hours in FormerHours.objects.filter(facility__in=set(facilities)).order_by("replaced_at", "pk"):
+            self._former[former_hours.facility_id].append(former_hours)
 
     def is_now_outside_hours(
         self, facility: Facility, starts: datetime, ends: datetime, *, arranged_at: datetime

@@ -41,12 +41,14 @@ class OpeningHours:
                 begin = number * DAY + start
                 stop = number * DAY + end
                 found += [(begin, WEEK), (0, stop - WEEK)] if stop > WEEK else [(begin, stop)]
+
         merged: list[Slot] = []
         for start, end in sorted(found):
             if merged and start <= merged[-1][1]:
                 merged[-1] = (merged[-1][0], max(end, merged[-1][1]))
             else:
                 merged.append((start, end))
+
         return tuple(merged)
 
     def is_open_at(self, local: datetime, *, holiday: bool = False) -> bool:
@@ -74,11 +76,11 @@ def _format_time_slot(slot: Slot) -> str:
 
 def _group_days_by_slots(days: tuple[tuple[Slot, ...], ...]) -> list[tuple[list[int], tuple[Slot, ...]]]:
     """Group the weekdays that have the same time slots, in order, leaving out closed days."""
-    found: dict[tuple[Slot, ...], list[int]] = {}
-    for number, slots in enumerate(days):
+    weekdays_by_slots: dict[tuple[Slot, ...], list[int]] = {}
+    for weekday, slots in enumerate(days):
         if slots:
-            found.setdefault(slots, []).append(number)
-    return [(numbers, slots) for slots, numbers in found.items()]
+            weekdays_by_slots.setdefault(slots, []).append(weekday)
+    return [(weekdays, slots) for slots, weekdays in weekdays_by_slots.items()]
 
 
 def _group_consecutive_days(days: list[int]) -> list[tuple[int, int]]:
@@ -92,7 +94,10 @@ def _group_consecutive_days(days: list[int]) -> list[tuple[int, int]]:
 
 
 def _format_day_ranges(days: list[int]) -> str:
-    return ",".join(SHORT[a] if a == b else f"{SHORT[a]}-{SHORT[b]}" for a, b in _group_consecutive_days(days))
+    return ",".join(
+        SHORT[first] if first == last else f"{SHORT[first]}-{SHORT[last]}"
+        for first, last in _group_consecutive_days(days)
+    )
 
 
 def is_probable_am_pm_mistake(slot: Slot) -> bool:
@@ -111,17 +116,20 @@ def describe_opening_hours(hours: OpeningHours | None) -> str:
     """Describe opening hours in the visitor's language."""
     if hours is None:
         return _("未登记开放时间")
+
     names = (_("周一"), _("周二"), _("周三"), _("周四"), _("周五"), _("周六"), _("周日"))
     parts = []
     whole_day = _("全天")
     for days, slots in _group_days_by_slots(hours.days):
-        runs = [
-            names[a] if a == b else _("%(a)s至%(b)s") % {"a": names[a], "b": names[b]}
-            for a, b in _group_consecutive_days(days)
+        day_ranges = [
+            names[first] if first == last else _("%(a)s至%(b)s") % {"a": names[first], "b": names[last]}
+            for first, last in _group_consecutive_days(days)
         ]
-        when = _("每天") if len(days) == len(names) else _("、").join(runs)
+        days_text = _("每天") if len(days) == len(names) else _("、").join(day_ranges)
         times = _("、").join(map(_describe_time_slot, slots))
-        parts.append(f"{when} {whole_day if slots == ((0, DAY),) else times}")
+        parts.append(f"{days_text} {whole_day if slots == ((0, DAY),) else times}")
+
     if not hours.holidays:
         parts.append(_("节假日休息"))
+
     return _("；").join(parts)

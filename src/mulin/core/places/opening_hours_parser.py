@@ -120,6 +120,7 @@ class _HoursParser:
             raise _UnparsableHours
         if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
             raise _UnparsableHours
+
         slots = {(start, end) for start, end in zip(self.times[::2], self.times[1::2], strict=True)}
         days = [day for day in self.days or self.before or range(7) if day not in self.shut]
         known = {slot for day in days for slot in self.week[day]}
@@ -127,14 +128,17 @@ class _HoursParser:
         adds = apart and (self.afternoon or self.daily or not self.days or set(days) == set(self.before))
         if not days or (not self.days and self.before and not apart):
             raise _UnparsableHours
+
         if not self.short_form:
             adds = adds or (apart and min(slots)[0] >= EVENING)
             if _has_overlapping_slots(slots) or (
                 known and apart and not adds
             ):  # 每天 8-12，周三 14-17: besides, or instead?
                 raise _UnparsableHours
+
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
+
         bare = not self.days and (self.bare or not self.before)
         self._set_time_slots_for_days(days, slots, adds=adds)
         self.bare = bare
@@ -142,11 +146,13 @@ class _HoursParser:
     def _set_time_slots_for_days(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
         if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
             raise _UnparsableHours
+
         for day in days:
             self.week[day] = self.week[day] | slots if adds else set(slots)
             self.named.add(day)
             if not slots:
                 self.shut.add(day)
+
         self.before = list(days) if slots else []
         self.days = []
         self.times = []
@@ -169,6 +175,7 @@ class _HoursParser:
         slots = self.week[self.before[0]]
         if _has_overlapping_slots(slots):  # 9-17，10-16（周末）
             raise _UnparsableHours
+
         self.named -= set(self.before)
         self.week = [set() if day in self.before else self.week[day] for day in range(7)]
         self.bare = False
@@ -198,6 +205,7 @@ class _HoursParser:
             self._end_opening_hours_clause(text)
         elif kind == "aside":
             self.outside = len(self.days)
+
         self._validate_slot_and_cut_break(text)
         self.span = kind == "to" or (self.span and kind == "skip")
 
@@ -232,40 +240,52 @@ class _HoursParser:
     def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
         if self.times:
             self.assign_times_to_days()
-        # 周一至周五（周三除外）9-17
-        waiting = self.days[: self.outside]
-        daily = self.daily
+
+        # In 周一至周五（周三除外）9-17 the days outside the bracket still await their hours.
+        outer_days = self.days[: self.outside]
+        was_daily = self.daily
         if not (self.days[self.outside :] or self.holiday):
-            waiting = []
-        del self.days[: len(waiting)]
+            outer_days = []
+
+        del self.days[: len(outer_days)]
         if not self.days and not self.holiday and "holidays" not in text:
             raise _UnparsableHours
         if self.holiday or "holidays" in text:
             self.holidays = not closed
             self.holiday = False
+
         if (self.days and not closed) or len(set(self.days)) < len(self.days):  # 周二至周日，周三休息
             raise _UnparsableHours
+
         if self.days and self.half:
             self._close_half_day()
         elif self.days:
             self._set_time_slots_for_days(self.days, set())
-        self.days = waiting
+
+        self.days = outer_days
         self.but = False
-        self.daily = daily and bool(waiting)
+        self.daily = was_daily and bool(outer_days)
         self.outside = 0
 
     def _close_half_day(self) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
         day, *more = self.days  # of 周五下午、周六休息 only the first is a half
-        early = {slot for slot in self.week[day] if slot[0] < NOON}
-        if more or self.half not in {"上午", "下午"} or not self.week[day] or any(end > NOON for _start, end in early):
+        morning_slots = {slot for slot in self.week[day] if slot[0] < NOON}
+        if (
+            more
+            or self.half not in {"上午", "下午"}
+            or not self.week[day]
+            or any(end > NOON for _start, end in morning_slots)
+        ):
             raise _UnparsableHours
-        self.week[day] = early if self.half == "下午" else self.week[day] - early
+
+        self.week[day] = morning_slots if self.half == "下午" else self.week[day] - morning_slots
         self._set_time_slots_for_days([], set())
 
     def _consume_day_token(self, text: str) -> None:
         if self.times:  # the next days begin without a mark between
             self.assign_times_to_days()
+
         if text in _SETS:
             self.daily |= len(_SETS[text]) == len(self.week)
             self.days += _SETS[text]
@@ -282,52 +302,60 @@ class _HoursParser:
         if text in _WHOLE:
             self.times += [0, DAY]
             return
-        read = match_time_of_day(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
-        if read is None:
+
+        parsed_time = match_time_of_day(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
+        if parsed_time is None:
             raise _AmbiguousTime if self.half else _UnparsableHours
+
         has_half = bool(self.half) or text.endswith("m")
         if len(self.times) % 2:
-            self.times.append(self._resolve_closing_minute(read, has_half=has_half))
+            self.times.append(self._resolve_closing_minute(parsed_time, has_half=has_half))
         else:
-            self.times.append(self._resolve_opening_minute(read, has_half=has_half))
-            self.start = read
+            self.times.append(self._resolve_opening_minute(parsed_time, has_half=has_half))
+            self.start = parsed_time
             self.start_has_half = has_half
+
         self.half = ""
         self.next = False
 
-    def _resolve_opening_minute(self, read: ParsedTime, *, has_half: bool) -> int:
-        minute = _to_minute_of_day(read)
+    def _resolve_opening_minute(self, parsed_time: ParsedTime, *, has_half: bool) -> int:
+        minute = _to_minute_of_day(parsed_time)
         goes_back = bool(self.times) and minute < self.times[-1]
         if self.short_form or has_half or self.next:
             return minute
-        if (minute < EARLIEST and (read.doubtful or goes_back)) or (
-            goes_back and not read.certain and minute < LATE_MORNING
+
+        if (minute < EARLIEST and (parsed_time.doubtful or goes_back)) or (
+            goes_back and not parsed_time.certain and minute < LATE_MORNING
         ):
             raise _AmbiguousTime
+
         return minute
 
-    def _resolve_closing_minute(self, read: ParsedTime, *, has_half: bool) -> int:
+    def _resolve_closing_minute(self, parsed_time: ParsedTime, *, has_half: bool) -> int:
         start = self.times[-1]
-        minute = _to_minute_of_day(read)
-        told = self.short_form or has_half or self.next
-        if self.start_has_half and not told and 60 <= minute <= start and minute < NOON + 60:
+        minute = _to_minute_of_day(parsed_time)
+        is_explicit = self.short_form or has_half or self.next
+
+        if self.start_has_half and not is_explicit and 60 <= minute <= start and minute < NOON + 60:
             minute += NOON if start < minute + NOON <= DAY else 0  # 下午2点到5点, 上午8点到1点
-            told = minute > start
-        if self.start.doubtful and not told and minute < LATE_MORNING:
+            is_explicit = minute > start
+
+        if self.start.doubtful and not is_explicit and minute < LATE_MORNING:
             raise _AmbiguousTime
         if minute > start and not self.next:
             return minute
         if minute > start:
             raise _UnparsableHours  # longer than a day
-        if not told and not read.certain and (self.start_has_half or minute + NOON > start):
+        if not is_explicit and not parsed_time.certain and (self.start_has_half or minute + NOON > start):
             raise _AmbiguousTime  # 9点到5点 ends in the afternoon, 22点到6点 in the morning
-        if not told and is_probable_am_pm_mistake((start, minute + DAY)):
+        if not is_explicit and is_probable_am_pm_mistake((start, minute + DAY)):
             raise _AmbiguousTime
+
         return minute + DAY
 
 
-def _to_minute_of_day(read: ParsedTime) -> int:
-    return read.after_midnight // timedelta(minutes=1)
+def _to_minute_of_day(parsed_time: ParsedTime) -> int:
+    return parsed_time.after_midnight // timedelta(minutes=1)
 
 
 def _has_overlapping_slots(slots: Iterable[Slot]) -> bool:
@@ -343,6 +371,7 @@ def _numeral_to_digits(numeral: re.Match[str]) -> str:
 def _tokenize_opening_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
         raise _UnparsableHours
+
     plain = unicodedata.normalize("NFKC", text).lower().translate(_WORDS)
     at = 0
     plain = _NUMBERED_DAYS.sub(r"\1周", _IDIOM.sub(r"早\1点到晚\2点", plain))
@@ -369,18 +398,20 @@ def parse_opening_hours(text: str) -> OpeningHours | None:
     """
     if not text.strip():
         return None
-    reader = _HoursParser(short_form=_SHORT_FORM.fullmatch(text) is not None)
+
+    parser = _HoursParser(short_form=_SHORT_FORM.fullmatch(text) is not None)
     try:
         for kind, word in _tokenize_opening_hours(text):
-            reader.consume_token(kind, word)
-        reader.finish_parsing()
-    except _AmbiguousTime as wrong:
-        asked = _("无法判断“%(text)s”是上午还是下午。开放时间请按 24 小时制填写，如 9:00-17:00。")
-        raise build_invalid_input_refusal(asked, text) from wrong
-    except _UnparsableHours as wrong:
-        example = _("无法识别“%(text)s”。开放时间格式示例：周一至周五 8:00-17:00；周六 8:00-12:00。")
-        raise build_invalid_input_refusal(example, text) from wrong
-    return OpeningHours(tuple(tuple(sorted(slots)) for slots in reader.week), reader.holidays)
+            parser.consume_token(kind, word)
+        parser.finish_parsing()
+    except _AmbiguousTime as error:
+        message = _("无法判断“%(text)s”是上午还是下午。开放时间请按 24 小时制填写，如 9:00-17:00。")
+        raise build_invalid_input_refusal(message, text) from error
+    except _UnparsableHours as error:
+        message_with_example = _("无法识别“%(text)s”。开放时间格式示例：周一至周五 8:00-17:00；周六 8:00-12:00。")
+        raise build_invalid_input_refusal(message_with_example, text) from error
+
+    return OpeningHours(tuple(tuple(sorted(slots)) for slots in parser.week), parser.holidays)
 
 
 def translate_opening_hours(text: str) -> str:

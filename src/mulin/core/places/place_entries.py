@@ -46,4 +46,5 @@ def write_place_register_entries(
                 title=title,
                 public=public,
             )
+
         yield PlaceEntryWriter(writer, thread)

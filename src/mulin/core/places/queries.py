@@ -23,7 +23,7 @@ from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 
-HOTLINE = "12345"  # right as long as the street has entered no number
+HOTLINE = "12345"  # the fallback while the sub-district has entered no number
 COMMUNITIES = (Kind.COMMUNITY, Kind.VILLAGE)
 NAMES = NameTranslator("mulin.places-in-english", lambda: Place.objects.exclude(kind__in=[Kind.BUILDING, Kind.DOOR]))
 FACILITY_NAMES = NameTranslator("mulin.facilities-in-english", Facility.objects.all)
@@ -98,12 +98,12 @@ def find_community_of_path(path: str) -> Place | None:
 
 def _get_cached_communities(path: str = "") -> dict[str, tuple[str, str, str]]:
     """Return names and telephones of the sub-district and communities, cached a minute; a new path reloads."""
-    known: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
-    if not known or (path and path not in known):
-        rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("kind", "path")
-        known = {row[0]: row[1:] for row in rows.values_list("path", "name", "name_en", "phone")}
-        cache.set(COMMUNITY_CACHE_KEY, known, COMMUNITY_CACHE_SECONDS)
-    return known
+    communities: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
+    if not communities or (path and path not in communities):
+        places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("kind", "path")
+        communities = {row[0]: row[1:] for row in places.values_list("path", "name", "name_en", "phone")}
+        cache.set(COMMUNITY_CACHE_KEY, communities, COMMUNITY_CACHE_SECONDS)
+    return communities
 
 
 def clear_community_cache() -> None:
@@ -113,14 +113,14 @@ def clear_community_cache() -> None:
 
 def get_community_title(path: str) -> str:
     """Return the name of the community in which a path lies, cached for up to a minute."""
-    home = get_community_path(path)
-    return choose_localized_name(*_get_cached_communities(home)[home][:2])
+    community_path = get_community_path(path)
+    return choose_localized_name(*_get_cached_communities(community_path)[community_path][:2])
 
 
 def get_community_phone(path: str) -> str:
     """Return the telephone of the community in which a path lies, or ""; cached for up to a minute."""
-    home = get_community_path(path)
-    return _get_cached_communities(home)[home][2]
+    community_path = get_community_path(path)
+    return _get_cached_communities(community_path)[community_path][2]
 
 
 class CommunitySummary(NamedTuple):
@@ -148,10 +148,10 @@ def is_community_alone() -> bool:
 
 def get_community_or_404(code: str) -> CommunitySummary:
     """Return the cached summary of the community or village with this code, or raise Http404."""
-    for _try in range(2):
-        found = next((one for one in list_cached_communities() if one.code == code), None)
-        if found:
-            return found
+    for _attempt in range(2):
+        community = next((summary for summary in list_cached_communities() if summary.code == code), None)
+        if community:
+            return community
         cache.delete(COMMUNITY_CACHE_KEY)  # it may be new
     raise Http404
 
@@ -172,8 +172,10 @@ def format_full_address(place: Place) -> str:
     A door bears the name of its building (`3幢201`): community and door are its address.
     """
     names = [step.title for step in [*list_place_ancestors(place)[1:], place]]
-    said = [name for name, below in pairwise(names) if not build_name_key(below).startswith(build_name_key(name))]
-    return " ".join([*said, names[-1]])
+    distinct_names = [
+        name for name, next_name in pairwise(names) if not build_name_key(next_name).startswith(build_name_key(name))
+    ]
+    return " ".join([*distinct_names, names[-1]])
 
 
 def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Place]:
@@ -181,11 +183,15 @@ def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Pl
     key = build_name_key(text)
     if not key:
         return Place.objects.none()
-    found = Q(name_key__contains=key) | Q(name_en__icontains=normalize_input(text))
-    written = address.parse_address(text)
-    if written:
-        found |= Q(pk__in=[place.pk for place in find_places_matching_address(within, written)])
-    return gate.filter_visible(Place.objects.filter(found, path__startswith=within), viewer, "search").order_by("path")
+
+    is_match = Q(name_key__contains=key) | Q(name_en__icontains=normalize_input(text))
+    parsed_address = address.parse_address(text)
+    if parsed_address:
+        is_match |= Q(pk__in=[place.pk for place in find_places_matching_address(within, parsed_address)])
+
+    return gate.filter_visible(Place.objects.filter(is_match, path__startswith=within), viewer, "search").order_by(
+        "path"
+    )
 
 
 def has_door_with_prefix(key: str) -> bool:
@@ -198,39 +204,47 @@ def has_door_with_prefix(key: str) -> bool:
 
 def find_matching_buildings(within: str, written: address.Address) -> list[Place]:
     """Return the buildings with an address's number below a path, narrowed by its compound if it names one."""
-    rows = Place.objects.filter(path__startswith=within, kind=Kind.BUILDING, code=written.building)
-    found = list(rows.select_related("parent__parent__parent").order_by("path"))
+    numbered_buildings = Place.objects.filter(path__startswith=within, kind=Kind.BUILDING, code=written.building)
+    buildings = list(numbered_buildings.select_related("parent__parent__parent").order_by("path"))
     if written.compound:
-        found = [row for row in found if address.matches_ancestor_names(written.compound, list_ancestor_name_keys(row))]
+        buildings = [
+            building
+            for building in buildings
+            if address.matches_ancestor_names(written.compound, list_ancestor_name_keys(building))
+        ]
         # 桂花园 also fits 桂花园二期, but means the estate of exactly that name if there is one.
-        found = [row for row in found if row.parent and written.compound.endswith(row.parent.name_key)] or found
-    return found
+        buildings = [
+            building
+            for building in buildings
+            if building.parent and written.compound.endswith(building.parent.name_key)
+        ] or buildings
+    return buildings
 
 
 def list_ancestor_name_keys(place: Place) -> list[str]:
     """Return the normalised Chinese and English names of a place's ancestors."""
     names = []
-    above = place.parent
-    while above is not None:
-        names += [above.name_key, build_name_key(above.name_en)]
-        above = above.parent
+    ancestor = place.parent
+    while ancestor is not None:
+        names += [ancestor.name_key, build_name_key(ancestor.name_en)]
+        ancestor = ancestor.parent
     return names
 
 
 def find_places_matching_address(within: str, written: address.Address) -> list[Place]:
     """Return every building or door that a parsed address may mean."""
-    houses = find_matching_buildings(within, written)
+    buildings = find_matching_buildings(within, written)
     if not written.door:
-        return houses
+        return buildings
     return list(
-        Place.objects.filter(build_door_code_filter(written), parent__in=houses, kind=Kind.DOOR).order_by("path")
+        Place.objects.filter(build_door_code_filter(written), parent__in=buildings, kind=Kind.DOOR).order_by("path")
     )
 
 
 def build_door_code_filter(written: address.Address) -> Q:
     """Return a Q for the flats an address may mean: with its entrance, without one, or any if it gives none."""
-    wanted = Q(code=written.code) | Q(code=written.door)
-    return wanted if written.unit else wanted | Q(code__endswith=f"-{written.door}")
+    has_code = Q(code=written.code) | Q(code=written.door)
+    return has_code if written.unit else has_code | Q(code__endswith=f"-{written.door}")
 
 
 def find_matching_doors(building: Place, written: address.Address) -> list[Place]:
@@ -255,26 +269,32 @@ def _find_place_by_name(within: str, text: str) -> Place | None:
                 key.removesuffix(name), list_ancestor_name_keys(row)
             ):
                 found.setdefault(len(name), []).append(row)
+
     longest = found[max(found)] if found else []
     return longest[0] if len(longest) == 1 else None
 
 
 def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], address.Address | None]:
     """Return the buildings that a text may mean, by number or by name, and the parsed address."""
-    written = address.parse_address(text)
-    houses = find_matching_buildings(within, written) if written else []
-    if houses:
-        return [house for house in houses if address.matches_building_type(text, house.name)] or houses, written
-    named = _find_place_by_name(within, text)
-    if named and named.kind == Kind.BUILDING:
-        return [named], address.Address(named.code)
-    if named and named.kind == Kind.DOOR and named.parent:
-        unit, _dash, number = named.code.rpartition("-")
-        return [named.parent], address.Address(named.parent.code, number, unit)
-    house = _find_place_by_name(within, written.compound) if written and written.compound else None
-    if written and house and house.kind == Kind.BUILDING:
-        return [house], written.reinterpret_as_named_building(house.code)
-    return [], written
+    parsed_address = address.parse_address(text)
+    buildings = find_matching_buildings(within, parsed_address) if parsed_address else []
+    if buildings:
+        return [
+            house for house in buildings if address.matches_building_type(text, house.name)
+        ] or buildings, parsed_address
+
+    named_place = _find_place_by_name(within, text)
+    if named_place and named_place.kind == Kind.BUILDING:
+        return [named_place], address.Address(named_place.code)
+    if named_place and named_place.kind == Kind.DOOR and named_place.parent:
+        unit, _dash, number = named_place.code.rpartition("-")
+        return [named_place.parent], address.Address(named_place.parent.code, number, unit)
+
+    house = _find_place_by_name(within, parsed_address.compound) if parsed_address and parsed_address.compound else None
+    if parsed_address and house and house.kind == Kind.BUILDING:
+        return [house], parsed_address.reinterpret_as_named_building(house.code)
+
+    return [], parsed_address
 
 
 def find_place_by_address(within: str, text: str) -> Place | None:
@@ -285,48 +305,55 @@ def find_place_by_address(within: str, text: str) -> Place | None:
     """
     if address.parse_address(text) is None:
         return _find_place_by_name(within, text)
-    houses, written = _find_candidate_buildings(within, text)
-    if written is None or not houses:
+
+    buildings, parsed_address = _find_candidate_buildings(within, text)
+    if parsed_address is None or not buildings:
         return _find_place_by_name(within, text)
-    if len(houses) > 1:
+    if len(buildings) > 1:
         return None
-    if not written.door:
-        return houses[0]
-    found = find_matching_doors(houses[0], written)
-    return found[0] if len(found) == 1 else None
+    if not parsed_address.door:
+        return buildings[0]
+
+    doors = find_matching_doors(buildings[0], parsed_address)
+    return doors[0] if len(doors) == 1 else None
 
 
 def describe_unknown_compound(written: address.Address) -> str:
     """Return the error message for an address whose building number exists, but not in the named compound."""
-    said = _("无法识别门牌：%(n)s 幢（组）不在“%(where)s”。请核对，或去掉该名称。")
-    return said % {"n": written.building, "where": written.compound[-20:]}
+    message = _("无法识别门牌：%(n)s 幢（组）不在“%(where)s”。请核对，或去掉该名称。")
+    return message % {"n": written.building, "where": written.compound[-20:]}
 
 
 def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:
     """Return the building of a typed address and the parsed address, or raise a refusal that says what is wrong."""
-    houses, written = _find_candidate_buildings(within, text)
-    if written is None:
+    buildings, parsed_address = _find_candidate_buildings(within, text)
+    if parsed_address is None:
         raise Refusal(_("无法识别该门牌，请按 3-201（3 幢 201 室）的格式填写。"))
-    if not houses and written.compound and find_matching_buildings(within, replace(written, compound="")):
-        raise Refusal(describe_unknown_compound(written))
-    if not houses:
-        raise Refusal(_("未找到 %(building)s 幢（组），请核对门牌。") % {"building": written.building})
-    if len(houses) > 1:
-        raise Refusal(_("有多个 %(building)s 幢，请在前面加上小区名称。") % {"building": written.building})
-    return houses[0], written
+    if (
+        not buildings
+        and parsed_address.compound
+        and find_matching_buildings(within, replace(parsed_address, compound=""))
+    ):
+        raise Refusal(describe_unknown_compound(parsed_address))
+    if not buildings:
+        raise Refusal(_("未找到 %(building)s 幢（组），请核对门牌。") % {"building": parsed_address.building})
+    if len(buildings) > 1:
+        raise Refusal(_("有多个 %(building)s 幢，请在前面加上小区名称。") % {"building": parsed_address.building})
+
+    return buildings[0], parsed_address
 
 
 def geocode_address(within: str, text: str) -> tuple[int, int]:
     """Return the longitude and latitude of a typed address's building, or raise a refusal."""
-    house, _written = resolve_address(within, text)
-    if house.lon_e7 is None or house.lat_e7 is None:
+    building, _parsed_address = resolve_address(within, text)
+    if building.lon_e7 is None or building.lat_e7 is None:
         raise Refusal(_("该楼栋尚未定位，请填写经度和纬度。"))
-    return house.lon_e7, house.lat_e7
+    return building.lon_e7, building.lat_e7
 
 
 def build_village_filter(column: str) -> Q:
     """Return a Q for rows whose place path in the column lies in a village."""
-    found = Q(pk__in=[])
+    is_in_village = Q(pk__in=[])
     for path in Place.objects.filter(kind=Kind.VILLAGE).values_list("path", flat=True):
-        found |= Q((f"{column}__startswith", path))
-    return found
+        is_in_village |= Q((f"{column}__startswith", path))
+    return is_in_village

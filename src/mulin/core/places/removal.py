@@ -28,34 +28,39 @@ def delete_unused_places(
     Returns those that stay, by primary key, with the label of the model that uses them; `but` names
     models that do not count.
     """
-    stay: dict[int, str] = {}
+    users_by_place_id: dict[int, str] = {}
     with transaction.atomic():
-        for _level, some in groupby(sorted(places, key=_get_place_level, reverse=True), key=_get_place_level):
-            rows = list(some)
-            for row in rows:
-                if row.kind != Kind.DOOR or not by.can("people.edit", row.path):
-                    require_permission_at(by, "places.edit", row.path)
-            stay |= find_referenced_rows(rows, but=[*but, "places.GridPlace"]) | _find_places_referenced_by_path(
-                rows, but
-            )
-            Place.objects.filter(pk__in=[row.pk for row in rows if row.pk not in stay]).delete()
+        for _level, level_group in groupby(sorted(places, key=_get_place_level, reverse=True), key=_get_place_level):
+            level_places = list(level_group)
+            for place in level_places:
+                if place.kind != Kind.DOOR or not by.can("people.edit", place.path):
+                    require_permission_at(by, "places.edit", place.path)
+
+            users_by_place_id |= find_referenced_rows(
+                level_places, but=[*but, "places.GridPlace"]
+            ) | _find_places_referenced_by_path(level_places, but)
+            Place.objects.filter(
+                pk__in=[place.pk for place in level_places if place.pk not in users_by_place_id]
+            ).delete()
+
         queries.NAMES.invalidate_cache()
-        if any(row.lat_e7 is not None for row in places):
+        if any(place.lat_e7 is not None for place in places):
             walking_network.invalidate_walking_map()
-    return stay
+
+    return users_by_place_id
 
 
-def _get_place_level(row: Place) -> int:
-    return LEVEL[Kind(row.kind)]
+def _get_place_level(place: Place) -> int:
+    return LEVEL[Kind(place.kind)]
 
 
-def _find_places_referenced_by_path(rows: Sequence[Place], but: Collection[str]) -> dict[int, str]:
+def _find_places_referenced_by_path(places: Sequence[Place], but: Collection[str]) -> dict[int, str]:
     """Return the places to which some model refers by `place_path` rather than by foreign key."""
-    keys = {row.path: row.pk for row in rows}
-    found = dict[int, str]()
+    ids_by_path = {place.path: place.pk for place in places}
+    users_by_place_id = dict[int, str]()
     for model in apps.get_models():
         if model._meta.label not in but and any(one.name == "place_path" for one in model._meta.concrete_fields):  # noqa: SLF001 - Django's documented options
-            there = model._base_manager.filter(place_path__in=keys).values_list("place_path", flat=True)  # noqa: SLF001
+            there = model._base_manager.filter(place_path__in=ids_by_path).values_list("place_path", flat=True)  # noqa: SLF001
             for path in there.distinct():
-                found.setdefault(keys[path], model._meta.label)  # noqa: SLF001
-    return found
+                users_by_place_id.setdefault(ids_by_path[path], model._meta.label)  # noqa: SLF001
+    return users_by_place_id

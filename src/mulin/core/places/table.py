@@ -9,17 +9,17 @@ from django.db.models import QuerySet
 from mulin.core.places import geometry
 from mulin.core.places.models import Kind, Place
 
-POINT = ("纬度（WGS-84）", "经度（WGS-84）")  # so that nobody is asked which map they are from when they come in again
+POINT = ("纬度（WGS-84）", "经度（WGS-84）")  # they name the coordinate system, so that an import need not ask
 COMPOUNDS = (Kind.COMPOUND, Kind.HAMLET)
 
 
 def build_place_table(rows: QuerySet[Place]) -> Iterator[tuple[object, ...]]:
     """Yield the headings and rows of a place export, parents before children as the import needs."""
     yield "类别", "代号", "名称", "上级", "英文名", "电话", *POINT
-    for row in rows.defer("shape").order_by("path").iterator(chunk_size=2000):
-        above = row.path.rstrip("/").rpartition("/")[0]
-        point = geometry.format_degrees(row.lat_e7), geometry.format_degrees(row.lon_e7)
-        yield row.get_kind_display(), row.code, row.name, above, row.name_en, row.phone, *point
+    for place in rows.defer("shape").order_by("path").iterator(chunk_size=2000):
+        parent_path = place.path.rstrip("/").rpartition("/")[0]
+        point = geometry.format_degrees(place.lat_e7), geometry.format_degrees(place.lon_e7)
+        yield place.get_kind_display(), place.code, place.name, parent_path, place.name_en, place.phone, *point
 
 
 class HomeAddressFormatter:
@@ -33,5 +33,5 @@ class HomeAddressFormatter:
         """Return a home's address with its compound, or "" for a place that is no building or door."""
         if place.kind not in (Kind.BUILDING, Kind.DOOR):
             return ""
-        above = "/".join(place.path.split("/")[:3]) + "/"
-        return self._compounds.get(above, "") + place.name
+        compound_path = "/".join(place.path.split("/")[:3]) + "/"
+        return self._compounds.get(compound_path, "") + place.name

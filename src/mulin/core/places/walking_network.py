@@ -27,7 +27,7 @@ from mulin.engines import reach
 
 NAMES = "names"
 HOURS = "hours"
-MAX_CACHED_RESULTS = 24  # worked out of one version: paces and hours of the day
+MAX_CACHED_RESULTS = 24  # per version of the map, such as results for different paces and hours of the day
 MAX_CACHED_DAYS = 6  # days in memory: today, and those it is compared with
 
 
@@ -38,20 +38,24 @@ T = TypeVar("T")
 def serialize_walking_network(raw: reach.RawWays) -> bytes:
     """Serialise a walking network's arrays for storing in a `Survey`."""
     texts = {NAMES: list(raw.names), HOURS: {str(point): slots for point, slots in (raw.hours or {}).items()}}
-    arrays = {one.name: getattr(raw, one.name) for one in fields(reach.RawWays) if one.name not in {NAMES, HOURS}}
+    arrays = {
+        array_field.name: getattr(raw, array_field.name)
+        for array_field in fields(reach.RawWays)
+        if array_field.name not in {NAMES, HOURS}
+    }
     arrays["texts"] = np.frombuffer(json.dumps(texts, ensure_ascii=False).encode(), np.uint8)
-    out = io.BytesIO()
-    np.savez_compressed(out, **arrays)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    np.savez_compressed(buffer, **arrays)
+    return buffer.getvalue()
 
 
 def deserialize_walking_network(data: bytes) -> reach.RawWays:
     """Load a walking network's arrays from the bytes of a `Survey`."""
     with np.load(io.BytesIO(data), allow_pickle=False) as arrays:
-        found: dict[str, Any] = {name: arrays[name] for name in arrays.files}
-    texts = json.loads(found.pop("texts").tobytes())
+        arrays_by_name: dict[str, Any] = {name: arrays[name] for name in arrays.files}
+    texts = json.loads(arrays_by_name.pop("texts").tobytes())
     hours = {int(point): tuple(map(tuple, slots)) for point, slots in texts[HOURS].items()}
-    return reach.RawWays(**found, names=tuple(texts[NAMES]), hours=hours or None)
+    return reach.RawWays(**arrays_by_name, names=tuple(texts[NAMES]), hours=hours or None)
 
 
 def build_in_force_filter(day: date) -> Q:
@@ -110,8 +114,8 @@ class WalkingMap:
         with _lock:
             if key not in self._made:
                 store_in_bounded_cache(self._made, key, make(), MAX_CACHED_RESULTS)
-            found: T = self._made[key]
-            return found
+            value: T = self._made[key]
+            return value
 
     @property
     def net(self) -> reach.Network:
@@ -163,7 +167,7 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
     """Return the walking map of today or `day`, or None without a network; one query if it is cached."""
     version = MapVersion.objects.values_list("token", flat=True).first() or ""
     key = (version, day or to_local_date(now))
-    with _lock:  # two pages that come together make it once
+    with _lock:  # concurrent requests build it only once
         if key not in _cached_maps:
             store_in_bounded_cache(_cached_maps, key, _build_walking_map(*key), MAX_CACHED_DAYS)
         return _cached_maps[key]
@@ -185,20 +189,23 @@ def store_in_bounded_cache(known: dict[K, T], key: K, found: T, most: int) -> T:
 
 
 def _snap_rows_to_walking_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
-    found = list(rows)
-    lon7, lat7 = (np.array([getattr(row, axis) for row in found], np.int64) for axis in ("lon_e7", "lat_e7"))
-    return found, reach.snap(net, lon7, lat7)
+    located_rows = list(rows)
+    lon7, lat7 = (np.array([getattr(row, axis) for row in located_rows], np.int64) for axis in ("lon_e7", "lat_e7"))
+    return located_rows, reach.snap(net, lon7, lat7)
 
 
-def _get_or_build_walking_network(version: str, survey: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
+def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
     """Return the walking network with its buildings, cached apart from facilities for days with equal edits."""
-    key = (version, tuple(row.pk for row in edits))
+    key = (version, tuple(edit.pk for edit in edits))
     if key in _cached_networks:
         return _cached_networks[key]
-    raw = deserialize_walking_network(bytes(Survey.objects.values_list("data", flat=True).get(pk=survey)))
-    net = reach.build(raw, [convert_map_edit_for_engine(row) for row in edits])
-    houses = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
-    buildings, doors = _snap_rows_to_walking_network(net, houses.only("path", "lon_e7", "lat_e7"))
+
+    raw = deserialize_walking_network(bytes(Survey.objects.values_list("data", flat=True).get(pk=survey_id)))
+    net = reach.build(raw, [convert_map_edit_for_engine(edit) for edit in edits])
+
+    mapped_buildings = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
+    buildings, doors = _snap_rows_to_walking_network(net, mapped_buildings.only("path", "lon_e7", "lat_e7"))
+
     return store_in_bounded_cache(
         _cached_networks, key, WalkingNetwork(net, tuple(row.path for row in buildings), doors), MAX_CACHED_DAYS
     )
@@ -208,11 +215,16 @@ def _build_walking_map(version: str, day: date) -> WalkingMap | None:
     survey = Survey.objects.defer("data").order_by("-pk").first()
     if survey is None:
         return None
+
     edits = tuple(WayEdit.objects.filter(build_in_force_filter(day)).order_by("pk"))
     ways = _get_or_build_walking_network(version, survey.pk, edits)
-    rows = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))
-    facilities, places = _snap_rows_to_walking_network(ways.net, (row for row in rows if row.point))
-    unplaced = tuple(row for row in rows if not row.point)
+
+    all_facilities = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))
+    facilities, places = _snap_rows_to_walking_network(
+        ways.net, (facility for facility in all_facilities if facility.point)
+    )
+    unplaced = tuple(facility for facility in all_facilities if not facility.point)
+
     needs = tuple(Need.objects.filter(build_in_force_filter(day)).order_by("order", "pk"))
     return WalkingMap(
         version, day, survey.credit, survey.source, edits, needs, ways, tuple(facilities), places, unplaced

@@ -36,6 +36,7 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
     practice = find_feature(code)
     if practice is None or practice.always or place.kind not in (Kind.STREET, *COMMUNITIES):
         raise Refusal(_("该功能不能在此启用或停用。"))
+
     switches = state.load_feature_switches()
     is_on = switches.is_on if on else switches.is_on_within
     codes = [
@@ -46,13 +47,14 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
             set_to != on and path.startswith(place.path) for path, set_to in switches.settings.get(one.code, {}).items()
         )
     ]
+
     if codes:
         _record_feature_switch(codes, place, on=on, by=by, now=now)
 
 
 def disable_optional_features(*, street: Place, now: datetime) -> None:
     """Switch off every feature except reports, residents and notices, for a new installation."""
-    codes = [one.code for one in list_switchable_features() if not (one.always or one.at_start)]
+    codes = [feature.code for feature in list_switchable_features() if not (feature.always or feature.at_start)]
     _record_feature_switch(codes, street, on=False, by=SYSTEM, now=now)
 
 
@@ -66,6 +68,6 @@ def _record_feature_switch(codes: list[str], place: Place, *, on: bool, by: View
 
 def describe_feature_switch_entry(line: EntryData) -> tuple[str, str]:
     """Return the register's sentence for an entry that switched features; it has no detail text."""
-    titles = (str(one.title) for one in list_switchable_features() if one.code in line.payload["practices"])
+    titles = (str(feature.title) for feature in list_switchable_features() if feature.code in line.payload["practices"])
     sentence = _("启用了功能：%(names)s") if line.verb == state.ON else _("停用了功能：%(names)s")
     return sentence % {"names": _("、").join(titles)}, ""

@@ -44,9 +44,9 @@ class Practice:
 _PRACTICES: Registry[str, Practice] = Registry()
 
 
-def register(*added: Practice) -> None:
+def register(*practices: Practice) -> None:
     """Register switchable features, replacing any of the same code."""
-    for practice in added:
+    for practice in practices:
         _PRACTICES.add(practice.code, practice)
     find_owning_feature.cache_clear()
 

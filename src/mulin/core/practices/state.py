@@ -53,8 +53,8 @@ class FeatureSwitches:
     def is_on_within(self, code: str, path: str) -> bool:
         """Return whether a feature is on at a place or anywhere below; "" means the whole sub-district."""
         settings = self.settings.get(code, {})
-        below = (on for place, on in settings.items() if place.startswith(path))
-        return self.is_on(code, path or self.street) or any(below)
+        settings_below = (on for place_path, on in settings.items() if place_path.startswith(path))
+        return self.is_on(code, path or self.street) or any(settings_below)
 
     def is_enabled_for(self, name: str, viewer: Viewer, path: str = "") -> bool:
         """Return whether a page, task type or search section is on at a place, or else at any place of the viewer."""
@@ -68,13 +68,16 @@ class FeatureSwitches:
         """Return whether the page at a URL is switched on; a register number or place code in it gives the place."""
         if not self.settings:
             return True
+
         try:
             match = resolve(urlsplit(href).path)
         except Resolver404:
             return True
+
         code = str(match.kwargs.get("code") or match.kwargs.get("number", "")).partition("-")[0]
         if code.isalpha() and code.isupper() and f"{code}/" != self.street:
             path = f"{self.street}{code}/"
+
         return self.is_enabled_for(match.view_name, viewer, path)
 
     def should_show_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
@@ -110,25 +113,30 @@ _memory = _SwitchCache()
 
 def load_feature_switches() -> FeatureSwitches:
     """Load feature on/off settings from the register; one for the sub-district replaces its communities'."""
-    found = FeatureSwitches()
-    last = 0
+    switches = FeatureSwitches()
+    last_seq = 0
     entries = Entry.objects.filter(verb__in=(ON, OFF)).order_by("seq")
-    for seq, verb, at, text in entries.values_list("seq", "verb", "at", "payload"):
-        facts = json.loads(text)
-        last = seq
-        place = facts["place"]
-        for code in facts["practices"]:
-            before = found.settings.get(code, {})
+    for seq, verb, at, payload_text in entries.values_list("seq", "verb", "at", "payload"):
+        payload = json.loads(payload_text)
+        last_seq = seq
+        place_path = payload["place"]
+        for code in payload["practices"]:
+            old_settings = switches.settings.get(code, {})
             if verb == ON:
-                reached = {place, *(path for path in (*before, *found.begun.get(code, ())) if path.startswith(place))}
-                days = {
-                    path: found.get_enabled_since(code, path) if found.is_on(code, path) else to_local_date(at)
-                    for path in reached
+                affected_paths = {
+                    place_path,
+                    *(path for path in (*old_settings, *switches.begun.get(code, ())) if path.startswith(place_path)),
                 }
-                found.begun.setdefault(code, {}).update(days)
-            kept = {path: on for path, on in before.items() if not path.startswith(place)}
-            found.settings[code] = kept | {place: verb == ON}
-    return replace(found, seq=last)
+                start_days = {
+                    path: switches.get_enabled_since(code, path) if switches.is_on(code, path) else to_local_date(at)
+                    for path in affected_paths
+                }
+                switches.begun.setdefault(code, {}).update(start_days)
+
+            kept_settings = {path: on for path, on in old_settings.items() if not path.startswith(place_path)}
+            switches.settings[code] = kept_settings | {place_path: verb == ON}
+
+    return replace(switches, seq=last_seq)
 
 
 def get_feature_switches() -> FeatureSwitches:
@@ -164,6 +172,7 @@ def _read_feature_switch_version() -> int:
     if connection.vendor == "sqlite":
         stamp = _get_feature_switch_stamp_file()
         return stamp.stat().st_size if stamp.exists() else 0
+
     if not connection.in_atomic_block:
         # The first cursor of a request runs Django's health check, whose answer brings the waiting notifications.
         with connection.cursor() as cursor:
@@ -172,4 +181,5 @@ def _read_feature_switch_version() -> int:
                 connection.connection.add_notify_handler(_memory.count_notification)
                 _memory.listening.add(connection.connection)
                 _memory.count_notification()  # it may have missed one
+
     return _memory.notified

@@ -70,8 +70,8 @@ def add_group_only_posts(posts: Sequence[GroupPost], thread: Thread, viewer: Vie
     """Return the posts that the viewer may fetch for the group alone, then the public ones they do not replace."""
     builder = _group_only_builders.get(thread.kind)
     group_only = list(builder(thread, viewer, now)) if builder and viewer.ref else []
-    replaced = {post.name for post in group_only}
-    return [*group_only, *(post for post in posts if post.name not in replaced)]
+    replaced_names = {post.name for post in group_only}
+    return [*group_only, *(post for post in posts if post.name not in replaced_names)]
 
 
 def list_next_action_links(thread: Thread, viewer: Viewer, now: datetime) -> list[Link]:

@@ -111,26 +111,30 @@ def register(name: str, teller: StorySource) -> None:
 def collect_stories(span: NewsPeriod) -> list[Story]:
     """Return the stories of every app for a period, in the order of the apps' names."""
     with translation.override("zh-hans"):  # the paper is printed in Chinese, whoever makes it up
-        pieces = [piece for name in sorted(_story_sources) for piece in _story_sources[name](span)]
-    states = {piece.number: piece.state for piece in pieces if piece.state}
-    return [piece if piece.state else _append_matter_statuses_to_story(piece, states) for piece in pieces]
+        stories = [story for name in sorted(_story_sources) for story in _story_sources[name](span)]
+    states = {story.number: story.state for story in stories if story.state}
+    return [story if story.state else _append_matter_statuses_to_story(story, states) for story in stories]
 
 
-def _append_matter_statuses_to_story(piece: Story, states: dict[str, str]) -> Story:
+def _append_matter_statuses_to_story(story: Story, states: dict[str, str]) -> Story:
     """Append to a story the current status of the matters it mentions, which may have changed since."""
-    named = " ".join((*piece.text, *piece.about))
-    found = [number for number in states if number in named]
-    told = (f"付印时，{number if len(found) > 1 else '这件事'}的情况是：{states[number]}。" for number in found)
-    return replace(piece, text=(*piece.text, *told))
+    story_text = " ".join((*story.text, *story.about))
+    mentioned_numbers = [number for number in states if number in story_text]
+
+    told = (
+        f"付印时，{number if len(mentioned_numbers) > 1 else '这件事'}的情况是：{states[number]}。"
+        for number in mentioned_numbers
+    )
+    return replace(story, text=(*story.text, *told))
 
 
-def choose_wording(key: str, *ways: Wording) -> Wording:
+def choose_wording(key: str, *wordings: Wording) -> Wording:
     """Choose one of several equivalent wordings; the same key always gives the same one.
 
     >>> {choose_wording(str(number), "办好了", "办完了") for number in range(9)} == {"办好了", "办完了"}
     True
     """
-    return ways[zlib.crc32(key.encode()) % len(ways)]
+    return wordings[zlib.crc32(key.encode()) % len(wordings)]
 
 
 def format_chinese_date(on: date, seen_from: date | None = None) -> str:

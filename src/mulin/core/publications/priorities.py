@@ -82,17 +82,20 @@ def _join_sentences(sentences: Sequence[str]) -> str:
 def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
     parts = []
     if line.ticks_missing > 0:
-        more = ngettext("再多 %(n)s 票即可入选。", "再多 %(n)s 票即可入选。", line.ticks_missing)
-        parts.append(more % {"n": line.ticks_missing})
+        message = ngettext("再多 %(n)s 票即可入选。", "再多 %(n)s 票即可入选。", line.ticks_missing)
+        parts.append(message % {"n": line.ticks_missing})
+
     if line.shares_missing > 0:
         short = format_amount(-(-line.shares_missing // 100) * 100, unit)
         parts.append(_("支持者的剩余份额合计还差 %(amount)s。") % {"amount": short})
     elif line.shares_missing == HIDDEN:
         parts.append(_("支持者的剩余份额合计不足。"))
+
     if line.money_missing:
         parts.append(_("如用结余办理，还差 %(amount)s。") % {"amount": format_amount(line.money_missing, unit)})
     elif line.shares_missing and line.ticks:
         parts.append(_("结余足够办理此项。"))
+
     return _join_sentences(parts)
 
 
@@ -100,15 +103,17 @@ def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) 
     sums = {name: format_amount(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
     notes = [_("总额 %(money)s，入选项目共需 %(spent)s，结余 %(left)s。") % sums]
     for tie in outcome.ties:
-        level = {"names": _("、").join(_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie)}
+        placeholders = {"names": _("、").join(_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie)}
         if any(key in outcome.chosen for key in tie):
-            notes.append(_("%(names)s并列，按事先公布的规则，排序在前的优先。") % level)
+            notes.append(_("%(names)s并列，按事先公布的规则，排序在前的优先。") % placeholders)
         else:
-            notes.append(_("%(names)s票数相同，额度不足以全部办理。") % level)
+            notes.append(_("%(names)s票数相同，额度不足以全部办理。") % placeholders)
+
     if outcome.left and len(outcome.chosen) < len(outcome.lines):
         notes.append(_("结余的用途由会议决定。"))
     if any(line.ticks == HIDDEN for line in outcome.lines):
         notes.append(_("选择或未选择某项的人数过少时，不显示票数，但仍计入结果。"))
+
     return notes
 
 
@@ -139,4 +144,4 @@ def register(name: str, source: BudgetResultSource) -> None:
 
 def list_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return every final budget result under a register number that the viewer may read."""
-    return [one for source in _sources.values() for one in source(number, viewer)]
+    return [budget_result for source in _sources.values() for budget_result in source(number, viewer)]

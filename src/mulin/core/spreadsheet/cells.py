@@ -59,17 +59,20 @@ def build_text_cell(text: str) -> SheetCell:
     text = text.strip(_ENDS)
     if not text:
         return EMPTY
-    if _COMBINING_MARKS.search(text):  # é as two signs, as a Mac writes it; other texts stay sign for sign
+    if _COMBINING_MARKS.search(text):  # a Mac writes é as two code points; other texts stay unchanged
         text = unicodedata.normalize("NFC", text)
-    first = text[0]
-    if first == "#" and (_ERROR.fullmatch(text) or _WIDTH.fullmatch(text)):
+
+    first_character = text[0]
+    if first_character == "#" and (_ERROR.fullmatch(text) or _WIDTH.fullmatch(text)):
         return build_error_cell(text)
-    if first == "=" and (quoted := _QUOTED.fullmatch(text)):
-        return SheetCell(quoted[1].strip(_ENDS))
-    if first == "'" and _MARKED.fullmatch(text):
+    if first_character == "=" and (quoted_match := _QUOTED.fullmatch(text)):
+        return SheetCell(quoted_match[1].strip(_ENDS))
+    if first_character == "'" and _MARKED.fullmatch(text):
         return SheetCell(text[1:])
+
     if "E+" in text and (found := _SCIENTIFIC.fullmatch(text)):
         return _expand_exponent_notation(text, found[1], found[2] or "", int(found[3]))
+
     return SheetCell(text)
 
 
@@ -99,8 +102,8 @@ def build_error_cell(text: str) -> SheetCell:
 
 def build_formula_cell(text: str) -> SheetCell:
     """Build an invalid cell for a formula whose result the file does not store."""
-    said = _("该单元格的公式（%(formula)s）尚未计算。请用 Excel 或 WPS 打开并保存后重新上传。")
-    return SheetCell(text, fault=said % {"formula": text[:40]})
+    message = _("该单元格的公式（%(formula)s）尚未计算。请用 Excel 或 WPS 打开并保存后重新上传。")
+    return SheetCell(text, fault=message % {"formula": text[:40]})
 
 
 def build_boolean_cell(value: bool) -> SheetCell:  # noqa: FBT001 - the cell's value
@@ -108,31 +111,38 @@ def build_boolean_cell(value: bool) -> SheetCell:  # noqa: FBT001 - the cell's v
     return SheetCell("是" if value else "否")
 
 
-def _expand_exponent_notation(text: str, first: str, part: str, moved: int) -> SheetCell:
+def _expand_exponent_notation(text: str, first_digit: str, decimals: str, exponent: int) -> SheetCell:
     """Expand exponent notation if no digit is lost: 1.944E+03 is 1944, but 1.38E+10 is flagged as rounded."""
-    if len(part) < moved:
+    if len(decimals) < exponent:
         return SheetCell(text, fault=_format_rounded_number_error(text))
-    return SheetCell(f"{first}{part[:moved]}.{part[moved:]}".rstrip("0").rstrip("."))
+    return SheetCell(f"{first_digit}{decimals[:exponent]}.{decimals[exponent:]}".rstrip("0").rstrip("."))
 
 
 def _format_rounded_number_error(text: str) -> str:
-    said = _("长数字被表格软件转成了 %(text)s，末尾几位已丢失。请将该列设为“文本”格式，对照原件重新填写。")
-    return said % {"text": text}
+    message = _("长数字被表格软件转成了 %(text)s，末尾几位已丢失。请将该列设为“文本”格式，对照原件重新填写。")
+    return message % {"text": text}
 
 
 @lru_cache(maxsize=512)
-def _classify_number_format(form: str) -> str:
+def _classify_number_format(number_format: str) -> str:
     """Classify a number format: zero-padded, duration, date without year, date, percent, unit, or plain."""
     from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # noqa: PLC0415 - slow to load
 
-    if re.fullmatch(r"0{2,}", form):
+    if re.fullmatch(r"0{2,}", number_format):
         return "noughts"
-    if is_timedelta_format(form):
+    if is_timedelta_format(number_format):
         return "duration"
-    if not is_date_format(form):
-        return "percent" if "%" in _LITERAL.sub("", form) else "unit" if _UNIT_OR_SCALE.search(form) else ""
-    signs = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", form.lower())
-    return "short" if "m" in signs and "d" in signs and not set(signs) & set("yhse") else "date"
+    if not is_date_format(number_format):
+        return (
+            "percent"
+            if "%" in _LITERAL.sub("", number_format)
+            else "unit"
+            if _UNIT_OR_SCALE.search(number_format)
+            else ""
+        )
+
+    placeholders = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", number_format.lower())
+    return "short" if "m" in placeholders and "d" in placeholders and not set(placeholders) & set("yhse") else "date"
 
 
 def build_number_cell(value: float, form: str, epoch: datetime) -> SheetCell:
@@ -151,6 +161,7 @@ def _build_plain_number_cell(value: float, digits: int = 0) -> SheetCell:
     """Build a cell from a plain number, zero-padded to `digits` if given."""
     if value != int(value):
         return SheetCell(f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}")
+
     text = str(int(value))
     if abs(value) >= LONGEST_NUMBER:
         return SheetCell(text, fault=_format_rounded_number_error(text))
@@ -175,14 +186,15 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
         if kind == "duration":
             minutes = round(value * 24 * 60)
             return SheetCell(f"{minutes // 60}:{minutes % 60:02}")
-        found = from_excel(value, epoch)
+        moment = from_excel(value, epoch)
     except (OverflowError, ValueError):
         return build_error_cell("####")
-    if isinstance(found, time):
-        return SheetCell(found.isoformat("seconds" if found.second else "minutes"))
-    if not isinstance(found, datetime):
+
+    if isinstance(moment, time):
+        return SheetCell(moment.isoformat("seconds" if moment.second else "minutes"))
+    if not isinstance(moment, datetime):
         return build_error_cell("####")
-    return build_date_cell(found, short=kind == "short")
+    return build_date_cell(moment, short=kind == "short")
 
 
 def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:

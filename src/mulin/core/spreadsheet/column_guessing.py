@@ -44,6 +44,7 @@ class SheetHeadings:
                 )
                 anothers = not role and not hers and is_other_persons_column(self.names, column, field.others)
                 owners[column] = ColumnOwner.OTHER if anothers else owner
+
         return dict(sorted(owners.items(), key=lambda item: self._rank_column_for_field(field, *item)))
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
@@ -54,57 +55,68 @@ class SheetHeadings:
         """Return the best column for a personal field of the people whom the rows are about; several if tied."""
         owners = self.find_column_owners(field, subject).items()
         ranks = {
-            column: self._rank_column_for_field(field, column, one)
-            for column, one in owners
-            if one in {ColumnOwner.OWN, ColumnOwner.LIKELY}
+            column: self._rank_column_for_field(field, column, owner)
+            for column, owner in owners
+            if owner in {ColumnOwner.OWN, ColumnOwner.LIKELY}
         }
-        best = min(ranks.values(), default=None)
-        return self._prefer_heading_without_brackets([column for column, rank in ranks.items() if rank == best])
+        best_rank = min(ranks.values(), default=None)
+        return self._prefer_heading_without_brackets([column for column, rank in ranks.items() if rank == best_rank])
 
     def _prefer_heading_without_brackets(self, columns: list[int]) -> list[int]:
-        plain = [
-            index for index in columns if all("填" in aside for aside in BRACKETED_TEXT.findall(self.names[index]))
+        # A bracket that only says how to fill the column in, such as （必填）, does not count.
+        plain_columns = [
+            index
+            for index in columns
+            if all("填" in bracketed_text for bracketed_text in BRACKETED_TEXT.findall(self.names[index]))
         ]
-        return plain if len(plain) == 1 else columns
+        return plain_columns if len(plain_columns) == 1 else columns
 
-    def _find_columns_by_heading(self, field: ImportField, names: Sequence[str], taken: Collection[int]) -> list[int]:
+    def _find_columns_by_heading(
+        self, field: ImportField, names: Sequence[str], taken_columns: Collection[int]
+    ) -> list[int]:
         for wanted in [names] if field.alone else [(name,) for name in names]:
-            if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken]:
+            if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken_columns]:
                 return self._prefer_heading_without_brackets(columns)
         return []
 
     def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
         """Return the columns that may name the row's person; beside a household head's column, either may."""
         roles = self.people.roles
-        subjects = [column for column, role in roles.items() if is_main_person_role(role)]
+        subject_columns = [column for column, role in roles.items() if is_main_person_role(role)]
         if columns:
             return (
-                [*columns, *subjects]
+                [*columns, *subject_columns]
                 if all(self.keys[column].startswith(HOUSEHOLD_HEAD) for column in columns)
                 else columns
             )
-        unknown = [
+
+        unknown_role_columns = [
             column for column, role in roles.items() if role and not is_family_role(role) and not is_contact_role(role)
         ]
-        return subjects or unknown
+        return subject_columns or unknown_role_columns
 
     def match_fields_to_columns(self, fields: Sequence[ImportField]) -> dict[str, list[int]]:
         """Map each field to its matching columns; several if the headings do not decide between them."""
-        found: dict[str, list[int]] = {}
-        taken: set[int] = set()
+        columns_by_code: dict[str, list[int]] = {}
+        taken_columns: set[int] = set()
         for field in fields:
-            if field.personal and len(found.get("name", ())) == 1:
+            if field.personal and len(columns_by_code.get("name", ())) == 1:
                 columns = [
-                    column for column in self.find_personal_columns(field, found["name"][0]) if column not in taken
+                    column
+                    for column in self.find_personal_columns(field, columns_by_code["name"][0])
+                    if column not in taken_columns
                 ]
             else:
-                columns = self._find_columns_by_heading(field, field.keys, taken)
+                columns = self._find_columns_by_heading(field, field.keys, taken_columns)
+
             if columns := self._find_main_person_name_columns(columns) if field.person else columns:
-                found[field.code] = columns
-                taken.update(columns)
+                columns_by_code[field.code] = columns
+                taken_columns.update(columns)
+
         for field in fields:
-            absent = field.code not in found and field.instead not in found
-            if absent and (columns := self._find_columns_by_heading(field, field.last_resort, taken)):
-                found[field.code] = columns
-                taken.update(columns)
-        return {field.code: found[field.code] for field in fields if field.code in found}
+            absent = field.code not in columns_by_code and field.instead not in columns_by_code
+            if absent and (columns := self._find_columns_by_heading(field, field.last_resort, taken_columns)):
+                columns_by_code[field.code] = columns
+                taken_columns.update(columns)
+
+        return {field.code: columns_by_code[field.code] for field in fields if field.code in columns_by_code}

@@ -12,7 +12,7 @@ FORMER_HOMES = f"{RELATIVES}|户籍|户口|原住|原籍"
 HANDLERS = "答复|回复|办理|办结|承办|经办|处理|处置|回访|反馈|被投诉|被举报|被反映"
 HIDDEN_SUFFIX = "（隐藏）"  # after the name of a column that its sheet does not show: often last year's values
 HOUSEHOLD_HEAD = "户主"
-# Whom a list may be about, who stands beside them with dates of their own, and of whom it has only a telephone
+# Roles in headings: whom a list may be about, their relatives, and contacts of whom it has only a telephone.
 SUBJECTS = (
     r"(?:家庭)?(?:成员|人员)\d?|本人|居民|村民|业主|房主|产权人|住户|租[户客]|承租人|居住人|老年?人|长者|儿童|幼儿|学生|孩子|"
     "党员|志愿者|义工|申[请报]人|参保人|残疾人|股东|员工|职工|会员|学员|遗属|退役[军士][人兵]|个人|流动人口|[租暂]住人|"
@@ -61,23 +61,26 @@ def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> b
     """
     if not others or "本人" in heads[column]:
         return False
-    if any(
-        re.search(others, aside) and not _INSTRUCTION.match(aside) for aside in BRACKETED_TEXT.findall(heads[column])
-    ):
+
+    if any(re.search(others, note) and not _INSTRUCTION.match(note) for note in BRACKETED_TEXT.findall(heads[column])):
         return True
+
     if not _ANY_PHONE.fullmatch(BRACKETED_TEXT.sub("", heads[column])):
         return False
-    before = next((BRACKETED_TEXT.sub("", head) for head in reversed(heads[:column]) if "关系" not in head), "")
-    return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", before) is not None
+
+    previous_heading = next(
+        (BRACKETED_TEXT.sub("", head) for head in reversed(heads[:column]) if "关系" not in head), ""
+    )
+    return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", previous_heading) is not None
 
 
 def _normalize_role_in_heading(role: str) -> str:
     return role.removeprefix("家庭").removesuffix("的").replace("人员", "成员")
 
 
-def _find_role_in_brackets(head: str) -> str:
-    asides = (re.sub("(?:基本)?(?:信息|情况)$", "", aside) for aside in BRACKETED_TEXT.findall(head))
-    return next((_normalize_role_in_heading(aside) for aside in asides if _ROLE.fullmatch(aside)), "")
+def _find_role_in_brackets(heading: str) -> str:
+    notes = (re.sub("(?:基本)?(?:信息|情况)$", "", note) for note in BRACKETED_TEXT.findall(heading))
+    return next((_normalize_role_in_heading(note) for note in notes if _ROLE.fullmatch(note)), "")
 
 
 def is_main_person_role(role: str) -> bool:
@@ -139,20 +142,28 @@ class NameColumns:
 
     def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> ColumnOwner:
         """Decide whether a column describes the person whom the row is about or somebody else."""
-        own = self.roles.get(subject, "")
+        subject_role = self.roles.get(subject, "")
         if role:
-            plain = not own and role not in self.roles.values() and is_main_person_role(role)
-            return ColumnOwner.OWN if role in {own, "本人"} or plain else ColumnOwner.OTHER
-        others = [
-            other for other, name in self.roles.items() if other < column and (telephone or not is_contact_role(name))
+            is_unnamed_subject = not subject_role and role not in self.roles.values() and is_main_person_role(role)
+            return ColumnOwner.OWN if role in {subject_role, "本人"} or is_unnamed_subject else ColumnOwner.OTHER
+
+        name_columns = [
+            name_column
+            for name_column, name_role in self.roles.items()
+            if name_column < column and (telephone or not is_contact_role(name_role))
         ]
-        nearest = max(others, default=subject)
-        if nearest == subject or nearest < subject < column:
+        nearest_column = max(name_columns, default=subject)
+        if nearest_column == subject or nearest_column < subject < column:
             return ColumnOwner.OWN
         if column < subject:
-            return ColumnOwner.OWN if is_contact_role(self.roles[nearest]) else ColumnOwner.EARLIER
-        other = self.roles[nearest]
-        labelled = other and any(key.startswith(other) for key in self._keys[nearest + 1 :])  # 配偶, 配偶电话
+            return ColumnOwner.OWN if is_contact_role(self.roles[nearest_column]) else ColumnOwner.EARLIER
+
+        nearest_role = self.roles[nearest_column]
+        has_labelled_columns = nearest_role and any(
+            key.startswith(nearest_role) for key in self._keys[nearest_column + 1 :]
+        )  # 配偶, 配偶电话
         return (
-            ColumnOwner.LIKELY if other == HOUSEHOLD_HEAD or is_contact_role(other) or labelled else ColumnOwner.UNSURE
+            ColumnOwner.LIKELY
+            if nearest_role == HOUSEHOLD_HEAD or is_contact_role(nearest_role) or has_labelled_columns
+            else ColumnOwner.UNSURE
         )

@@ -70,6 +70,7 @@ def extract_data_rows(
     for line in grid.lines[heads.stop :]:
         for left, bottom in merged.get(line.number, ()):
             above[left] = bottom, line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
+
         here = list_filled_columns(line)
         why = (
             "hidden"
@@ -80,6 +81,7 @@ def extract_data_rows(
             why = "unfilled" if unfilled.is_unfilled_row(line, here, found[-1] if found else None) else why
         if not why and is_column_legend_row(line):
             why = "columns"
+
         if not why and line.cells[here[0]].text in known and 2 * count_known_headings(line, known) >= max(len(here), 4):
             if [cell.text for cell in line.cells] not in names:
                 raise BadTable(
@@ -89,21 +91,25 @@ def extract_data_rows(
                     )
                     % {"line": line.number}
                 )
+
             why = "heads"
+
         if why:
             said = _("第 %(line)s 行") if why in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
             out[why].append(said % {"line": line.number, "text": line.cells[here[0]].text[:20]})
             totals += [line] if why == "total" else []
             notes += [" ".join(line.cells[column].text for column in here)] if why in {"note", "part"} else []
             continue
+
         found.append(_fill_merged_cells(line, above) if above else line)
+
     return found, {why: _describe_skipped_rows(why, lines) for why, lines in out.items()}, totals, notes
 
 
 def is_labelled_total(line: SheetRow) -> bool:
     """Return whether a row's first cell labels it as a total."""
-    first = next((cell.text for cell in line.cells if cell.text), "")
-    return _TOTAL.fullmatch("".join(first.split())) is not None
+    first_text = next((cell.text for cell in line.cells if cell.text), "")
+    return _TOTAL.fullmatch("".join(first_text.split())) is not None
 
 
 def is_section_title(name: str) -> bool:
@@ -113,91 +119,107 @@ def is_section_title(name: str) -> bool:
 
 def _index_merged_cells(grid: RawGrid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
     """Index by first row the downward merges, as (column, last row), and the width of the widest merge."""
-    down: dict[int, list[tuple[int, int]]] = defaultdict(list)
-    wide: dict[int, int] = {}
+    merges_by_row: dict[int, list[tuple[int, int]]] = defaultdict(list)
+    merge_widths: dict[int, int] = {}
     for area in grid.merged:
         if area.bottom > area.top:
-            down[area.top].append((area.left, area.bottom))
-        wide[area.top] = max(wide.get(area.top, 0), area.right - area.left + 1)
-    return down, wide
+            merges_by_row[area.top].append((area.left, area.bottom))
+        merge_widths[area.top] = max(merge_widths.get(area.top, 0), area.right - area.left + 1)
+    return merges_by_row, merge_widths
 
 
 def _continues_merged_row(
-    line: SheetRow, above: dict[int, tuple[int, SheetCell]], unfilled: UnfilledRowDetector
+    line: SheetRow, open_merges: dict[int, tuple[int, SheetCell]], detector: UnfilledRowDetector
 ) -> bool:
     """Return whether a merged cell other than a place name reaches down into a row."""
     return any(
-        line.number <= bottom and cell.text and not unfilled.is_place_column(column)
-        for column, (bottom, cell) in above.items()
+        line.number <= bottom and cell.text and not detector.is_place_column(column)
+        for column, (bottom, cell) in open_merges.items()
     )
 
 
-def _fill_merged_cells(line: SheetRow, above: dict[int, tuple[int, SheetCell]]) -> SheetRow:
-    row = list(line.cells)
-    for column, (bottom, cell) in list(above.items()):
+def _fill_merged_cells(line: SheetRow, open_merges: dict[int, tuple[int, SheetCell]]) -> SheetRow:
+    cells = list(line.cells)
+    for column, (bottom, cell) in list(open_merges.items()):
         if line.number > bottom:
-            del above[column]
+            del open_merges[column]
             continue
-        while len(row) <= column:
-            row.append(EMPTY)
-        if cell.text and row[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
-            row[column] = cell
-    return SheetRow(line.number, tuple(row))
+        while len(cells) <= column:
+            cells.append(EMPTY)
+        if cell.text and cells[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
+            cells[column] = cell
+
+    return SheetRow(line.number, tuple(cells))
 
 
 def _classify_non_data_row(
-    line: SheetRow, here: Sequence[int], width: int, merged: int, entries: Sequence[SheetRow]
+    line: SheetRow, filled_columns: Sequence[int], width: int, merge_width: int, data_rows: Sequence[SheetRow]
 ) -> str:
     """Classify a row as a total, note or section title; return "" for a data row.
 
     A person may be called 合计, so a row is a total only if everything else in it is a count.
     """
-    first = line.cells[here[0]].text
-    rest = [(column, line.cells[column].text) for column in here[1:]]
-    if _is_total_row(first, rest, entries):
+    first_text = line.cells[filled_columns[0]].text
+    other_cells = [(column, line.cells[column].text) for column in filled_columns[1:]]
+    if _is_total_row(first_text, other_cells, data_rows):
         return "total"
-    rule = len(first) > 2 and _DASHES.fullmatch(first) and all(_DASHES.fullmatch(text) for _column, text in rest)
-    if rule or (not rest and _UNIT_NOTE.match(first)):
+
+    is_ruled_line = (
+        len(first_text) > 2
+        and _DASHES.fullmatch(first_text)
+        and all(_DASHES.fullmatch(text) for _column, text in other_cells)
+    )
+    if is_ruled_line or (not other_cells and _UNIT_NOTE.match(first_text)):
         return "note"
     if width < 2:
         return ""
-    if here[0] == 0 and _NOTE.match(first):
-        few = 2 * len(here) <= width or merged * 2 > width
-        if few or all(_NOTE.match(text) or _DAY.match(text) for _column, text in rest):
+
+    if filled_columns[0] == 0 and _NOTE.match(first_text):
+        has_few_cells = 2 * len(filled_columns) <= width or merge_width * 2 > width
+        if has_few_cells or all(_NOTE.match(text) or _DAY.match(text) for _column, text in other_cells):
             return "note"
-    if not rest and (merged > 2 or (merged and merged == width) or (width > 2 and _PART.fullmatch(first))):
+
+    if not other_cells and (
+        merge_width > 2 or (merge_width and merge_width == width) or (width > 2 and _PART.fullmatch(first_text))
+    ):
         return "part"
+
     return ""
 
 
-def _is_total_row(first: str, rest: Sequence[tuple[int, str]], entries: Sequence[SheetRow]) -> bool:
+def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
-    if not _TOTAL.fullmatch("".join(first.split())):
-        if len(rest) < 2 or not _PLAIN_TOTAL.fullmatch(rest[0][1]):
+    if not _TOTAL.fullmatch("".join(first_text.split())):
+        if len(other_cells) < 2 or not _PLAIN_TOTAL.fullmatch(other_cells[0][1]):
             return False
-        rest = rest[1:]
-    return all(_is_total_of_rows_above(column, text, entries) for column, text in rest)
+        other_cells = other_cells[1:]
+
+    return all(_is_total_of_rows_above(column, text, data_rows) for column, text in other_cells)
 
 
-def _is_total_of_rows_above(column: int, text: str, entries: Sequence[SheetRow]) -> bool:
+def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a value is a count of the rows above; a year below another year is data."""
-    before = entries[-1].cells if entries else ()
-    if _YEAR.fullmatch(text) and column < len(before) and _YEAR.match(before[column].text):
+    cells_above = data_rows[-1].cells if data_rows else ()
+    if _YEAR.fullmatch(text) and column < len(cells_above) and _YEAR.match(cells_above[column].text):
         return False
     if len(text) > LONGEST_COUNT:
         return False
     if _COUNTED.fullmatch(text) or _TOTAL.fullmatch(text) or _DASHES.fullmatch(text):
         return True
+
     # AutoSum adds up every column of numbers, also telephones and tickets
-    above = (line.cells[column].text for line in entries if column < len(line.cells))
-    return len(entries) > 1 and text == str(sum(int(one) for one in above if _WHOLE.fullmatch(one)))
+    texts_above = (line.cells[column].text for line in data_rows if column < len(line.cells))
+    return len(data_rows) > 1 and text == str(
+        sum(int(text_above) for text_above in texts_above if _WHOLE.fullmatch(text_above))
+    )
 
 
-def _describe_skipped_rows(why: str, lines: Sequence[str]) -> str:
-    named = "、".join(lines[:MAX_LINES_SHOWN])
+def _describe_skipped_rows(reason: str, lines: Sequence[str]) -> str:
+    line_list = "、".join(lines[:MAX_LINES_SHOWN])
     if len(lines) > MAX_LINES_SHOWN:
-        named = _("%(lines)s 等 %(count)s 行") % {"lines": named, "count": len(lines)}
-    said = {
+        line_list = _("%(lines)s 等 %(count)s 行") % {"lines": line_list, "count": len(lines)}
+
+    messages = {
         "hidden": _("已跳过隐藏或被筛选掉的行：%(lines)s。如需导入，请取消筛选和隐藏后重新上传。"),
         "total": _("已跳过合计行：%(lines)s。"),
         "note": _("已跳过说明文字：%(lines)s。"),
@@ -206,4 +228,4 @@ def _describe_skipped_rows(why: str, lines: Sequence[str]) -> str:
         "columns": _("已跳过栏号或填写说明：%(lines)s。"),
         "heads": _("已跳过重复的列名：%(lines)s。"),
     }
-    return said[why] % {"lines": named}
+    return messages[reason] % {"lines": line_list}

@@ -37,6 +37,7 @@ def convert_document_to_workbook(data: bytes) -> bytes:
         from mulin.core.spreadsheet import pdf  # noqa: PLC0415 - its library is slow to load
 
         return _build_workbook(pdf.read_pdf_blocks(data))
+
     if _is_old_word_file(data) and libreoffice.find_libreoffice():
         try:
             data = libreoffice.convert_office_file(data, "doc", "docx")
@@ -93,24 +94,25 @@ def _build_workbook(blocks: Sequence[Block]) -> bytes:
     sheet.title = "表1"
     width = tables[0].width
     last_row = 0
-    texts: list[str] = []
+    pending_lines: list[str] = []
+
     for block in blocks:
         if isinstance(block, str):
-            texts += [block] if block.strip() else []
+            pending_lines += [block] if block.strip() else []
             continue
 
         if block.width != width:
             sheet = book.create_sheet(f"表{len(book.worksheets) + 1}")
             width = block.width
             last_row = 0
-        last_row = _write_table(sheet, DocumentTable.from_lines(texts, width), last_row)
+        last_row = _write_table(sheet, DocumentTable.from_lines(pending_lines, width), last_row)
         last_row = _write_table(sheet, block, last_row)
-        texts = []
-    _write_table(sheet, DocumentTable.from_lines(texts, width), last_row)
+        pending_lines = []
+    _write_table(sheet, DocumentTable.from_lines(pending_lines, width), last_row)
 
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def _write_table(sheet: Any, table: DocumentTable, last_row: int) -> int:

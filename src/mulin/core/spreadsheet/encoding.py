@@ -32,16 +32,19 @@ def decode_unknown_encoding(data: bytes) -> str:
         text = data.decode(wide, "replace")
         if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR <= len(text):
             return _strip_bom_and_nuls(text)
+
     for encoding in ENCODINGS:
         try:
             return _strip_bom_and_nuls(data.decode(encoding))
         except UnicodeDecodeError:
             continue
+
     text = min(
         (data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(REPLACEMENT_CHARACTER)
     )
     if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
         raise BadTable(_("无法识别文件的文字编码。请在 Excel 中另存为“CSV UTF-8”后重新上传。"))
+
     return _strip_bom_and_nuls(text)
 
 
@@ -50,12 +53,18 @@ def _detect_utf16_without_bom(data: bytes) -> str:
     start = data[:4000]
     if b"\x00" not in start:
         return ""
-    even = start[0::2]
-    odd = start[1::2]
-    for encoding, low, high in (("utf-16-le", even, odd), ("utf-16-be", odd, even)):
-        wide = sum(sign in _SEPARATOR_BYTES and not beside for sign, beside in zip(low, high, strict=False))
-        if wide > sum(sign in _SEPARATOR_BYTES for sign in high):  # a NUL beside one of them may stand in any text
+
+    even_bytes = start[0::2]
+    odd_bytes = start[1::2]
+    for encoding, low_bytes, high_bytes in (("utf-16-le", even_bytes, odd_bytes), ("utf-16-be", odd_bytes, even_bytes)):
+        separator_count = sum(
+            byte in _SEPARATOR_BYTES and not high_byte for byte, high_byte in zip(low_bytes, high_bytes, strict=False)
+        )
+        if separator_count > sum(
+            byte in _SEPARATOR_BYTES for byte in high_bytes
+        ):  # a NUL beside one of them may stand in any text
             return encoding
+
     return ""
 
 

@@ -41,18 +41,20 @@ def analyze_headings(head: tuple[str, ...]) -> SheetHeadings:
 
 def _reduce_to_core_words(keys: list[str]) -> list[str]:
     """Replace each unknown heading by its owner and core word, unless a known heading says the same."""
-    known = get_known_headings()
+    known_headings = get_known_headings()
     cores = [find_core_heading(key) for key in keys]
-    taken = {_get_meaning(core) for key, core in zip(keys, cores, strict=True) if core and key in known}
+    taken_meanings = {
+        _get_meaning(core) for key, core in zip(keys, cores, strict=True) if core and key in known_headings
+    }
 
-    reduced = []
+    reduced_keys = []
     for key, core in zip(keys, cores, strict=True):
         is_plain = core is not None and (not core.owner or is_person_role(core.owner))
-        if core and is_plain and key not in known and _get_meaning(core) not in taken:
-            reduced.append(core.owner + core.word)
+        if core and is_plain and key not in known_headings and _get_meaning(core) not in taken_meanings:
+            reduced_keys.append(core.owner + core.word)
         else:
-            reduced.append(key)
-    return reduced
+            reduced_keys.append(key)
+    return reduced_keys
 
 
 def _get_meaning(core: CoreHeading) -> CoreHeading:
@@ -71,8 +73,10 @@ def guess_column_mapping(fields: tuple[ImportField, ...], head: tuple[str, ...])
 
 def find_ambiguous_fields(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
     """Return the fields that several columns could hold, with those columns' headings, for the user to choose."""
-    found = analyze_headings(head).match_fields_to_columns(fields)
-    return {code: tuple(head[index] for index in columns) for code, columns in found.items() if len(columns) > 1}
+    columns_by_code = analyze_headings(head).match_fields_to_columns(fields)
+    return {
+        code: tuple(head[index] for index in columns) for code, columns in columns_by_code.items() if len(columns) > 1
+    }
 
 
 def list_unmapped_headings(sheet: Sheet, mapped: Mapped) -> list[str]:

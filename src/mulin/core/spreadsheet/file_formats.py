@@ -37,11 +37,13 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
     """
     if other := _detect_non_spreadsheet(data):
         raise BadTable(_("该文件是%(kind)s，不是表格。仅支持 Excel、CSV，以及含表格的 Word、PDF。") % {"kind": other})
+
     try:
         if data.startswith(b"PK"):
             return _open_zip_workbook(data, most_unpacked)
         if data.startswith((_OLD_EXCEL, _BARE_EXCEL)):
             return _open_legacy_workbook(data)
+
         start = data[:3000].decode("utf-16" if data[:2] in {b"\xff\xfe", b"\xfe\xff"} else "latin-1", "replace")
         start = start.removeprefix("ï»¿")  # the mark of UTF-8
         if markup.is_excel_2003_xml(start):
@@ -52,6 +54,7 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         raise
     except CORRUPT_FILE_ERRORS as error:
         raise BadTable(get_damaged_file_message()) from error
+
     return [SheetSource("", hidden=False, grid=partial(text.parse_csv_grid, decode_unknown_encoding(data)))]
 
 
@@ -64,7 +67,8 @@ def _detect_non_spreadsheet(data: bytes) -> str:
     """Name the type of a file that is not a spreadsheet, from its first bytes; return "" otherwise."""
     if data[4:8] == b"ftyp":
         return _("照片或视频")
-    kinds = {
+
+    kinds_by_signature = {
         b"\xff\xd8\xff": _("图片"),
         b"\x89PNG": _("图片"),
         b"GIF8": _("图片"),
@@ -76,7 +80,12 @@ def _detect_non_spreadsheet(data: bytes) -> str:
         b"\x1f\x8b": _("压缩包"),
     }
     return next(
-        (kind for start, kind in kinds.items() if data.startswith(start) and not _is_text_starting_with_bm(data)), ""
+        (
+            kind
+            for start, kind in kinds_by_signature.items()
+            if data.startswith(start) and not _is_text_starting_with_bm(data)
+        ),
+        "",
     )
 
 
@@ -88,20 +97,22 @@ def _is_text_starting_with_bm(data: bytes) -> bool:
 def _open_zip_workbook(data: bytes, most_unpacked: int) -> list[SheetSource]:
     with zipfile.ZipFile(io.BytesIO(data)) as file:
         names = {name.replace("\\", "/").lower() for name in file.namelist()}
-        said = file.read("mimetype")[:80] if "mimetype" in names else b""
-    save = _("请用相应的软件另存为 .xlsx 后重新上传。")
+        mimetype = file.read("mimetype")[:80] if "mimetype" in names else b""
+
+    advice = _("请用相应的软件另存为 .xlsx 后重新上传。")
     if "xl/workbook.bin" in names:
-        raise BadTable(_("这是二进制的 Excel 文件（.xlsb）。") + save)
-    if b"opendocument.spreadsheet" in said:
-        raise BadTable(_("这是 OpenDocument 表格（.ods）。") + save)
+        raise BadTable(_("这是二进制的 Excel 文件（.xlsb）。") + advice)
+    if b"opendocument.spreadsheet" in mimetype:
+        raise BadTable(_("这是 OpenDocument 表格（.ods）。") + advice)
     if any(name.endswith(".iwa") or name == "index.zip" for name in names):
         raise BadTable(_("这是苹果电脑的 Numbers 表格（.numbers）。请在 Numbers 中导出为 Excel 后重新上传。"))
-    if b"opendocument.text" in said:
+    if b"opendocument.text" in mimetype:
         raise BadTable(_("这是 OpenDocument 文档（.odt）。请另存为 .docx 后重新上传。"))
     if any(name.startswith("ppt/") for name in names):
         raise BadTable(_("该文件是演示文稿，不是表格。仅支持 Excel、CSV，以及含表格的 Word、PDF。"))
     if not any(name.startswith("xl/") for name in names):
         raise BadTable(_("该文件是压缩包，请解压后上传其中的表格。"))
+
     return XlsxReader(data, most_unpacked).list_worksheets()
 
 

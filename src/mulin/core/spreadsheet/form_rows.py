@@ -24,21 +24,26 @@ def is_column_legend_row(line: SheetRow) -> bool:
     texts = [cell.text for cell in line.cells if cell.text]
     if len(texts) < 2:
         return False
+
     numbers = list[int]()
-    bare = True
-    instructions = 0
-    for written in texts:
-        text = "".join(unicodedata.normalize("NFKC", written).split())
+    are_bare_numbers = True
+    instruction_count = 0
+    for raw_text in texts:
+        text = "".join(unicodedata.normalize("NFKC", raw_text).split())
         if found := _COLUMN_NUMBER.fullmatch(text):
             numbers.append(int(found[1]))
-            bare = bare and written.isdecimal()
+            are_bare_numbers = are_bare_numbers and raw_text.isdecimal()
         elif _INSTRUCTION.fullmatch(text):
-            instructions += 1
+            instruction_count += 1
         elif not _COLUMN_LABEL.fullmatch(text):
             return False
-    if instructions:
-        return instructions == len(texts)
-    return len(numbers) >= (3 if bare else 2) and numbers == list(range(numbers[0], numbers[0] + len(numbers)))
+
+    if instruction_count:
+        return instruction_count == len(texts)
+
+    return len(numbers) >= (3 if are_bare_numbers else 2) and numbers == list(
+        range(numbers[0], numbers[0] + len(numbers))
+    )
 
 
 class UnfilledRowDetector:

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from mulin.core.spreadsheet.table import SheetRow
 
-MAX_COLUMNS = 200  # what stands further to the right is not read, and told
+MAX_COLUMNS = 200  # columns further to the right are not read, and the user is told so
 
 
 class MergedArea(NamedTuple):
@@ -57,6 +57,6 @@ def format_column_letters(column: int) -> str:
     name = ""
     column = column + 1
     while column:
-        column, left = divmod(column - 1, 26)
-        name = chr(65 + left) + name
+        column, letter_index = divmod(column - 1, 26)
+        name = chr(65 + letter_index) + name
     return name

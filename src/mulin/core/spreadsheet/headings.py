@@ -40,26 +40,33 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     BadTable
         The list begins with its first entry.
     """
-    start = grid.lines[:HEADING_SEARCH_ROWS]
-    found = [count_known_headings(line, known) for line in start]
-    enough = max(2, max(found) / 2)
-    best = next((index for index, number in enumerate(found) if number >= enough), -1)
-    if best < 0:
-        widest = max(len(list_filled_columns(line)) for line in start)
+    first_lines = grid.lines[:HEADING_SEARCH_ROWS]
+    known_counts = [count_known_headings(line, known) for line in first_lines]
+    required_count = max(2, max(known_counts) / 2)
+    best_index = next((index for index, count in enumerate(known_counts) if count >= required_count), -1)
+
+    if best_index < 0:
+        greatest_width = max(len(list_filled_columns(line)) for line in first_lines)
         # A list of one column is narrower than its rows where these have commas in them.
-        wide = (2 * len(list_filled_columns(line)) > widest or _is_single_column_heading(line, known) for line in start)
-        best = next(index for index, fits in enumerate(wide) if fits)
-        if not found[best] and not _could_be_heading_row(start[best]):
+        is_wide_enough = (
+            2 * len(list_filled_columns(line)) > greatest_width or _is_single_column_heading(line, known)
+            for line in first_lines
+        )
+        best_index = next(index for index, fits in enumerate(is_wide_enough) if fits)
+        if not known_counts[best_index] and not _could_be_heading_row(first_lines[best_index]):
             raise BadTable(
                 _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
-                % {"line": start[best].number}
+                % {"line": first_lines[best_index].number}
             )
-    top = best
-    below = best + 1
-    while top and _is_upper_heading_row(start[top - 1], start[top]):
+
+    top = best_index
+    below = best_index + 1
+    while top and _is_upper_heading_row(first_lines[top - 1], first_lines[top]):
         top -= 1
-    while below < len(start) and _is_lower_heading_row(grid, start[top:below], start[below], known):
+
+    while below < len(first_lines) and _is_lower_heading_row(grid, first_lines[top:below], first_lines[below], known):
         below += 1
+
     return top, below
 
 
@@ -72,29 +79,35 @@ def _could_be_heading_row(line: SheetRow) -> bool:
     return not any(cell.number or cell.date or _DATA.search(cell.text) for cell in line.cells)
 
 
-def _is_upper_heading_row(above: SheetRow, line: SheetRow) -> bool:
+def _is_upper_heading_row(line_above: SheetRow, line: SheetRow) -> bool:
     """Return whether the row above also holds headings: group names, or headings spanning both rows."""
-    said = "".join(cell.text for cell in above.cells)
+    text_above = "".join(cell.text for cell in line_above.cells)
     return (
-        above.number == line.number - 1
-        and len(list_filled_columns(above)) > 1
-        and _could_be_heading_row(above)
-        and "：" not in said
+        line_above.number == line.number - 1
+        and len(list_filled_columns(line_above)) > 1
+        and _could_be_heading_row(line_above)
+        and "：" not in text_above
     )
 
 
-def _is_lower_heading_row(grid: RawGrid, heads: Sequence[SheetRow], line: SheetRow, known: Collection[str]) -> bool:
+def _is_lower_heading_row(
+    grid: RawGrid, heading_lines: Sequence[SheetRow], line: SheetRow, known: Collection[str]
+) -> bool:
     """Return whether the headings continue in the next row, by a merged cell, units or names below a group."""
-    last = heads[-1].number
-    if line.number != last + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
+    last_number = heading_lines[-1].number
+    if line.number != last_number + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
         return False
-    if any(heads[0].number <= area.top <= last < area.bottom for area in grid.merged):
+    if any(heading_lines[0].number <= area.top <= last_number < area.bottom for area in grid.merged):
         return True
-    here = list_filled_columns(line)
-    above = {index for head in heads for index in list_filled_columns(head)}
-    if all(index in above and _UNIT.fullmatch(line.cells[index].text) for index in here):
+
+    filled_columns = list_filled_columns(line)
+    columns_above = {index for heading_line in heading_lines for index in list_filled_columns(heading_line)}
+    if all(index in columns_above and _UNIT.fullmatch(line.cells[index].text) for index in filled_columns):
         return True
-    return 2 * count_known_headings(line, known) >= len(here) and any(index not in above for index in here)
+
+    return 2 * count_known_headings(line, known) >= len(filled_columns) and any(
+        index not in columns_above for index in filled_columns
+    )
 
 
 def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden: Collection[int]) -> list[str]:
@@ -109,23 +122,26 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
         [" ".join(strip_heading_hint(cell.text).split()) for cell in line.cells] + [""] * (width - len(line.cells))
         for line in heads
     ]
-    own = [_pick_column_heading([row[column] for row in rows if row[column]]) for column in range(width)]
-    own = [name + HIDDEN_SUFFIX if name and column in hidden else name for column, name in enumerate(own)]
+
+    names = [_pick_column_heading([row[column] for row in rows if row[column]]) for column in range(width)]
+    names = [name + HIDDEN_SUFFIX if name and column in hidden else name for column, name in enumerate(names)]
     groups = _list_group_headings(rows) if len(rows) > 1 else [""] * width
-    found = []
-    for column, name in enumerate(own):
+
+    column_names = []
+    for column, name in enumerate(names):
         letter = _("%(letter)s 列") % {"letter": format_column_letters(column)}
-        alike = [other for other in range(width) if name and own[other] == name and other in used]
+        namesakes = [other for other in range(width) if name and names[other] == name and other in used]
         if column not in used:
-            found.append("" if alike else name)
-        elif len(alike) > 1:
-            told = groups[column] and [groups[other] for other in alike].count(groups[column]) == 1
-            found.append(f"{name}（{groups[column] if told else letter}）")
+            column_names.append("" if namesakes else name)
+        elif len(namesakes) > 1:
+            is_group_distinct = groups[column] and [groups[other] for other in namesakes].count(groups[column]) == 1
+            column_names.append(f"{name}（{groups[column] if is_group_distinct else letter}）")
         elif heading_may_mean_other_person(groups[column]) and groups[column] != name:
-            found.append(f"{name}（{groups[column]}）")
+            column_names.append(f"{name}（{groups[column]}）")
         else:
-            found.append(name or letter)
-    return found
+            column_names.append(name or letter)
+
+    return column_names
 
 
 def _pick_column_heading(texts: Sequence[str]) -> str:
@@ -137,9 +153,9 @@ def _pick_column_heading(texts: Sequence[str]) -> str:
 
 def _list_group_headings(rows: Sequence[Sequence[str]]) -> list[str]:
     """Return the group heading above each column, continuing it across the blank cells of a merge."""
-    found = []
+    group_headings = []
     name = ""
-    for above, own in zip(rows[0], rows[-1], strict=True):
-        name = above or name
-        found.append(name if own else "")
-    return found
+    for top_heading, own_heading in zip(rows[0], rows[-1], strict=True):
+        name = top_heading or name
+        group_headings.append(name if own_heading else "")
+    return group_headings

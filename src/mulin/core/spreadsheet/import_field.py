@@ -57,11 +57,11 @@ class ImportField:
     @cached_property
     def keys(self) -> tuple[str, ...]:
         """Return the field's normalised headings: its label in every language, and its synonyms."""
-        printed = []
+        labels = []
         for language, _name in settings.LANGUAGES:
             with translation.override(language):
-                printed.append(str(self.label))
-        return tuple(dict.fromkeys(map(normalize_heading, (*printed, *self.heads))))
+                labels.append(str(self.label))
+        return tuple(dict.fromkeys(map(normalize_heading, (*labels, *self.heads))))
 
     def normalize_cell(self, cell: SheetCell) -> SheetCell:
         """Normalise a cell for this field: blank words like 无, and restore a 3-12 that was turned into a date."""
@@ -73,5 +73,6 @@ class ImportField:
             return cell
         if cell.typed:
             return cell._replace(text=cell.typed)
-        said = gettext("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
-        return cell._replace(fault=said % {"date": cell.text})
+
+        message = gettext("内容被表格软件转成了日期（%(date)s）。请将该列设为“文本”格式后重新填写。")
+        return cell._replace(fault=message % {"date": cell.text})

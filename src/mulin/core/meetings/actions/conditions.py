@@ -25,8 +25,8 @@ def classify_agenda_item(
     key: str = "",
 ) -> None:
     """Record an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
             fact = {
                 "order": order,
                 "subject": subject,
@@ -37,7 +37,7 @@ def classify_agenda_item(
                 "mandate": mandate,
                 "mandate_until": mandate_until.isoformat() if mandate_until else "",
             }
-            held.apply_entry("item_classified", fact)
+            locked.apply_entry("item_classified", fact)
 
 
 def record_mediation_consent(*, number: str, given: bool, by: Viewer, now: datetime) -> None:
@@ -45,6 +45,6 @@ def record_mediation_consent(*, number: str, given: bool, by: Viewer, now: datet
 
     Their names stay in the mediation file.
     """
-    with meeting_transaction(number, by=by, now=now) as held:
-        if held.state.consented != given:
-            held.apply_entry("consent_noted", {"given": given})
+    with meeting_transaction(number, by=by, now=now) as locked:
+        if locked.state.consented != given:
+            locked.apply_entry("consent_noted", {"given": given})

@@ -32,42 +32,44 @@ class CallDetails:
 
 def build_convening_details_payload(given: CallDetails | None, state: MeetingState) -> dict[str, Any]:
     """Return a meeting announcement's details as an entry payload; if none are given, keep the last ones."""
-    facts = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
+    payload = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
     if given is not None:
-        facts = {"urgent": collapse_whitespace(given.urgent), "women": given.women, "area": given.area}
+        payload = {"urgent": collapse_whitespace(given.urgent), "women": given.women, "area": given.area}
         if given.part is not None:
             require(given.part.path.startswith(state.place), _("该地点不存在。"))
-            facts |= {"part": given.part.path, "part_name": given.part.name}
-    return {name: value for name, value in facts.items() if value}
+            payload |= {"part": given.part.path, "part_name": given.part.name}
+    return {name: value for name, value in payload.items() if value}
 
 
 def find_applicable_procedure(state: MeetingState, code: str | None, starts_at: datetime) -> Procedure | None:
     """Return the procedure version in force on a meeting's day; a meeting that keeps its time keeps its version."""
-    before = state.procedure.code if state.procedure else ""
-    wanted = before if code is None else code
-    if (wanted, starts_at) == (before, state.starts_at):
+    current_code = state.procedure.code if state.procedure else ""
+    chosen_code = current_code if code is None else code
+    if (chosen_code, starts_at) == (current_code, state.starts_at):
         return state.procedure
-    return get_procedure_in_force(wanted, to_local_date(starts_at), state.place) if wanted else None
+    return get_procedure_in_force(chosen_code, to_local_date(starts_at), state.place) if chosen_code else None
 
 
 def require_valid_place_and_convenor(procedure: Procedure | None, convenor: Group | None, place: Place) -> None:
     """Refuse a meeting whose procedure is not meant for this kind of place or convenor."""
     if procedure is None:
         return
-    facts = {"title": procedure.name, "hosts": describe_convenors(procedure), "place": place.title}
+
+    placeholders = {"title": procedure.name, "hosts": describe_convenors(procedure), "place": place.title}
     require(
         procedure.held_in in ("", place.kind),
-        _("%(place)s不能召开“%(title)s”。社区请选择居民类会议，村请选择村民类会议。") % facts,
+        _("%(place)s不能召开“%(title)s”。社区请选择居民类会议，村请选择村民类会议。") % placeholders,
     )
     if convenor is not None and procedure.convenes and convenor.kind not in procedure.convenes:
-        raise Refusal(_("按“%(title)s”的规程，应由%(hosts)s召集。") % facts)
+        raise Refusal(_("按“%(title)s”的规程，应由%(hosts)s召集。") % placeholders)
 
 
 def invite_residents_committee(held: MeetingTransaction) -> None:
     """Invite the residents' committee to an owners' meeting (Property Management Regulations, article 14)."""
     if held.state.kind != "owners":
         return
+
     committees = Group.objects.filter(kind=GroupKind.COMMITTEE, place_path=held.state.place, ended_on=None)
-    for unit in committees.exclude(uuid__in=[one.unit for one in held.state.invited.values() if one.unit]):
-        row = Invitation.objects.create(meeting=held.meeting, unit=unit)
-        held.apply_entry("invited", {"invited": str(row.uuid), "office": "", "unit": str(unit.uuid)})
+    for unit in committees.exclude(uuid__in=[invitee.unit for invitee in held.state.invited.values() if invitee.unit]):
+        invitation = Invitation.objects.create(meeting=held.meeting, unit=unit)
+        held.apply_entry("invited", {"invited": str(invitation.uuid), "office": "", "unit": str(unit.uuid)})

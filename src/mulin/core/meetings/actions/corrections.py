@@ -25,18 +25,20 @@ from mulin.core.refusals import require
 LONGEST_REASON = 200
 
 
-def _get_editable_agenda_item(held: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
+def _get_editable_agenda_item(locked: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
     """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
-    item = get_agenda_item(held.state, order)
-    lines = held.lines
-    in_the_room = app_event_types.get_claimed_event_types()
-    taken_up = any(one.verb in in_the_room and one.payload.get("item") == order for one in lines)
-    require(not taken_up, _("该议题已开始审议，不能修改。请在议题结果中说明。"))
+    item = get_agenda_item(locked.state, order)
+    entries = locked.lines
+    discussion_verbs = app_event_types.get_claimed_event_types()
+    is_taken_up = any(entry.verb in discussion_verbs and entry.payload.get("item") == order for entry in entries)
+    require(not is_taken_up, _("该议题已开始审议，不能修改。请在议题结果中说明。"))
+
     if dropping:
-        added = next(one for one in lines if one.verb == "item_added" and one.payload["order"] == order)
+        added = next(entry for entry in entries if entry.verb == "item_added" and entry.payload["order"] == order)
         waits = Thread.objects.filter(number=item.about, state="meeting")
-        owed = item.earlier or (item.about and (added.at == lines[0].at or waits.exists()))
+        owed = item.earlier or (item.about and (added.at == entries[0].at or waits.exists()))
         require(not owed, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
+
     return item
 
 
@@ -44,32 +46,33 @@ def correct_agenda_item(
     *, number: str, order: int, title: str, by: Viewer, now: datetime, about: str = "", purpose: str = "", key: str = ""
 ) -> None:
     """Change an agenda item's title, register number or purpose; an empty `purpose` keeps the old one."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
             return
+
         about = clean_register_number(about)
         title = clean_required_line(title, LONGEST_TITLE, _("请填写议题。"))
-        kind = held.state.kind
-        item = _get_editable_agenda_item(held, order, dropping=about != get_agenda_item(held.state, order).about)
+        kind = locked.state.kind
+        item = _get_editable_agenda_item(locked, order, dropping=about != get_agenda_item(locked.state, order).about)
         named = infer_agenda_item_category(title, about, kind)
         # Keep the stored subject, which may have been set by hand, unless the correction implies another.
         subject = item.subject if named == infer_agenda_item_category(item.title, item.about, kind) else named
         fact = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
-        held.apply_entry("item_corrected", {**fact, "purpose": purpose or item.purpose})
+        locked.apply_entry("item_corrected", {**fact, "purpose": purpose or item.purpose})
 
 
 def remove_agenda_item(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove an item from a meeting's agenda, with a public reason."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            title = _get_editable_agenda_item(held, order, dropping=True).title
-            why = clean_required_line(reason, LONGEST_REASON, _("请填写删除原因。"))
-            held.apply_entry("item_struck", {"order": order, "title": title, "reason": why})
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            title = _get_editable_agenda_item(locked, order, dropping=True).title
+            clean_reason = clean_required_line(reason, LONGEST_REASON, _("请填写删除原因。"))
+            locked.apply_entry("item_struck", {"order": order, "title": title, "reason": clean_reason})
 
 
 def remove_sign_in(*, number: str, seat: UUID, by: Viewer, now: datetime) -> None:
     """Remove the sign-in of a person who never came; a vote that depended on it is questioned from now on."""
-    with meeting_transaction(number, by=by, now=now) as held:
-        rows = list(Attendance.objects.filter(meeting=held.meeting, uuid=seat))
-        require(not find_referenced_rows(rows), _("该签到已有发言、动议或评议记录，不能删除。请更正签到人。"))
-        held.apply_entry("sign_in_struck", {"seat": str(seat)})
+    with meeting_transaction(number, by=by, now=now) as locked:
+        sign_ins = list(Attendance.objects.filter(meeting=locked.meeting, uuid=seat))
+        require(not find_referenced_rows(sign_ins), _("该签到已有发言、动议或评议记录，不能删除。请更正签到人。"))
+        locked.apply_entry("sign_in_struck", {"seat": str(seat)})

@@ -13,6 +13,7 @@ def compute_meeting_papers_deadline(procedure: Procedure | None, starts_at: date
     """Return the last day for sending a meeting's material, or "" if the procedure sets none."""
     if procedure is None or not procedure.material_days:
         return ""
+
     day = to_local_date(starts_at)
     if "material_days" in procedure.working:
         return load_working_calendar().subtract_working_days(day, procedure.material_days).isoformat()
@@ -23,6 +24,7 @@ def compute_minutes_deadline(procedure: Procedure | None, ended_at: datetime) ->
     """Return the last day for posting a meeting's minutes, or "" if the procedure sets none."""
     if procedure is None or not procedure.summary_days:
         return ""
+
     day = to_local_date(ended_at)
     if "summary_days" in procedure.working:
         return load_working_calendar().add_working_days(day, procedure.summary_days).isoformat()

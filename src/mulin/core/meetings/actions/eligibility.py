@@ -52,30 +52,24 @@ class AgeUnclear(Refusal):
 
 
 def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of_age: bool = False) -> None:
-    """Refuse a voter who lives elsewhere or is too young; `of_age` means that the birthday was checked.
-
-    Raises
-    ------
-    NoVote, AgeUnclear
-        She is not, or it has to be checked.
-
-    """
-    facts = {"name": person.name, "age": age}
-    second_home = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
+    """Refuse a voter who lives elsewhere (`NoVote`), is too young (`NoVote`) or may be too young (`AgeUnclear`)."""
+    placeholders = {"name": person.name, "age": age}
+    second_homes = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
     # Somebody registered without a door may live in any part of the community.
-    here = person.place_path.startswith(path) or path.startswith(person.place_path) or second_home.exists()
-    if not here or (person.left_on is not None and person.left_on <= day):
-        raise NoVote(_("%(name)s 登记的住址不在本次会议范围内，没有表决权。") % facts)
+    lives_here = person.place_path.startswith(path) or path.startswith(person.place_path) or second_homes.exists()
+    if not lives_here or (person.left_on is not None and person.left_on <= day):
+        raise NoVote(_("%(name)s 登记的住址不在本次会议范围内，没有表决权。") % placeholders)
+
     if person.birth_year is None:
         return
     if has_reached_age(person, age, day) is False:
-        raise NoVote(_("%(name)s 未满 %(age)s 周岁，不能参加投票。") % facts)
+        raise NoVote(_("%(name)s 未满 %(age)s 周岁，不能参加投票。") % placeholders)
     if not person.birth_date and day.year - person.birth_year == age and not of_age:
-        raise AgeUnclear(_("%(name)s 今年满 %(age)s 周岁，请核实是否已过生日。") % facts)
+        raise AgeUnclear(_("%(name)s 今年满 %(age)s 周岁，请核实是否已过生日。") % placeholders)
 
 
-def _get_meeting_day(held: MeetingTransaction) -> date:
-    return to_local_date(held.state.starts_at or held.writer.now)
+def _get_meeting_day(locked: MeetingTransaction) -> date:
+    return to_local_date(locked.state.starts_at or locked.writer.now)
 
 
 def require_voting_eligibility(
@@ -90,23 +84,25 @@ def require_voting_eligibility(
         )
 
 
-def _list_ex_officio_members(held: MeetingTransaction) -> tuple[list[ServingMember], str]:
-    eligible = (held.state.procedure or rules.NO_PROCEDURE).eligible
+def _list_ex_officio_members(locked: MeetingTransaction) -> tuple[list[ServingMember], str]:
+    eligible = (locked.state.procedure or rules.NO_PROCEDURE).eligible
     if eligible in _rolls:
         capacity, members = _rolls[eligible]
-        return (members(held.state.convenor, _get_meeting_day(held)) if held.state.convenor else []), capacity
+        return (members(locked.state.convenor, _get_meeting_day(locked)) if locked.state.convenor else []), capacity
     kind, capacity = BY_OFFICE.get(eligible, ("", ""))
-    return (list_serving_members(kind, held.state.place, _get_meeting_day(held)) if kind else []), capacity
+    return (list_serving_members(kind, locked.state.place, _get_meeting_day(locked)) if kind else []), capacity
 
 
 def sync_ex_officio_roll(held: MeetingTransaction) -> None:
     """Add a meeting's ex officio members to its roll, and strike those of a previously chosen procedure."""
     members, capacity = _list_ex_officio_members(held)
-    for name, line in held.state.roll.items():
+    for line_uuid, line in held.state.roll.items():
         if line.capacity in EX_OFFICIO and line.capacity != capacity and not held.state.sitting_seats:
-            held.apply_entry("struck_off", {"listed": name})
+            held.apply_entry("struck_off", {"listed": line_uuid})
+
     if not members:
         return
+
     there = Listed.objects.filter(meeting=held.meeting)
     known = {line.person_id for line in there}
     rows = [
@@ -133,14 +129,21 @@ def require_proxy_from_household(held: MeetingTransaction, absent: Person | None
     """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27)."""
     if (held.state.procedure or rules.NO_PROCEDURE).eligible != "stakeholders":
         return
+
     seat = Attendance.objects.filter(meeting=held.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
     if seat and held.state.convenor:
         both = ServingMember(absent, name), ServingMember(seat.person, seat.name)
         if any(together(held.state.convenor, _get_meeting_day(held), *both) for together in _households.values()):
             return
-    other = seat.person if seat else None
-    same = absent and other and absent.place_id == other.place_id and absent.household_id == other.household_id
-    require(same and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
+
+    proxy_person = seat.person if seat else None
+    is_same_household = (
+        absent
+        and proxy_person
+        and absent.place_id == proxy_person.place_id
+        and absent.household_id == proxy_person.household_id
+    )
+    require(is_same_household and absent and absent.place.kind == PlaceKind.DOOR, _("只能由同一户的成年成员代为参加。"))
 
 
 def find_office_holder_roll_line(
@@ -159,6 +162,6 @@ def require_supervisor_in_chair(state: rules.MeetingState, day: date) -> None:
     chair = Attendance.objects.filter(uuid=state.chair).first() if state.chair else None
     supervisors = list_serving_members(GroupKind.SUPERVISORS, state.place, day)
     require(
-        chair and any(one.is_same_person(chair.person_id, chair.name) for one in supervisors),
+        chair and any(supervisor.is_same_person(chair.person_id, chair.name) for supervisor in supervisors),
         _("民主评议须由居（村）务监督委员会成员主持。请先为其签到，再设为主持人。"),
     )

@@ -49,9 +49,9 @@ class NewRollLine:
     phone: str = ""
 
 
-def _get_roll_display_name(typed: str, person: Person | None) -> str:
+def _get_roll_display_name(typed_name: str, person: Person | None) -> str:
     """Return the name for a roll line; a guest keeps the "not registered" mark, to differ from a namesake."""
-    return person.name if person and not (person.guest and typed) else typed
+    return person.name if person and not (person.guest and typed_name) else typed_name
 
 
 def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime) -> Person | None:
@@ -59,8 +59,8 @@ def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime
     return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now) if name else None
 
 
-def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> bool:
-    return any(row.person_id == person.pk for row in unsaved) or meeting.roll.filter(person=person).exists()
+def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved_lines: Sequence[Listed]) -> bool:
+    return any(line.person_id == person.pk for line in unsaved_lines) or meeting.roll.filter(person=person).exists()
 
 
 def _exclude_people_already_on_roll(
@@ -73,21 +73,24 @@ def _exclude_people_already_on_roll(
             return line.person or find_resident_by_typed_name(line.name, meeting, by)
         return None
 
-    people: set[Person] = set()
-    names: set[str] = set()
-    typed: set[str] = set()  # names without a resident behind them
-    everybody: list[NewRollLine | Listed] = [*meeting.roll.select_related("person"), *lines]
-    for line in everybody:
+    listed_people: set[Person] = set()
+    name_keys: set[str] = set()
+    name_only_keys: set[str] = set()  # names without a resident behind them
+    old_and_new_lines: list[NewRollLine | Listed] = [*meeting.roll.select_related("person"), *lines]
+
+    for line in old_and_new_lines:
         person = resolve_person(line)
-        key = build_name_key(_get_roll_display_name(line.name, person))
-        listed = (person in people or key in typed) if person else key in names
-        names.add(key)
+        name_key = build_name_key(_get_roll_display_name(line.name, person))
+        is_listed = (person in listed_people or name_key in name_only_keys) if person else name_key in name_keys
+
+        name_keys.add(name_key)
         if person:
-            people.add(person)
-            typed.discard(key)  # the typed line is this person's; a namesake gets another line
-        elif not listed:
-            typed.add(key)
-        if isinstance(line, NewRollLine) and not listed:
+            listed_people.add(person)
+            name_only_keys.discard(name_key)  # the typed line is this person's; a namesake gets another line
+        elif not is_listed:
+            name_only_keys.add(name_key)
+
+        if isinstance(line, NewRollLine) and not is_listed:
             yield replace(line, person=person)
 
 
@@ -95,23 +98,28 @@ def add_to_meeting_roll(
     *, number: str, lines: Sequence[NewRollLine], by: Viewer, now: datetime, key: str = ""
 ) -> list[Listed]:
     """Add entitled people, or a hearing's representatives, to a meeting's roll; return the new rows."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
-            return list(Listed.objects.filter(meeting=held.meeting).order_by("pk"))
-        if len(lines) + len(held.state.roll) > MOST_LINES:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return list(Listed.objects.filter(meeting=locked.meeting).order_by("pk"))
+        if len(lines) + len(locked.state.roll) > MOST_LINES:
             raise Refusal(_("名单人数过多，最多 %(most)s 人。") % {"most": MOST_LINES})
-        rows: list[Listed] = []
-        for line in _exclude_people_already_on_roll(held.meeting, lines, by):
+
+        new_lines: list[Listed] = []
+        for line in _exclude_people_already_on_roll(locked.meeting, lines, by):
             if line.capacity not in Capacity.values:
                 raise Refusal(_("请选择参会身份。"))
-            person = line.person or _get_or_create_roll_guest(line, held.meeting, now)
-            if person and not line.person and _is_on_meeting_roll(person, held.meeting, rows):  # found by telephone
+
+            person = line.person or _get_or_create_roll_guest(line, locked.meeting, now)
+            if (
+                person and not line.person and _is_on_meeting_roll(person, locked.meeting, new_lines)
+            ):  # found by telephone
                 continue
+
             name = clean_place_name(_get_roll_display_name(line.name, person), 120)
-            eligibility.require_voting_eligibility(held, person, line.capacity, of_age=line.of_age)
-            rows.append(
+            eligibility.require_voting_eligibility(locked, person, line.capacity, of_age=line.of_age)
+            new_lines.append(
                 Listed(
-                    meeting=held.meeting,
+                    meeting=locked.meeting,
                     person=person,
                     name=name,
                     capacity=line.capacity,
@@ -119,31 +127,37 @@ def add_to_meeting_roll(
                     named=line.named,
                 )
             )
-        if lines and not rows:
+
+        if lines and not new_lines:
             raise Refusal(_("所选人员均已在名单中。"))
-        said = [{"listed": str(row.uuid), "capacity": row.capacity, "affected": row.affected} for row in rows]
-        held.apply_entry("enlisted", {"lines": said})
-        return Listed.objects.bulk_create(rows)
+
+        line_payloads = [
+            {"listed": str(new_line.uuid), "capacity": new_line.capacity, "affected": new_line.affected}
+            for new_line in new_lines
+        ]
+        locked.apply_entry("enlisted", {"lines": line_payloads})
+        return Listed.objects.bulk_create(new_lines)
 
 
 def remove_from_meeting_roll(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a person from a meeting's roll, and retract the notice unless the meeting still concerns them."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            line = Listed.objects.filter(meeting=held.meeting, uuid=listed).select_related("person").first()
-            eligibility.require_removable_from_roll(held, line)
-            held.apply_entry("struck_off", {"listed": str(listed)})
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            line = Listed.objects.filter(meeting=locked.meeting, uuid=listed).select_related("person").first()
+            eligibility.require_removable_from_roll(locked, line)
+            locked.apply_entry("struck_off", {"listed": str(listed)})
+
             if line and line.person:
-                notifying.retract_meeting_notice(held.meeting, held.state, line.person, now)
+                notifying.retract_meeting_notice(locked.meeting, locked.state, line.person, now)
             elif line:
-                notifying.retract_meeting_notice_by_name(held.meeting, held.state, line, now)
+                notifying.retract_meeting_notice_by_name(locked.meeting, locked.state, line, now)
 
 
 def set_roll_name_public(*, number: str, listed: uuid.UUID, named: bool, by: Viewer, now: datetime) -> None:
     """Show a person's name on a meeting's public roll with their consent, or hide it again on request."""
-    with meeting_transaction(number, by=by, now=now) as held:
+    with meeting_transaction(number, by=by, now=now) as locked:
         # No entry is written: a withdrawal of consent must not appear in the register.
-        Listed.objects.filter(meeting=held.meeting, uuid=listed).update(named=named)
+        Listed.objects.filter(meeting=locked.meeting, uuid=listed).update(named=named)
 
 
 def invite_to_meeting(
@@ -156,50 +170,57 @@ def invite_to_meeting(
     key: str = "",
 ) -> Invitation:
     """Invite an office holder or a unit to a meeting."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
-            return Invitation.objects.get(meeting=held.meeting, office=office, unit=unit)
-        row = Invitation(meeting=held.meeting, office=office, unit=unit)
-        held.apply_entry(
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return Invitation.objects.get(meeting=locked.meeting, office=office, unit=unit)
+
+        invitation = Invitation(meeting=locked.meeting, office=office, unit=unit)
+        locked.apply_entry(
             "invited",
             {
-                "invited": str(row.uuid),
+                "invited": str(invitation.uuid),
                 "office": str(office.uuid) if office else "",
                 "unit": str(unit.uuid) if unit else "",
             },
         )
-        row.save()
-        return row
+        invitation.save()
+        return invitation
 
 
 def answer_invitation(
     *, number: str, invited: uuid.UUID, answer: str, by: Viewer, now: datetime, words: str = "", key: str = ""
 ) -> Invitation:
     """Record the public answer to a meeting invitation: comes, sends somebody or declines."""
-    said = clean_long_text(words, LONGEST_ANSWER)
-    with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        rows = Invitation.objects.filter(meeting=held.meeting, uuid=invited)
-        path = held.meeting.place_path
+    clean_words = clean_long_text(words, LONGEST_ANSWER)
+    with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
+        invitations = Invitation.objects.filter(meeting=locked.meeting, uuid=invited)
+        path = locked.meeting.place_path
         if (
-            not by.can("meeting.call", path) and not gate.filter_visible(rows, by, "answer").exists()
+            not by.can("meeting.call", path) and not gate.filter_visible(invitations, by, "answer").exists()
         ):  # a unit answers itself
             require_permission_at(by, "meeting.call", path)
-        if held.is_replay:
-            return rows.get()
-        ends = held.meeting.starts_at and held.meeting.starts_at + timedelta(hours=held.meeting.hours)
-        if ends and ends <= now and held.meeting.state == Meeting.State.NOTICED and not by.can("meeting.call", path):
+
+        if locked.is_replay:
+            return invitations.get()
+
+        ends = locked.meeting.starts_at and locked.meeting.starts_at + timedelta(hours=locked.meeting.hours)
+        if ends and ends <= now and locked.meeting.state == Meeting.State.NOTICED and not by.can("meeting.call", path):
             raise Refusal(_("会议时间已过，无需答复。"))  # its keeper may still write down what was said before
-        text, sealed = store_sealed_text(said) if said else (None, None)
-        held.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
-        row = rows.get()
-        earlier = row.words
-        row.answer = answer
-        row.words = text
-        row.save(update_fields=["answer", "words"])
-        if earlier is not None:
-            held.apply_entry("redacted", {"sealed": [str(earlier.uuid)]})
-            erase_sealed_text(earlier, now=now)
-        return row
+
+        sealed_text, seal = store_sealed_text(clean_words) if clean_words else (None, None)
+        locked.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": seal})
+
+        invitation = invitations.get()
+        earlier_words = invitation.words
+        invitation.answer = answer
+        invitation.words = sealed_text
+        invitation.save(update_fields=["answer", "words"])
+
+        if earlier_words is not None:
+            locked.apply_entry("redacted", {"sealed": [str(earlier_words.uuid)]})
+            erase_sealed_text(earlier_words, now=now)
+
+        return invitation
 
 
 def enlist_branch_members(*, number: str, by: Viewer, now: datetime) -> list[Listed]:
@@ -217,5 +238,8 @@ def enlist_branch_members(*, number: str, by: Viewer, now: datetime) -> list[Lis
         return []
 
     memberships = filter_memberships_on(branch.memberships.all(), to_local_date(state.starts_at or now))
-    lines = [NewRollLine(Capacity.PARTY, row.person) for row in memberships.select_related("person").order_by("pk")]
+    lines = [
+        NewRollLine(Capacity.PARTY, membership.person)
+        for membership in memberships.select_related("person").order_by("pk")
+    ]
     return add_to_meeting_roll(number=number, lines=lines, by=by, now=now) if lines else []

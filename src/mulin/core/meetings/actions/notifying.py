@@ -49,12 +49,14 @@ def notify_meeting_changes(
         after
     ):  # nobody is to be rung up with a day that no longer holds
         delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
+
     if struck := [
         bare_names.encode_name_only_recipient_number(UUID(line)) for line in before.roll.keys() - after.roll.keys()
     ]:
         delivery_records.expire_pending_notifications(
             Notification.objects.filter(number__in=struck).exclude(text__startswith=RETRACTION_PREFIX), now
         )
+
     if after.phase is MeetingPhase.NOTICED and (
         _get_phase_time_and_room(before),
         _fingerprint_agenda_and_invitees(before),
@@ -63,27 +65,33 @@ def notify_meeting_changes(
         _fingerprint_agenda_and_invitees(after),
     ):
         _notify_meeting_time_and_room(meeting, before, after, now)
+
     if _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after):
         _retract_needless_meeting_notices(meeting, before, after, now)
     if after.phase is not before.phase and after.phase is not MeetingPhase.NOTICED:
         _withdraw_meeting_notices(meeting, before, after, now)
+
     for order, item in after.items.items():
         if order in before.items and item.disposition != before.items[order].disposition:
-            came = "留待下次" if item.postponed else "已有结果"
-            text = f"会议议题“{shorten_title(item.title)}”{came}：{format_for_quoting(item.disposition)}。"
+            news = "留待下次" if item.postponed else "已有结果"
+            text = f"会议议题“{shorten_title(item.title)}”{news}：{format_for_quoting(item.disposition)}。"
+
             # Followers of the matter already hear of a decision through the matter's own thread.
-            concerned = [
-                one
-                for one in audience.list_meeting_recipients(meeting, after, [order])
-                if item.postponed or not one.follows_matter
+            recipients = [
+                recipient
+                for recipient in audience.list_meeting_recipients(meeting, after, [order])
+                if item.postponed or not recipient.follows_matter
             ]
-            short = ShortMessage(
-                f"会议议题{came}",
+
+            short_message = ShortMessage(
+                f"会议议题{news}",
                 title=shorten_title(item.title),
-                event=came,
+                event=news,
                 note=format_for_quoting(item.disposition),
             )
-            audience.notify_recipients(concerned, about=number, text=text, now=now, details=MessageDetails(short=short))
+            audience.notify_recipients(
+                recipients, about=number, text=text, now=now, details=MessageDetails(short=short_message)
+            )
 
 
 def _get_phase_time_and_room(state: rules.MeetingState) -> tuple[object, ...]:
@@ -118,14 +126,16 @@ def _format_please_tell_prefix(name: str) -> str:
 
 def _drop_outdated_roll_removal_notices(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
     """Drop the "removed from the roll" notices of people who were put back or are listed under another record."""
-    lines = Listed.objects.filter(meeting__thread__number__in={row.about for row in rows})
-    found = list(lines.values_list("meeting__thread__number", "person", "name"))
-    listed = {(number, person) for number, person, _name in found if person}
-    named = {(number, _format_please_tell_prefix(name)) for number, _person, name in found}
+    lines = Listed.objects.filter(meeting__thread__number__in={notice.about for notice in rows})
+    roll_rows = list(lines.values_list("meeting__thread__number", "person", "name"))
+    listed_people = {(number, person_id) for number, person_id, _name in roll_rows if person_id}
+    listed_openings = {(number, _format_please_tell_prefix(name)) for number, _person_id, name in roll_rows}
+
     return {
-        row.pk: None
-        for row in rows
-        if (row.about, row.person_id) in listed or (row.about, row.text.partition("“")[0]) in named
+        notice.pk: None
+        for notice in rows
+        if (notice.about, notice.person_id) in listed_people
+        or (notice.about, notice.text.partition("“")[0]) in listed_openings
     }
 
 
@@ -136,18 +146,23 @@ def retract_meeting_notice(meeting: Meeting, state: rules.MeetingState, person: 
     """Cancel the pending meeting notice of a resident removed from the roll, or correct one already sent."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
-    if any(one.key == person.pk for one in audience.list_meeting_recipients(meeting, state, state.items)):
+    if any(recipient.key == person.pk for recipient in audience.list_meeting_recipients(meeting, state, state.items)):
         return
+
     number = meeting.thread.number
     title = shorten_title(state.title)
-    arrived = _list_meeting_date_notifications(number).filter(person=person).exclude(announced_at=None)
-    called = arrived.exists() or delivery_records.list_delivered_notifications([number]).filter(person=person).exists()
+    announced_notices = _list_meeting_date_notifications(number).filter(person=person).exclude(announced_at=None)
+    was_notified = (
+        announced_notices.exists()
+        or delivery_records.list_delivered_notifications([number]).filter(person=person).exists()
+    )
+
     appointments.cancel_pending_date_messages([number], people=[person], now=now)
-    if called:
+    if was_notified:
         text = f"{RETRACTION_PREFIX}您已不在“{title}”的参会名单中，无需到会。"
-        short = ShortMessage("您已不在参会名单中，无需到会", title=title)
+        short_message = ShortMessage("您已不在参会名单中，无需到会", title=title)
         note = private_notices.PersonalNote(
-            person, number, text, kind=STRUCK_OFF.name, short=short, until=state.starts_at
+            person, number, text, kind=STRUCK_OFF.name, short=short_message, until=state.starts_at
         )
         private_notices.queue_personal_notes([note], now=now)
 
@@ -156,6 +171,7 @@ def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, 
     """Ask a worker to tell an already notified person, known only by name, not to come to the meeting."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
+
     number = meeting.thread.number
     draft = bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
@@ -177,13 +193,13 @@ def _get_meeting_time_slot(state: rules.MeetingState) -> Slot | None:
 
 
 def _announce_schedule_change(
-    meeting: Meeting, title: str, people: list[audience.Recipient], change: DateChange, now: datetime
+    meeting: Meeting, title: str, recipients: list[audience.Recipient], change: DateChange, now: datetime
 ) -> None:
     number = meeting.thread.number
     subject = AppointmentSubject(
         number, MEETING_WORDING, shorten_title(title), reverse("deliberation:meeting", args=[number])
     )
-    notices = [DateChangeNotice(one.draft, subject, change, one.app) for one in people]
+    notices = [DateChangeNotice(recipient.draft, subject, change, recipient.app) for recipient in recipients]
     appointments.announce_date_changes(notices, now=now, bystanders=[(subject, change)] if change.before else [])
 
 
@@ -191,28 +207,32 @@ def _notify_meeting_time_and_room(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
-    was = _get_meeting_time_slot(before)
-    slot = _get_meeting_time_slot(after)
-    if slot is None or (slot.starts <= now and (was is None or was.starts <= now)):  # written down from paper
+    old_slot = _get_meeting_time_slot(before)
+    new_slot = _get_meeting_time_slot(after)
+    if new_slot is None or (
+        new_slot.starts <= now and (old_slot is None or old_slot.starts <= now)
+    ):  # written down from paper
         return
+
     number = meeting.thread.number
-    concerned = audience.list_meeting_date_recipients(meeting, after)
+    recipients = audience.list_meeting_date_recipients(meeting, after)
     if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
-        where = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}"
+        where = f"{CALL_PREFIX}{format_chinese_datetime(localtime(new_slot.starts, ZONE))}，在{after.room}"
         calls = f"{where}召开", f"{where}开"  # the second is in the notices of earlier releases
-        was = None
+        old_slot = None
         told = Notification.objects.filter(
             Q(text__startswith=calls[0]) | Q(text__startswith=calls[1]) | Q(text__startswith=RETRACTION_PREFIX),
             about=number,
         )
         told = told.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
         last = {person or own: said for person, own, said in told.values_list("person", "number", "text")}
-        concerned = [one for one in concerned if not last.get(one.key, "").startswith(calls)]
-    elif was is not None:
+        recipients = [one for one in recipients if not last.get(one.key, "").startswith(calls)]
+    elif old_slot is not None:
         # Followers promised to come to the old time and place, so their promises are cleared.
         Follow.objects.filter(thread=meeting.thread).update(comes=False)
-    why = "" if slot.starts > now else "该会议已召开"
-    _announce_schedule_change(meeting, after.title, concerned, DateChange("sitting", was, slot, why), now)
+
+    reason = "" if new_slot.starts > now else "该会议已召开"
+    _announce_schedule_change(meeting, after.title, recipients, DateChange("sitting", old_slot, new_slot, reason), now)
 
 
 def _withdraw_meeting_notices(
@@ -221,16 +241,23 @@ def _withdraw_meeting_notices(
     """Withdraw the notices announcing a meeting that has begun, was cancelled or lacked a quorum."""
     number = meeting.thread.number
     title = shorten_title(after.title)
-    was = _get_meeting_time_slot(before)
-    if after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED and was and was.starts > now:
-        change = DateChange("sitting", was, None, format_for_quoting(after.summary))
+    old_slot = _get_meeting_time_slot(before)
+    if (
+        after.phase is MeetingPhase.CANCELLED
+        and before.phase is MeetingPhase.NOTICED
+        and old_slot
+        and old_slot.starts > now
+    ):
+        change = DateChange("sitting", old_slot, None, format_for_quoting(after.summary))
         _announce_schedule_change(
             meeting, after.title, audience.list_meeting_date_recipients(meeting, after), change, now
         )
         return
+
     if before.phase is MeetingPhase.NOTICED:
         appointments.cancel_pending_date_messages([number], now=now)
-    off = {
+
+    wording_by_phase = {
         MeetingPhase.CANCELLED: (
             f"已取消：{format_for_quoting(after.summary)}。",
             "会议已取消",
@@ -238,8 +265,8 @@ def _withdraw_meeting_notices(
         ),
         MeetingPhase.INQUORATE: ("因到会人数不足改期，时间确定后另行通知您。", "人数不足，会议改期，另行通知", ""),
     }
-    if after.phase in off:
-        text, news, note = off[after.phase]
+    if after.phase in wording_by_phase:
+        text, news, note = wording_by_phase[after.phase]
         details = MessageDetails(short=ShortMessage(news, title=title, note=note))
-        concerned = audience.list_meeting_date_recipients(meeting, after)
-        audience.notify_recipients(concerned, about=number, text=f"“{title}”{text}", now=now, details=details)
+        recipients = audience.list_meeting_date_recipients(meeting, after)
+        audience.notify_recipients(recipients, about=number, text=f"“{title}”{text}", now=now, details=details)

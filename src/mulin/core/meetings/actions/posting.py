@@ -23,9 +23,9 @@ def format_agenda_attachment_role(order: int) -> str:
     return f"material-{order}"
 
 
-def _store_public_attachment(held: MeetingTransaction, data: bytes, role: str) -> str:
+def _store_public_attachment(locked: MeetingTransaction, content: bytes, role: str) -> str:
     return create_attachment(
-        held.meeting.thread, data, role=role, audience=Attachment.PUBLIC, now=held.writer.now
+        locked.meeting.thread, content, role=role, audience=Attachment.PUBLIC, now=locked.writer.now
     ).sha256
 
 
@@ -40,12 +40,14 @@ def record_notice_posted(
     key: str = "",
 ) -> rules.MeetingState:
     """Record where and when a meeting's notice was posted; `photo` shows it on the wall."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            sha256 = _store_public_attachment(held, photo, NOTICE) if photo else ""
-            said = clean_required_line(where, LONGEST_WHERE, _("请填写张贴位置。"))
-            held.apply_entry("notice_posted", {"posted_at": posted_at.isoformat(), "where": said, "photo": sha256})
-        return held.state
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            sha256 = _store_public_attachment(locked, photo, NOTICE) if photo else ""
+            clean_where = clean_required_line(where, LONGEST_WHERE, _("请填写张贴位置。"))
+            locked.apply_entry(
+                "notice_posted", {"posted_at": posted_at.isoformat(), "where": clean_where, "photo": sha256}
+            )
+        return locked.state
 
 
 def publish_agenda_item_material(
@@ -64,10 +66,10 @@ def publish_agenda_item_material(
     `handed_at` is when the voters already received it on paper. If it is later than the procedure allows,
     the item may be discussed but not voted on.
     """
-    said = clean_long_text(text)
-    handed = {"handed_at": handed_at.isoformat()} if handed_at else {}
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            kept = [_store_public_attachment(held, data, format_agenda_attachment_role(order)) for data in files]
-            held.apply_entry("material_sent", {"order": order, "text": said, "files": kept, **handed})
-        return held.state
+    clean_text = clean_long_text(text)
+    handover_payload = {"handed_at": handed_at.isoformat()} if handed_at else {}
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            kept = [_store_public_attachment(locked, data, format_agenda_attachment_role(order)) for data in files]
+            locked.apply_entry("material_sent", {"order": order, "text": clean_text, "files": kept, **handover_payload})
+        return locked.state

@@ -25,11 +25,11 @@ CONTINUATION_PREFIX = "接着议："
 
 def cancel_meeting(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Cancel a meeting; agenda items about matters then wait for another meeting."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            held.apply_entry("cancelled", {"reason": clean_long_text(reason, 2000)})
-            request_follow_up_meetings(held)
-    return held.meeting
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            locked.apply_entry("cancelled", {"reason": clean_long_text(reason, 2000)})
+            request_follow_up_meetings(locked)
+    return locked.meeting
 
 
 def cancel_meeting_on_verdict_undone(event: MatterVerdictUndone) -> None:
@@ -44,9 +44,9 @@ def cancel_meeting_on_verdict_undone(event: MatterVerdictUndone) -> None:
         locked.apply_entry("cancelled", {"reason": "反映人误操作，已撤回评价。"})
 
 
-def _is_statutory_meeting(held: MeetingTransaction) -> bool:
+def _is_statutory_meeting(locked: MeetingTransaction) -> bool:
     """Return whether the law lets people demand this meeting, so that a council cannot replace it."""
-    procedure = held.state.procedure
+    procedure = locked.state.procedure
     return bool(procedure and (procedure.demand_share or procedure.demand_representatives))
 
 
@@ -63,6 +63,7 @@ def request_follow_up_meetings(held: MeetingTransaction) -> None:
     )
     if _is_statutory_meeting(held):
         carry_agenda_items_to_new_meeting(held, [n for n, item in items.items() if item.about and not item.disposition])
+
     for item in held.state.unsettled:
         if item.about:
             request_meeting(
@@ -77,26 +78,28 @@ def request_follow_up_meetings(held: MeetingTransaction) -> None:
 
 def carry_agenda_items_to_new_meeting(held: MeetingTransaction, orders: Iterable[int]) -> None:
     """Put agenda items on one new meeting of the same kind and convenor, unless another meeting has them."""
-    before = held.meeting
+    old_meeting = held.meeting
     items = held.state.items
-    kind = before.kind if _is_statutory_meeting(held) else ""
-    left = [
+    kind = old_meeting.kind if _is_statutory_meeting(held) else ""
+    carried_orders = [
         order
         for order in orders
-        if not (items[order].about and find_pending_meeting(items[order].about, besides=before, kind=kind))
+        if not (items[order].about and find_pending_meeting(items[order].about, besides=old_meeting, kind=kind))
     ]
-    if not left:
+    if not carried_orders:
         return
-    title = (CONTINUATION_PREFIX + before.title.removeprefix(CONTINUATION_PREFIX))[:LONGEST_TITLE]
-    following = create_meeting_with_thread(
+
+    title = (CONTINUATION_PREFIX + old_meeting.title.removeprefix(CONTINUATION_PREFIX))[:LONGEST_TITLE]
+    new_locked = create_meeting_with_thread(
         held.writer,
-        kind=before.kind,
+        kind=old_meeting.kind,
         title=title,
-        place=before.place,
-        convenor=before.convenor,
+        place=old_meeting.place,
+        convenor=old_meeting.convenor,
         procedure=held.state.procedure,
     )
-    for place, order in enumerate(left, start=1):
+
+    for place, order in enumerate(carried_orders, start=1):
         item = items[order]
         fact = {
             "order": place,
@@ -105,6 +108,6 @@ def carry_agenda_items_to_new_meeting(held: MeetingTransaction, orders: Iterable
             "purpose": item.purpose,
             "subject": item.subject,
         }
-        following.apply_entry(
-            "item_added", {**fact, "earlier": [*map(list, item.earlier), [before.thread.number, order]]}
+        new_locked.apply_entry(
+            "item_added", {**fact, "earlier": [*map(list, item.earlier), [old_meeting.thread.number, order]]}
         )

@@ -57,12 +57,12 @@ def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) ->
     return source
 
 
-def _refuse_rules_laxer_than_law(above: Any, changed: Mapping[str, Any]) -> None:
-    kind = rule_kinds.get_rule_kind(above.code)
-    for rule in kind.figures(above, ()):
-        if rule.name in changed and kind.laxer(above, rule.name, changed[rule.name]):
-            said = _("%(title)s：%(source)s规定“%(words)s”，本地规定不得放宽。")
-            raise Refusal(said % {"title": rule.title, "source": rule.source, "words": rule.words})
+def _refuse_rules_laxer_than_law(superior_rules: Any, changed_figures: Mapping[str, Any]) -> None:
+    kind = rule_kinds.get_rule_kind(superior_rules.code)
+    for rule in kind.figures(superior_rules, ()):
+        if rule.name in changed_figures and kind.laxer(superior_rules, rule.name, changed_figures[rule.name]):
+            message = _("%(title)s：%(source)s规定“%(words)s”，本地规定不得放宽。")
+            raise Refusal(message % {"title": rule.title, "source": rule.source, "words": rule.words})
 
 
 def create_procedure_version(
@@ -75,34 +75,50 @@ def create_procedure_version(
     """
     if not by.can_somewhere(VERB):
         raise Http404
+
     source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
-        last = versions.select_for_update().order_by("-starts_on").first()
-        known = list_rule_versions(code)
-        if not known:
+        last_version = versions.select_for_update().order_by("-starts_on").first()
+        known_versions = list_rule_versions(code)
+        if not known_versions:
             raise Http404
-        before = known[0]
-        replaced = versions.filter(starts_on__gte=starts_on)
-        if Meeting.objects.filter(procedure__in=[f"{code}@{row.starts_on}" for row in replaced]).exists():
-            raise Refusal(_("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": before.starts_on})
-        changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
-        if not changed and starts_on >= before.starts_on:
+
+        newest_rules = known_versions[0]
+        replaced_versions = versions.filter(starts_on__gte=starts_on)
+        if Meeting.objects.filter(procedure__in=[f"{code}@{row.starts_on}" for row in replaced_versions]).exists():
+            raise Refusal(
+                _("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": newest_rules.starts_on}
+            )
+
+        changed_figures = {name: value for name, value in figures.items() if getattr(newest_rules, name) != value}
+        if not changed_figures and starts_on >= newest_rules.starts_on:
             raise Refusal(_("内容未修改。"))
-        _refuse_rules_laxer_than_law(rule_kinds.get_rule_kind(code).shipped.get(code, before), changed)
-        sources = {**before.sources, **dict.fromkeys(changed, source)}
-        made = replace(before, starts_on=starts_on, sources=sources, **changed)
-        replaced.delete()
+
+        _refuse_rules_laxer_than_law(rule_kinds.get_rule_kind(code).shipped.get(code, newest_rules), changed_figures)
+
+        sources = {**newest_rules.sources, **dict.fromkeys(changed_figures, source)}
+        new_rules = replace(newest_rules, starts_on=starts_on, sources=sources, **changed_figures)
+
+        replaced_versions.delete()
         versions.exclude(ends_on__lt=starts_on).update(ends_on=starts_on - timedelta(days=1))
-        row = {"order": last.order if last else 0, "set_by": by.ref, "set_at": now, **build_procedure_columns(made)}
-        versions.update_or_create(starts_on=starts_on, defaults=row)  # an app's first version has no row to lock
-    return made
+        columns = {
+            "order": last_version.order if last_version else 0,
+            "set_by": by.ref,
+            "set_at": now,
+            **build_procedure_columns(new_rules),
+        }
+        versions.update_or_create(starts_on=starts_on, defaults=columns)  # an app's first version has no row to lock
+
+    return new_rules
 
 
-def _require_valid_local_override(street: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
-    require_valid_place_and_convenor(street, None, place)
-    in_person = is_laxer_than_law(SHIPPED.get(street.code, street), "quorum", None) and not street.by_area
-    if in_person and figures.get("proxies", 0) > street.proxies:
+def _require_valid_local_override(street_rules: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
+    require_valid_place_and_convenor(street_rules, None, place)
+    counts_in_person = (
+        is_laxer_than_law(SHIPPED.get(street_rules.code, street_rules), "quorum", None) and not street_rules.by_area
+    )
+    if counts_in_person and figures.get("proxies", 0) > street_rules.proxies:
         raise Refusal(_("此类会议按到场人数计算法定人数，社区不能自行增设委托参会。"))
 
 
@@ -119,34 +135,44 @@ def override_procedure_locally(
     source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
-        street = (
+        street_rules = (
             get_procedure_in_force(code, starts_on)
             if kind is rule_kinds.MEETING_RULE_KIND
             else get_rules_in_force(code, starts_on)
         )
-        before = get_latest_local_rules(code, place.path, to_local_date(now))
-        changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
+
+        local_rules = get_latest_local_rules(code, place.path, to_local_date(now))
+        changed_figures = {name: value for name, value in figures.items() if getattr(local_rules, name) != value}
         if kind is rule_kinds.MEETING_RULE_KIND:
-            _require_valid_local_override(street, place, changed)
-        if not changed and starts_on >= before.starts_on:
+            _require_valid_local_override(street_rules, place, changed_figures)
+        if not changed_figures and starts_on >= local_rules.starts_on:
             raise Refusal(_("内容未修改。"))
-        _refuse_rules_laxer_than_law(street, changed)
-        rows = LocalFigures.objects.filter(place=place, code=code)
-        last = rows.order_by("starts_on").last()
-        earlier = json.loads(last.sources) if last else {}
-        sources = {name: one for name, one in earlier.items() if before.source(name) == one}
-        sources |= dict.fromkeys(changed, source)
-        wanted = replace(before, **changed).facts()
-        usual = street.facts()
-        own = {name: wanted[name] for name in sources if wanted[name] != usual[name]}
-        rows.filter(starts_on__gte=starts_on).delete()
-        row = LocalFigures.objects.create(
+
+        _refuse_rules_laxer_than_law(street_rules, changed_figures)
+
+        overrides = LocalFigures.objects.filter(place=place, code=code)
+        last_override = overrides.order_by("starts_on").last()
+        earlier_sources = json.loads(last_override.sources) if last_override else {}
+        sources = {
+            name: earlier_source
+            for name, earlier_source in earlier_sources.items()
+            if local_rules.source(name) == earlier_source
+        }
+        sources |= dict.fromkeys(changed_figures, source)
+
+        new_figures = replace(local_rules, **changed_figures).facts()
+        street_figures = street_rules.facts()
+        local_figures = {name: new_figures[name] for name in sources if new_figures[name] != street_figures[name]}
+
+        overrides.filter(starts_on__gte=starts_on).delete()
+        override = LocalFigures.objects.create(
             place=place,
             code=code,
             starts_on=starts_on,
-            figures=canon.to_canonical_json(own),
-            sources=canon.to_canonical_json({name: sources[name] for name in own}),
+            figures=canon.to_canonical_json(local_figures),
+            sources=canon.to_canonical_json({name: sources[name] for name in local_figures}),
             set_by=by.ref,
             set_at=now,
         )
-    return apply_community_rule_overrides(street, row)
+
+    return apply_community_rule_overrides(street_rules, override)

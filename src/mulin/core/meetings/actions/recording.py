@@ -43,27 +43,27 @@ class PastMeeting:
     results: Mapping[int, str] = field(default_factory=dict)
 
 
-def _apply_recorded_facts(locked: MeetingTransaction, past: PastMeeting) -> None:
+def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting) -> None:
     state = locked.state
     meeting = locked.meeting
     erased_count = meeting.attendance.filter(name=ERASED_NAME).count()
     payload = {
-        "kind": state.kind if meeting.thread.public else past.kind,
-        "title": past.title,
-        "starts_at": past.starts_at.isoformat(),
-        "room": past.room,
-        "convenor": str(past.convenor.uuid) if past.convenor else "",
-        "unnamed": max(past.headcount - len(past.attendees) - erased_count, 0),
-        "results": [[order, text] for order, text in sorted(past.results.items())],
-        "minutes_by": compute_minutes_deadline(state.procedure, past.starts_at),
+        "kind": state.kind if meeting.thread.public else past_meeting.kind,
+        "title": past_meeting.title,
+        "starts_at": past_meeting.starts_at.isoformat(),
+        "room": past_meeting.room,
+        "convenor": str(past_meeting.convenor.uuid) if past_meeting.convenor else "",
+        "unnamed": max(past_meeting.headcount - len(past_meeting.attendees) - erased_count, 0),
+        "results": [[order, text] for order, text in sorted(past_meeting.results.items())],
+        "minutes_by": compute_minutes_deadline(state.procedure, past_meeting.starts_at),
     }
     locked.apply_entry("recorded", payload)
 
-    meeting.convenor = past.convenor
+    meeting.convenor = past_meeting.convenor
     meeting.save(update_fields=["convenor"])
 
     number = meeting.thread.number
-    for order, text in sorted(past.results.items()):
+    for order, text in sorted(past_meeting.results.items()):
         if about := state.items[order].about:
             publish_event(MeetingDecided(number, about, text, locked.writer.by.ref, locked.writer.now))
     if not state.is_recorded:
@@ -71,7 +71,7 @@ def _apply_recorded_facts(locked: MeetingTransaction, past: PastMeeting) -> None
 
 
 def _build_sign_in_lines(meeting: Meeting, past: PastMeeting, attendees: Sequence[Person | str]) -> list[SignInLine]:
-    """Return a line for each attendee: as the meeting's list has her, else as a branch's member or a resident."""
+    """Return each attendee's sign-in line, in the capacity on the roll, else as a branch member or a resident."""
     listed_ids = set(meeting.roll.values_list("person", flat=True))
     member_ids = set()
     if past.convenor and past.convenor.kind == GroupKind.BRANCH:
@@ -93,13 +93,15 @@ def _replace_attendance(meeting: Meeting, past: PastMeeting, by: Viewer, now: da
     number = meeting.thread.number
     seats = Attendance.objects.filter(meeting=meeting).exclude(name=ERASED_NAME).select_related("person")
 
-    seated = set()
+    seated_attendees = set()
     for seat in seats.order_by("pk"):
-        seated.add(seat.person or seat.name)
+        seated_attendees.add(seat.person or seat.name)
         if (seat.person or seat.name) not in past.attendees:
             remove_sign_in(number=number, seat=seat.uuid, by=by, now=now)
 
-    lines = _build_sign_in_lines(meeting, past, [attendee for attendee in past.attendees if attendee not in seated])
+    lines = _build_sign_in_lines(
+        meeting, past, [attendee for attendee in past.attendees if attendee not in seated_attendees]
+    )
     for outcome in record_sign_in_sheet(number=number, lines=lines, by=by, now=now):
         if isinstance(outcome, Refusal):
             raise outcome
@@ -111,10 +113,10 @@ def record_past_meeting(*, past: PastMeeting, by: Viewer, now: datetime, number:
 
     with write_to_register(by=by, now=now) as writer:
         if not number:
-            created = create_meeting_with_thread(
+            new_locked = create_meeting_with_thread(
                 writer, kind=past.kind, title=past.title, place=past.place, convenor=past.convenor, public=False
             )
-            number = created.meeting.thread.number
+            number = new_locked.meeting.thread.number
 
         with batch_meeting_actions(number, by=by, now=now):
             with meeting_transaction(number, by=by, now=now) as locked:

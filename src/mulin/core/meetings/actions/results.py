@@ -28,14 +28,16 @@ def record_agenda_item_result(
     key: str = "",
 ) -> AgendaItem:
     """Record an agenda item's result; unless postponed, pass it at once to the thread the item is about."""
-    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
-        said = clean_long_text(text, 4000)
-        if not held.is_replay:
-            fact = {"order": order, "text": said, "postponed": postponed, "at": (at or now).isoformat()}
-            held.apply_entry("disposed", fact)
-        item = AgendaItem.objects.get(meeting=held.meeting, order=order)
-        if item.about and not postponed and not held.is_replay:
-            publish_event(MeetingDecided(number, item.about, said, by.ref, now))
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as locked:
+        clean_text = clean_long_text(text, 4000)
+        if not locked.is_replay:
+            payload = {"order": order, "text": clean_text, "postponed": postponed, "at": (at or now).isoformat()}
+            locked.apply_entry("disposed", payload)
+
+        item = AgendaItem.objects.get(meeting=locked.meeting, order=order)
+        if item.about and not postponed and not locked.is_replay:
+            publish_event(MeetingDecided(number, item.about, clean_text, by.ref, now))
+
     return item
 
 
@@ -45,6 +47,7 @@ def correct_agenda_item_result(held: MeetingTransaction, order: int, text: str, 
     writer = held.writer
     if not item.disposition or item.postponed:
         return
+
     held.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
     if item.about:
         publish_event(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
@@ -66,16 +69,17 @@ def close_meeting(
 
     `summary` states the outcome briefly. Without a procedure it serves as the minutes and is required.
     """
-    with meeting_transaction(number, by=by, now=now, key=key, act=act) as held:
-        if not held.is_replay:
-            ended = at or now
+    with meeting_transaction(number, by=by, now=now, key=key, act=act) as locked:
+        if not locked.is_replay:
+            ended_at = at or now
             publish_event(MeetingClosing(number, by.ref, now))
-            fact = {
+            payload = {
                 "summary": clean_long_text(summary),
-                "at": ended.isoformat(),
-                "minutes_by": compute_minutes_deadline(held.state.procedure, ended),
+                "at": ended_at.isoformat(),
+                "minutes_by": compute_minutes_deadline(locked.state.procedure, ended_at),
             }
-            held.apply_entry("closed", fact)
-            request_follow_up_meetings(held)
-            publish_event(MeetingHeld(number, held.meeting.place_path, now))
-    return held.meeting
+            locked.apply_entry("closed", payload)
+            request_follow_up_meetings(locked)
+            publish_event(MeetingHeld(number, locked.meeting.place_path, now))
+
+    return locked.meeting

@@ -48,10 +48,10 @@ VERSIONED_FIELDS = ("kind", "title", "room", "starts_at", "convenor_id", "notice
 
 def clean_required_line(text: str, most: int, missing: str) -> str:
     """Collapse the whitespace of a one-line input; refuse it if it is empty or too long."""
-    kept = collapse_whitespace(text)
-    if not kept:
+    line = collapse_whitespace(text)
+    if not line:
         raise Refusal(missing)
-    return require_max_length(kept, most)
+    return require_max_length(line, most)
 
 
 def clean_long_text(text: str, most: int = LONGEST_TEXT) -> str:
@@ -73,6 +73,7 @@ def create_meeting_with_thread(
     """Create a meeting that has no date yet, with its thread and first entry."""
     if kind not in Meeting.Kind.values:
         raise Refusal(_("请选择会议类别。"))
+
     thread = writer.open_thread(
         kind="meeting",
         place_code=place.code,
@@ -84,6 +85,7 @@ def create_meeting_with_thread(
         holder_ref=str(convenor.uuid) if convenor else "",
         public=public,
     )
+
     payload = {
         "kind": kind,
         "title": title,
@@ -91,6 +93,7 @@ def create_meeting_with_thread(
         "convenor": str(convenor.uuid) if convenor else "",
         "procedure": procedure.facts() if procedure else None,
     }
+
     # The first entry is checked and written before the row exists; the row only mirrors the entries.
     state = write_first_meeting_entry(writer, thread, payload)
     meeting = Meeting.objects.create(
@@ -112,19 +115,19 @@ def infer_agenda_item_category(title: str, about: str, kind: str) -> str:
     return draft.subject if draft else detect_agenda_category_in_title(title, kind)
 
 
-def _append_agenda_item(held: MeetingTransaction, title: str, about: str, purpose: str = "") -> AgendaItem:
-    order = held.state.next_order
-    held.apply_entry(
+def _append_agenda_item(locked: MeetingTransaction, title: str, about: str, purpose: str = "") -> AgendaItem:
+    order = locked.state.next_order
+    locked.apply_entry(
         "item_added",
         {
             "order": order,
             "title": title,
             "about": about,
-            "purpose": purpose or _get_default_agenda_item_purpose(held.state.procedure),
-            "subject": infer_agenda_item_category(title, about, held.state.kind),
+            "purpose": purpose or _get_default_agenda_item_purpose(locked.state.procedure),
+            "subject": infer_agenda_item_category(title, about, locked.state.kind),
         },
     )
-    return AgendaItem.objects.get(meeting=held.meeting, order=order)
+    return AgendaItem.objects.get(meeting=locked.meeting, order=order)
 
 
 def _get_default_agenda_item_purpose(procedure: Procedure | None) -> str:
@@ -164,17 +167,19 @@ def request_meeting(
     The sub-district office is the convenor. `besides` is a meeting that is ending without having decided.
     """
     with write_to_register(by=by, now=now) as writer:
-        waiting = find_pending_meeting(number, besides=besides)
-        if waiting is not None:
-            return waiting
+        pending_meeting = find_pending_meeting(number, besides=besides)
+        if pending_meeting is not None:
+            return pending_meeting
+
         place = _get_community(place_path)
         office = Group.objects.filter(kind=GroupKind.OFFICE, ended_on=None).order_by("pk").first()
-        short = collapse_whitespace(title)[: LONGEST_TITLE - 3] or number
-        held = create_meeting_with_thread(
-            writer, kind=Meeting.Kind.COUNCIL, title=_("商议：%s") % short, place=place, convenor=office
+        short_title = collapse_whitespace(title)[: LONGEST_TITLE - 3] or number  # leaves room for the prefix
+        locked = create_meeting_with_thread(
+            writer, kind=Meeting.Kind.COUNCIL, title=_("商议：%s") % short_title, place=place, convenor=office
         )
-        _append_agenda_item(held, short, number)
-    return held.meeting
+        _append_agenda_item(locked, short_title, number)
+
+    return locked.meeting
 
 
 def request_meeting_on_escalation(event: MeetingWanted) -> None:
@@ -200,19 +205,23 @@ def create_meeting(
     require_permission_at(by, "meeting.call", place.path)
     if _get_community(place.path).pk != place.pk:
         raise Refusal(_("会议只能由社区、村或街道召开。"))
-    name = clean_required_line(title, LONGEST_TITLE, _("请填写会议名称。"))
-    follows = get_procedure_in_force(procedure, to_local_date(now), place.path) if procedure else None
-    require_valid_place_and_convenor(follows, convenor, place)
+
+    clean_title = clean_required_line(title, LONGEST_TITLE, _("请填写会议名称。"))
+    applicable_procedure = get_procedure_in_force(procedure, to_local_date(now), place.path) if procedure else None
+    require_valid_place_and_convenor(applicable_procedure, convenor, place)
+
     with write_to_register(by=by, now=now) as writer:
-        earlier = idempotency.claim_form_token(key, now=now)
-        if earlier is not None:
-            return Meeting.objects.select_related("thread").get(thread__number=earlier)
-        kind = follows.kind if follows else kind
-        held = create_meeting_with_thread(
-            writer, kind=kind, title=name, place=place, convenor=convenor, procedure=follows
+        earlier_number = idempotency.claim_form_token(key, now=now)
+        if earlier_number is not None:
+            return Meeting.objects.select_related("thread").get(thread__number=earlier_number)
+
+        kind = applicable_procedure.kind if applicable_procedure else kind
+        locked = create_meeting_with_thread(
+            writer, kind=kind, title=clean_title, place=place, convenor=convenor, procedure=applicable_procedure
         )
-        idempotency.store_form_token_result(key, held.meeting.thread.number)
-    return held.meeting
+        idempotency.store_form_token_result(key, locked.meeting.thread.number)
+
+    return locked.meeting
 
 
 def compute_meeting_version(meeting: Meeting) -> str:
@@ -246,44 +255,54 @@ def call_meeting(
     sitting without a quorum this calls the next sitting. A meeting entered from paper may lie in the past.
     If `room` is the name of a facility, the meeting books it for `hours`.
     """
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        meeting = held.meeting
-        if held.is_replay:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        meeting = locked.meeting
+        if locked.is_replay:
             return meeting
         if based_on and compute_meeting_version(meeting) != based_on:
             raise Changed(_("该会议已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
         if kind and kind not in Meeting.Kind.values:
             raise Refusal(_("请选择会议类别。"))
-        host = convenor or meeting.convenor
-        follows = find_applicable_procedure(held.state, procedure, starts_at)
-        require_valid_place_and_convenor(follows, host, meeting.place)
+
+        new_convenor = convenor or meeting.convenor
+        applicable_procedure = find_applicable_procedure(locked.state, procedure, starts_at)
+        require_valid_place_and_convenor(applicable_procedure, new_convenor, meeting.place)
+
         payload: dict[str, Any] = {
-            "kind": follows.kind if follows else kind or meeting.kind,
+            "kind": applicable_procedure.kind if applicable_procedure else kind or meeting.kind,
             "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请填写会议名称。")),
             "starts_at": starts_at.isoformat(),
             "room": clean_required_line(room, LONGEST_ROOM, _("请填写会议地点。")),
-            "convenor": str(host.uuid) if host else "",
+            "convenor": str(new_convenor.uuid) if new_convenor else "",
             "notice": clean_long_text(notice, 2000),
-            "procedure": follows.facts() if follows else None,
-            "entitled": held.state.entitled if entitled is None else entitled,
-            "material_by": compute_meeting_papers_deadline(follows, starts_at),
-            **build_convening_details_payload(particulars, held.state),
+            "procedure": applicable_procedure.facts() if applicable_procedure else None,
+            "entitled": locked.state.entitled if entitled is None else entitled,
+            "material_by": compute_meeting_papers_deadline(applicable_procedure, starts_at),
+            **build_convening_details_payload(particulars, locked.state),
         }
-        again = _list_accepted_invitations(held.state) if _is_rescheduled(held.state, starts_at) else []
-        if again:
-            payload["ask_again"] = again
-        held.apply_entry("called", payload)
-        had = meeting.convenor_id, meeting.facility_id, meeting.hours
+
+        reopened_invitation_uuids = (
+            _list_accepted_invitations(locked.state) if _is_rescheduled(locked.state, starts_at) else []
+        )
+        if reopened_invitation_uuids:
+            payload["ask_again"] = reopened_invitation_uuids
+
+        locked.apply_entry("called", payload)
+
+        old_booking = meeting.convenor_id, meeting.facility_id, meeting.hours
         rooms.book_meeting_room(meeting, payload["room"], starts_at, hours=hours, now=now)
-        eligibility.sync_ex_officio_roll(held)
-        invite_residents_committee(held)
-        if again:
-            Invitation.objects.filter(meeting=meeting, uuid__in=again).update(answer="")
-        meeting.convenor = host
-        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != had:
+        eligibility.sync_ex_officio_roll(locked)
+        invite_residents_committee(locked)
+        if reopened_invitation_uuids:
+            Invitation.objects.filter(meeting=meeting, uuid__in=reopened_invitation_uuids).update(answer="")
+
+        meeting.convenor = new_convenor
+        if (meeting.convenor_id, meeting.facility_id, meeting.hours) != old_booking:
             meeting.save(update_fields=["convenor", "facility", "hours"])
-        about = tuple(item.about for item in held.state.items.values() if item.about)
-        publish_event(MeetingCalled(number, meeting.place_path, starts_at, about, now))
+
+        thread_numbers = tuple(item.about for item in locked.state.items.values() if item.about)
+        publish_event(MeetingCalled(number, meeting.place_path, starts_at, thread_numbers, now))
+
     return meeting
 
 
@@ -293,7 +312,11 @@ def _is_rescheduled(state: MeetingState, starts_at: datetime) -> bool:
 
 
 def _list_accepted_invitations(state: MeetingState) -> list[str]:
-    return sorted(name for name, one in state.invited.items() if one.answer in ACCEPTING_ANSWERS)
+    return sorted(
+        invitation_uuid
+        for invitation_uuid, invitation in state.invited.items()
+        if invitation.answer in ACCEPTING_ANSWERS
+    )
 
 
 def clean_register_number(typed: str) -> str:
@@ -312,12 +335,13 @@ def add_agenda_item(
     `purpose` is inform, hear, decide or evaluate; if empty, the procedure sets it. An item added after the
     notice was posted may be discussed but not voted on.
     """
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
-            last = held.meeting.agenda.order_by("-order").first()
-            if last is None:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            last_item = locked.meeting.agenda.order_by("-order").first()
+            if last_item is None:
                 raise Http404
-            return last
+            return last_item
+
         return _append_agenda_item(
-            held, clean_required_line(title, LONGEST_TITLE, _("请填写议题。")), clean_register_number(about), purpose
+            locked, clean_required_line(title, LONGEST_TITLE, _("请填写议题。")), clean_register_number(about), purpose
         )

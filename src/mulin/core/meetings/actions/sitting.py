@@ -23,10 +23,10 @@ def record_meeting_chair(
     act: UUID | None = None,
 ) -> rules.MeetingState:
     """Record who chairs a meeting from now on."""
-    with meeting_transaction(number, by=by, now=now, act=act) as held:
-        if not held.is_replay:
-            held.apply_entry("chair_taken", {"seat": str(seat), "at": (at or now).isoformat()})
-        return held.state
+    with meeting_transaction(number, by=by, now=now, act=act) as locked:
+        if not locked.is_replay:
+            locked.apply_entry("chair_taken", {"seat": str(seat), "at": (at or now).isoformat()})
+        return locked.state
 
 
 def record_attendee_recusal(
@@ -40,10 +40,10 @@ def record_attendee_recusal(
     act: UUID | None = None,
 ) -> rules.MeetingState:
     """Record that an attendee has a personal interest in an agenda item and does not count in its votes."""
-    with meeting_transaction(number, by=by, now=now, act=act) as held:
-        if not held.is_replay:
-            held.apply_entry("stood_aside", {"seat": str(seat), "order": order, "at": (at or now).isoformat()})
-        return held.state
+    with meeting_transaction(number, by=by, now=now, act=act) as locked:
+        if not locked.is_replay:
+            locked.apply_entry("stood_aside", {"seat": str(seat), "order": order, "at": (at or now).isoformat()})
+        return locked.state
 
 
 def open_meeting_sitting(
@@ -53,15 +53,16 @@ def open_meeting_sitting(
 
     A refusal names everything that the procedure misses: notice, agenda, attendance at a hearing.
     """
-    with meeting_transaction(number, by=by, now=now, act=act) as held:
-        if not held.is_replay:
-            eligibility.sync_ex_officio_roll(held)
-            if held.state.procedure and held.state.procedure.supervisor_chairs:
-                eligibility.require_supervisor_in_chair(held.state, to_local_date(at or now))
-            held.apply_entry("opened", {"at": (at or now).isoformat()})
-            if held.state.broken:  # a going may have been written down after the break
+    with meeting_transaction(number, by=by, now=now, act=act) as locked:
+        if not locked.is_replay:
+            eligibility.sync_ex_officio_roll(locked)
+            if locked.state.procedure and locked.state.procedure.supervisor_chairs:
+                eligibility.require_supervisor_in_chair(locked.state, to_local_date(at or now))
+
+            locked.apply_entry("opened", {"at": (at or now).isoformat()})
+            if locked.state.broken:  # a departure may have been recorded after the sitting was broken off
                 publish_event(SittingChanged(number, now))
-        return held.state
+        return locked.state
 
 
 def adjourn_without_quorum(
@@ -69,10 +70,10 @@ def adjourn_without_quorum(
 ) -> rules.MeetingState:
     """End a sitting that lacks a quorum; `call_meeting` then sets the next one, with the same agenda."""
     moment = at or now
-    with meeting_transaction(number, by=by, now=now, act=act) as held:
-        if not held.is_replay:
-            head = rules.compute_headcount_at(held.state.procedure or rules.NO_PROCEDURE, held.state, moment)
-            fact = {"at": moment.isoformat(), "entitled": head.entitled, "present": head.counted}
-            held.apply_entry("broken_off", fact)
+    with meeting_transaction(number, by=by, now=now, act=act) as locked:
+        if not locked.is_replay:
+            headcount = rules.compute_headcount_at(locked.state.procedure or rules.NO_PROCEDURE, locked.state, moment)
+            payload = {"at": moment.isoformat(), "entitled": headcount.entitled, "present": headcount.counted}
+            locked.apply_entry("broken_off", payload)
             publish_event(SittingChanged(number, now))
-        return held.state
+        return locked.state

@@ -72,11 +72,15 @@ class _MeetingBatch:
 
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Return the meeting state the previous action left; None if it still runs or the entries have changed."""
-        last = self.last
+        last_transaction = self.last
         self.last = None
-        if last is None or last.lines[self.stored :] != _list_unsaved_meeting_entries(writer, last.meeting):
+        if last_transaction is None or last_transaction.lines[self.stored :] != _list_unsaved_meeting_entries(
+            writer, last_transaction.meeting
+        ):
             return None
-        return MeetingTransaction(writer, last.state, last.meeting, lines=last.lines)
+        return MeetingTransaction(
+            writer, last_transaction.state, last_transaction.meeting, lines=last_transaction.lines
+        )
 
 
 _current_batch: ContextVar[_MeetingBatch | None] = ContextVar("mulin_kept_meeting", default=None)
@@ -95,6 +99,7 @@ def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
     batch = _find_meeting_action_batch(number)
     if batch is not None and (locked := batch.reuse_last_transaction(writer)) is not None:
         return locked
+
     meeting = lock_row_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
     entries = writer.list_thread_entries(meeting.thread)
     state = rules.replay_meeting_entries(entries)
@@ -151,6 +156,7 @@ def meeting_transaction(
         if not (locked.is_replay or locked.is_unchanged):
             save_meeting_state(locked.writer, locked.meeting, locked.state)
             notify_meeting_changes(locked.meeting, before, locked.state, now)
+
     if batch is not None:
         batch.last = locked
 
@@ -161,17 +167,18 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
 
     Catch refusals outside the block. Yields the meeting's initial state, for reading only.
     """
-    outer = _find_meeting_action_batch(number)
+    outer_batch = _find_meeting_action_batch(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
         lambda locked: require_permission_at(by, "meeting.call", locked.meeting.place_path),
         by=by,
         now=now,
-        savepoint=outer is None,
+        savepoint=outer_batch is None,
     ) as locked:
-        batch = outer or _MeetingBatch(
+        batch = outer_batch or _MeetingBatch(
             number, len(locked.lines) - len(_list_unsaved_meeting_entries(locked.writer, locked.meeting))
         )
+
         token = _current_batch.set(batch)
         batch.last = locked
         try:

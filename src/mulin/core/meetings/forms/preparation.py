@@ -52,21 +52,24 @@ class AddToRollForm(TokenForm):
         super().__init__(*args, **kwargs)
         if not adults:
             self.fields["of_age"].widget = forms.HiddenInput()
-        offered = [(code, name) for code, name in Capacity.choices if not capacities or code in capacities]
-        self.fields["capacity"].choices = offered  # type: ignore[attr-defined]
-        self.fields["capacity"].initial = offered[0][0]
-        if len(offered) == 1:
+
+        capacity_choices = [(code, name) for code, name in Capacity.choices if not capacities or code in capacities]
+        self.fields["capacity"].choices = capacity_choices  # type: ignore[attr-defined]
+        self.fields["capacity"].initial = capacity_choices[0][0]
+        if len(capacity_choices) == 1:
             self.fields["capacity"].widget = forms.HiddenInput()
+
         if last:
-            said = ngettext("沿用上次名单（%(count)s 人）", "沿用上次名单（%(count)s 人）", last)
-            self.fields["last"].label = said % {"count": last}
+            label = ngettext("沿用上次名单（%(count)s 人）", "沿用上次名单（%(count)s 人）", last)
+            self.fields["last"].label = label % {"count": last}
         else:
             del self.fields["last"]
-        self.found = {str(one.uuid): one for one in found}
+
+        self.found = {str(person.uuid): person for person in found}
         self.fields["group"].queryset = groups  # type: ignore[attr-defined]
         if self.found:
             self.fields["people"].choices = [  # type: ignore[attr-defined]
-                (name, f"{one.name} {one.place.title}") for name, one in self.found.items()
+                (person_uuid, f"{person.name} {person.place.title}") for person_uuid, person in self.found.items()
             ]
         else:
             del self.fields["people"]

@@ -82,6 +82,7 @@ class ProcedureForm(forms.Form):
         super().__init__(*args, **kwargs)
         if own := rule_kinds.get_rule_kind(procedure.code).fields:
             self.fields = own(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
+
         for name in self.fields.keys() - {"starts_on", "source"}:
             self.fields[name].initial = getattr(procedure, name)
             if isinstance(self.fields[name], forms.ChoiceField) and not getattr(procedure, name):

@@ -145,11 +145,15 @@ class CallMeetingForm(ProcedureChoiceForm):
         self.fields["convenor"].queryset = groups  # type: ignore[attr-defined]
         self.fields["part"].queryset = parts.select_related("parent")  # type: ignore[attr-defined]
         self.fields["part"].label_from_instance = _format_subarea_choice  # type: ignore[attr-defined]
-        self.chosen = next((one for one in procedures if one.code == self["way"].value()), NO_PROCEDURE)
-        asked = {"part": "of_part", "area": "by_area", "women": "women_share", "urgent": "short_notice"}
-        for name, fact in asked.items():
-            if not getattr(self.chosen, fact):
+
+        self.chosen = next(
+            (procedure for procedure in procedures if procedure.code == self["way"].value()), NO_PROCEDURE
+        )
+        rules_by_field = {"part": "of_part", "area": "by_area", "women": "women_share", "urgent": "short_notice"}
+        for name, rule_name in rules_by_field.items():
+            if not getattr(self.chosen, rule_name):
                 del self.fields[name]
+
         if not is_notice_period_statutory(self.chosen):
             del self.fields["posted"]
 

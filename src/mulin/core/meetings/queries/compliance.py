@@ -19,17 +19,17 @@ from mulin.core.records.writing import load_thread_entries
 
 def load_meeting_state(meeting: Meeting) -> rules.MeetingState:
     """Compute a meeting's state from its register entries, in one query."""
-    found = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
-    assert found is not None  # noqa: S101  the row exists only behind its first entry
-    return found
+    state = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
+    assert state is not None  # noqa: S101  the row exists only behind its first entry
+    return state
 
 
 def list_procedure_violations(
     meeting: Meeting | rules.MeetingState, act: str, at: datetime, item: int | None = None
 ) -> list[ProcedureViolation]:
     """List the rules that an action in a meeting would break at a moment; without a procedure, only basic ones."""
-    held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
-    return rules.list_meeting_action_violations(held.procedure or rules.NO_PROCEDURE, held, act, at, item)
+    state = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
+    return rules.list_meeting_action_violations(state.procedure or rules.NO_PROCEDURE, state, act, at, item)
 
 
 @dataclass(frozen=True)
@@ -61,36 +61,40 @@ class InviteeRow:
 
 def list_meeting_invitees(meeting: Meeting) -> list[InviteeRow]:
     """List a meeting's invitees with their answers and whether they came, all of which is public."""
-    rows = Invitation.objects.filter(meeting=meeting).select_related("office__group", "office__person", "unit", "words")
-    offices: dict[int, datetime] = {}
-    units: dict[int, datetime] = {}
+    invitations = Invitation.objects.filter(meeting=meeting).select_related(
+        "office__group", "office__person", "unit", "words"
+    )
+
+    arrivals_by_office_id: dict[int, datetime] = {}
+    arrivals_by_unit_id: dict[int, datetime] = {}
     # Latest first, so that the earliest arrival is the one left in the dictionaries.
-    came = meeting.attendance.order_by("-came_at").values_list("office", "office__group", "unit", "came_at")
-    for office, group, unit, came_at in came:
-        if office:
-            offices[office] = came_at
-        sent = unit or group  # whoever holds an office there comes for the unit too
-        if sent:
-            units[sent] = came_at
+    arrivals = meeting.attendance.order_by("-came_at").values_list("office", "office__group", "unit", "came_at")
+    for office_id, group_id, unit_id, came_at in arrivals:
+        if office_id:
+            arrivals_by_office_id[office_id] = came_at
+        represented_unit_id = unit_id or group_id  # an office holder also represents the office's organisation
+        if represented_unit_id:
+            arrivals_by_unit_id[represented_unit_id] = came_at
+
     return [
         InviteeRow(
             row,
             row.words.text if row.words else "",
-            offices.get(row.office_id or 0) or units.get(row.unit_id or 0),
+            arrivals_by_office_id.get(row.office_id or 0) or arrivals_by_unit_id.get(row.unit_id or 0),
         )
-        for row in rows.order_by("pk")
+        for row in invitations.order_by("pk")
     ]
 
 
 def list_uninvited_responsible_units(meeting: Meeting, units: QuerySet[Group]) -> QuerySet[Group]:
     """Return the units responsible for a meeting's agenda matters that are not invited yet."""
     numbers = meeting.agenda.exclude(about="").values("about")
-    holders = Thread.objects.filter(number__in=numbers).exclude(holder_ref="").values_list("holder_ref", flat=True)
-    asked = meeting.invitations.filter(unit__isnull=False).values("unit")
-    return units.filter(uuid__in=list(holders)).exclude(pk__in=asked).exclude(meetings=meeting)
+    holder_refs = Thread.objects.filter(number__in=numbers).exclude(holder_ref="").values_list("holder_ref", flat=True)
+    invited_unit_ids = meeting.invitations.filter(unit__isnull=False).values("unit")
+    return units.filter(uuid__in=list(holder_refs)).exclude(pk__in=invited_unit_ids).exclude(meetings=meeting)
 
 
 def list_visible_meeting_roll(meeting: Meeting, viewer: Viewer) -> QuerySet[Listed]:
     """List a meeting's roll: all of it for organisers, for others only those who agreed to be named."""
-    rows = gate.filter_visible(Listed.objects.filter(meeting=meeting), viewer, "read")
-    return rows.select_related("person__place").order_by("pk")
+    lines = gate.filter_visible(Listed.objects.filter(meeting=meeting), viewer, "read")
+    return lines.select_related("person__place").order_by("pk")

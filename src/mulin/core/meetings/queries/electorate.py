@@ -14,11 +14,11 @@ from mulin.core.places.models import Kind
 
 def list_adult_residents(path: str, day: date) -> QuerySet[Person]:
     """Return a place's residents who are not known to be minors; for counting only, as it bypasses the gate."""
-    rows = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=path)
-    return rows.exclude(build_under_age_filter(ADULT, day))
+    residents = Person.objects.filter(Q(left_on=None) | Q(left_on__gt=day), place_path__startswith=path)
+    return residents.exclude(build_under_age_filter(ADULT, day))
 
 
 def count_electorate(path: str, day: date) -> dict[str, int]:
     """Count the adults registered at a place and the flats they live in."""
-    doors = Count("place", distinct=True, filter=Q(place__kind=Kind.DOOR))
-    return list_adult_residents(path, day).aggregate(adults=Count("pk"), households=doors)
+    door_count = Count("place", distinct=True, filter=Q(place__kind=Kind.DOOR))
+    return list_adult_residents(path, day).aggregate(adults=Count("pk"), households=door_count)

@@ -24,16 +24,16 @@ def list_visible_meetings(
     viewer: Viewer, *, state: str = "", within: str = "", purpose: str = "list"
 ) -> QuerySet[Meeting]:
     """List the meetings a viewer may see: undated ones first, then by start time, latest first."""
-    rows = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, purpose)
+    meetings = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, purpose)
     if state:
-        rows = rows.filter(state=state)
-    return rows.select_related("thread", "place", "convenor").order_by(F("starts_at").desc(nulls_first=True), "-pk")
+        meetings = meetings.filter(state=state)
+    return meetings.select_related("thread", "place", "convenor").order_by(F("starts_at").desc(nulls_first=True), "-pk")
 
 
 def list_meeting_attendance(meeting: Meeting, viewer: Viewer) -> QuerySet[Attendance]:
     """List a meeting's attendance rows, which only its organisers may read."""
-    rows = gate.filter_visible(Attendance.objects.filter(meeting=meeting), viewer, "read")
-    return rows.select_related("person__place", "office__group").order_by("-pk")
+    seats = gate.filter_visible(Attendance.objects.filter(meeting=meeting), viewer, "read")
+    return seats.select_related("person__place", "office__group").order_by("-pk")
 
 
 def get_visible_threads_by_number(numbers: Iterable[str], viewer: Viewer) -> dict[str, Thread]:

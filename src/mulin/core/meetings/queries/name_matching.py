@@ -27,12 +27,14 @@ _WORD = re.compile(r"[^\s,，、;；()（）]+")
 def _strip_remarks_from_name(line: str, viewer: Viewer) -> str:
     """Reduce a pasted line with extra words to name and flat, if exactly one of its words is a known name."""
     words = _WORD.findall(line)
-    door = [word for word in words if any(map(str.isdigit, word))]
-    others = [word for word in words if word not in door]
-    if not door or not 1 < len(others) <= MOST_COLUMNS:
+    door_words = [word for word in words if any(map(str.isdigit, word))]
+    other_words = [word for word in words if word not in door_words]
+    if not door_words or not 1 < len(other_words) <= MOST_COLUMNS:
         return line
-    names = [word for word in others if people.find_people_by_typed_name(word, viewer)[1]]
-    return " ".join([*names, *door]) if len(names) == 1 else line
+
+    names = [word for word in other_words if people.find_people_by_typed_name(word, viewer)[1]]
+
+    return " ".join([*names, *door_words]) if len(names) == 1 else line
 
 
 def parse_unregistered_name(typed: str) -> str | None:
@@ -72,30 +74,33 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
 
 def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tuple[str, Person | None, str]]:
     """Return each line of a pasted name list, except its heading, with the matching resident and telephone."""
-    found = []
+    matched_lines = []
     doubts = []
-    for typed in text.splitlines():
-        rest, phone = split_name_and_phone(typed)
-        line = extract_name_and_door(rest if UNREGISTERED in rest else typed)
+    for pasted_line in text.splitlines():
+        without_phone, phone = split_name_and_phone(pasted_line)
+        line = extract_name_and_door(without_phone if UNREGISTERED in without_phone else pasted_line)
         try:
             if line and "姓名" not in line.split():
-                found.append((line, find_resident_by_typed_name(line, meeting, viewer), phone))
+                matched_lines.append((line, find_resident_by_typed_name(line, meeting, viewer), phone))
         # Collect the doubtful lines, so that one refusal reports all of them.
         except Refusal as doubt:
             doubts.append(_("%(line)s：%(why)s") % {"line": line, "why": doubt})
+
     if doubts:
         raise Refusal(" ".join(doubts))
-    return found
+
+    return matched_lines
 
 
 def list_meeting_sign_ins_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
     """Return the meeting sign-ins of the people behind the given logins, matched as residents or else by name."""
-    hers = Q(pk__in=[])
+    matches_login = Q(pk__in=[])
     for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
-        hers |= Q(name=login.display_name) & (Q(person=None) | Q(office__isnull=False))
+        matches_login |= Q(name=login.display_name) & (Q(person=None) | Q(office__isnull=False))
         if login.owner:
-            hers |= Q(person=login.owner)
-    return {str(seat) for seat in meeting.attendance.filter(hers).values_list("uuid", flat=True)}
+            matches_login |= Q(person=login.owner)
+
+    return {str(seat) for seat in meeting.attendance.filter(matches_login).values_list("uuid", flat=True)}
 
 
 def list_logins_named_like_attendee(seat: Attendance) -> set[str]:

@@ -46,6 +46,7 @@ class MeetingProgress:
         starts_at = self.state.starts_at
         if procedure is None or not procedure.powers or starts_at is None:
             return []
+
         return [
             (
                 order,
@@ -77,16 +78,18 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     procedure = state.procedure or rules.NO_PROCEDURE
     if state.starts_at is None or not entitled or not procedure.edition:
         return ""
+
     day = to_local_date(state.starts_at)
-    have = entitled
-    known = 0
+    listed_count = entitled
+    registered_count = 0
     if procedure.eligible == "delegates":
-        known = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
-        have = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
+        registered_count = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
+        listed_count = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
     elif counted := {"residents": "adults", "households": "households"}.get(procedure.eligible):
-        known = count_electorate(state.part or state.place, day)[counted]
-    said = _("按居民档案应到 %(known)s，当前仅为 %(have)s。遗漏会导致法定人数偏低，请核对。")
-    return said % {"known": known, "have": have} if 0 < have < known else ""
+        registered_count = count_electorate(state.part or state.place, day)[counted]
+
+    message = _("按居民档案应到 %(known)s，当前仅为 %(have)s。遗漏会导致法定人数偏低，请核对。")
+    return message % {"known": registered_count, "have": listed_count} if 0 < listed_count < registered_count else ""
 
 
 def is_voter_roll_needed(procedure: Procedure | None) -> bool:
@@ -112,10 +115,12 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
         return _NEXT_STEP_BY_PHASE[state.phase]
     if not state.items:
         return "agenda"
+
     procedure = state.procedure or rules.NO_PROCEDURE
-    nobody = (procedure.quorum or procedure.representatives_least) and not rules.count_entitled_voters(state)
-    if nobody or any(list_representative_roll_violations(procedure, state)):
+    lacks_voters = (procedure.quorum or procedure.representatives_least) and not rules.count_entitled_voters(state)
+    if lacks_voters or any(list_representative_roll_violations(procedure, state)):
         return "roll"
+
     return "room" if state.notices or not procedure.notice_days else "posted"
 
 
@@ -137,7 +142,8 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
         if state.starts_at and procedure.notice_days and not state.urgent
         else None
     )
-    names = {
+
+    step_labels = {
         "call": _("安排会议"),
         "agenda": _("议题"),
         "roll": _("应到名单"),
@@ -151,11 +157,12 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
         "minutes": state.minutes.posted_at if state.minutes else None,
     }
     days = {code: format_short_date(to_local_date(moment)) for code, moment in moments.items() if moment}
+
     asked = {"roll": is_voter_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
     order = [code for code in STEPS if asked.get(code, True)]
     at = order.index(step) if step in order else len(order)
     states = tuple(
-        (names[code], days.get(code, ""), "done" if place < at else "now" if place == at else "todo")
+        (step_labels[code], days.get(code, ""), "done" if place < at else "now" if place == at else "todo")
         for place, code in enumerate(order)
     )
     return MeetingProgress(state, step, against, post_by, states)
@@ -171,8 +178,9 @@ def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) 
 def list_previous_meeting_roll(meeting: Meeting) -> list[Listed]:
     """List the roll of the latest other meeting at the same place under the same procedure."""
     code = meeting.procedure.partition("@")[0]
-    before = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)
-    last = before.exclude(pk=meeting.pk).order_by("-starts_at", "-pk").first()
+    similar_meetings = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)
+    last_meeting = similar_meetings.exclude(pk=meeting.pk).order_by("-starts_at", "-pk").first()
+
     # Members by office are listed anew with each call, and whoever has left has no vote.
-    rows = Listed.objects.exclude(capacity__in=(Capacity.COMMITTEE, Capacity.SUPERVISOR)).filter(person__left_on=None)
-    return list(rows.filter(meeting=last).select_related("person").order_by("pk")) if last else []
+    lines = Listed.objects.exclude(capacity__in=(Capacity.COMMITTEE, Capacity.SUPERVISOR)).filter(person__left_on=None)
+    return list(lines.filter(meeting=last_meeting).select_related("person").order_by("pk")) if last_meeting else []

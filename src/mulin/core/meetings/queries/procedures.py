@@ -37,14 +37,16 @@ def apply_community_rule_overrides(street: Any, row: LocalFigures | None) -> Any
     """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
     if row is None:
         return street
+
     kind = rule_kinds.get_rule_kind(street.code)
     figures = json.loads(row.figures)
     sources = json.loads(row.sources)
-    wanted = kind.read(street.facts() | figures, {})
-    own = {name: getattr(wanted, name) for name in figures}
-    own = {name: value for name, value in own.items() if not kind.laxer(street, name, value)}
-    sources = {**street.sources, **{name: sources[name] for name in own}}
-    return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **own)
+    overridden_rules = kind.read(street.facts() | figures, {})
+    local_figures = {name: getattr(overridden_rules, name) for name in figures}
+    local_figures = {name: value for name, value in local_figures.items() if not kind.laxer(street, name, value)}
+
+    sources = {**street.sources, **{name: sources[name] for name in local_figures}}
+    return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **local_figures)
 
 
 def list_begun_community_rule_overrides(day: date) -> QuerySet[LocalFigures]:
@@ -57,7 +59,7 @@ def _list_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
 
 
 def _pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
-    return next((one for one in versions if one.starts_on <= day), versions[-1])
+    return next((version for version in versions if version.starts_on <= day), versions[-1])
 
 
 def list_rule_versions(code: str, path: str = "") -> list[Any]:
@@ -65,6 +67,7 @@ def list_rule_versions(code: str, path: str = "") -> list[Any]:
     street = [parse_procedure_row(row) for row in ProcedureVersion.objects.filter(code=code).order_by("-starts_on")]
     if (kind := rule_kinds.get_rule_kind(code)) is not rule_kinds.MEETING_RULE_KIND:
         street.append(kind.shipped[code])
+
     local = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
     return [
         apply_community_rule_overrides(
@@ -121,17 +124,20 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
 
     A procedure of several meetings is refused: one of its steps has to be chosen.
     """
-    row = _list_procedure_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
-    if row is None:
+    version = _list_procedure_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
+    if version is None:
         raise Refusal(_("该议事规程不存在，或在所选日期尚未施行。"))
-    found: Procedure = parse_procedure_row(row)
-    if found.steps:
-        raise Refusal(_("“%(title)s”包含多次会议，请选择其中一次。") % {"title": found.name})
+
+    procedure: Procedure = parse_procedure_row(version)
+    if procedure.steps:
+        raise Refusal(_("“%(title)s”包含多次会议，请选择其中一次。") % {"title": procedure.name})
+
     if path:
-        found = apply_community_rule_overrides(
-            found, list_begun_community_rule_overrides(day).filter(code=code, place__path=path).last()
+        procedure = apply_community_rule_overrides(
+            procedure, list_begun_community_rule_overrides(day).filter(code=code, place__path=path).last()
         )
-    return found
+
+    return procedure
 
 
 def get_latest_local_rules(code: str, path: str, today: date) -> Any:

@@ -26,9 +26,9 @@ def register(condition: Callable[[Collection[str]], Q]) -> None:
 
 def list_related_meetings(numbers: Collection[str], viewer: Viewer, *, also: Q | None = None) -> list[Meeting]:
     """List the meetings related to any of the register numbers, by date; `also` is a filter for further ones."""
-    wanted = [number for number in numbers if number]
-    here = Q(pk__in=AgendaItem.objects.filter(about__in=wanted).values("meeting"))
+    given_numbers = [number for number in numbers if number]
+    is_related = Q(pk__in=AgendaItem.objects.filter(about__in=given_numbers).values("meeting"))
     for condition in _conditions.values():
-        here |= condition(wanted)
-    rows = gate.filter_visible(Meeting.objects.filter(here | also if also else here), viewer, "list")
-    return list(rows.select_related("thread").order_by(F("starts_at").asc(nulls_last=True), "pk")[:MAX_MEETINGS])
+        is_related |= condition(given_numbers)
+    meetings = gate.filter_visible(Meeting.objects.filter(is_related | also if also else is_related), viewer, "list")
+    return list(meetings.select_related("thread").order_by(F("starts_at").asc(nulls_last=True), "pk")[:MAX_MEETINGS])

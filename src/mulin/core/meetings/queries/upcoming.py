@@ -29,11 +29,17 @@ def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Me
 
     `posted_until` is None on meetings that are still to be held.
     """
-    days = [posting(numbers) for posting in _postings.values()]
-    rows = Meeting.objects.annotate(posted_until=Coalesce(*days, Value(None), output_field=DateField()))
-    called = Q(state=Meeting.State.NOTICED, pk__in=AgendaItem.objects.filter(about__in=numbers).values("meeting"))
-    called &= Q(starts_at__date__gte=today)
-    found = gate.filter_visible(rows.filter(called | Q(posted_until__isnull=False)), gate.ANONYMOUS, "list")
+    posting_ends = [posting(numbers) for posting in _postings.values()]
+    meetings = Meeting.objects.annotate(posted_until=Coalesce(*posting_ends, Value(None), output_field=DateField()))
+
+    is_upcoming = Q(state=Meeting.State.NOTICED, pk__in=AgendaItem.objects.filter(about__in=numbers).values("meeting"))
+    is_upcoming &= Q(starts_at__date__gte=today)
+
+    public_meetings = gate.filter_visible(
+        meetings.filter(is_upcoming | Q(posted_until__isnull=False)), gate.ANONYMOUS, "list"
+    )
     return list(
-        found.select_related("thread").only("title", "starts_at", "room", "thread__number").order_by("starts_at", "pk")
+        public_meetings.select_related("thread")
+        .only("title", "starts_at", "room", "thread__number")
+        .order_by("starts_at", "pk")
     )

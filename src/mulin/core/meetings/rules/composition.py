@@ -16,24 +16,35 @@ def list_representative_roll_violations(procedure: Procedure, meeting: MeetingSt
     """Yield what is wrong with the roll of a representatives' meeting."""
     if procedure.representatives_share is None:
         return
-    lines = Counter(line.capacity for line in list_roll_lines_with_vote(procedure, meeting))
-    total = lines.total()
-    have = lines["representative"]
-    if not lines["committee"]:
+
+    counts_by_capacity = Counter(line.capacity for line in list_roll_lines_with_vote(procedure, meeting))
+    total = counts_by_capacity.total()
+    representative_count = counts_by_capacity["representative"]
+    if not counts_by_capacity["committee"]:
         yield _("居（村）委会成员也是代表会议的组成人员，请将其加入名单。")
-    if not have:
+    if not representative_count:
         yield _("请将全体代表加入名单。")
         return
-    if not procedure.representatives_share.reached(have, total):
-        facts = {"total": total, "needed": procedure.representatives_share.least(total), "have": have}
-        yield _("代表人数不足：%(total)s 名组成人员中至少需 %(needed)s 名，现有 %(have)s 名。") % facts
+
+    if not procedure.representatives_share.reached(representative_count, total):
+        placeholders = {
+            "total": total,
+            "needed": procedure.representatives_share.least(total),
+            "have": representative_count,
+        }
+        yield _("代表人数不足：%(total)s 名组成人员中至少需 %(needed)s 名，现有 %(have)s 名。") % placeholders
+
     if procedure.women_share is None:
         return
-    if meeting.women > have:
+
+    if meeting.women > representative_count:
         yield _("妇女代表人数多于名单中的代表总数，请在“修改时间地点”中更正。")
     elif not procedure.women_share.reached(meeting.women, total):
-        facts = {"total": total, "needed": procedure.women_share.least(total), "have": meeting.women}
-        yield _("妇女代表至少需 %(needed)s 名（组成人员 %(total)s 名），“修改时间地点”中填写的是 %(have)s 名。") % facts
+        placeholders = {"total": total, "needed": procedure.women_share.least(total), "have": meeting.women}
+        yield (
+            _("妇女代表至少需 %(needed)s 名（组成人员 %(total)s 名），“修改时间地点”中填写的是 %(have)s 名。")
+            % placeholders
+        )
 
 
 def list_meeting_announcement_faults(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:

@@ -21,18 +21,21 @@ def _get_undecided_agenda_item(state: MeetingState, order: int) -> AgendaItemSta
 
 def apply_agenda_item_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on."""
-    fact = said.payload
-    item = _get_undecided_agenda_item(state, fact["order"])
-    title, about, purpose = new = fact["title"], fact["about"], fact["purpose"]
+    payload = said.payload
+    item = _get_undecided_agenda_item(state, payload["order"])
+    title, about, purpose = new = payload["title"], payload["about"], payload["purpose"]
     old = item.title, item.about, item.purpose
     require(new != old, _("内容与原来相同，未作修改。"))
     require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
-    others = (one.about for order, one in state.items.items() if order != fact["order"])
+    others = (one.about for order, one in state.items.items() if order != payload["order"])
     require(not about or about not in others, _("该事项已列入议题。"))
-    posted = item.as_posted or (old if state.notices and not item.unannounced else None)
-    after = replace(item, title=title, about=about, purpose=purpose, subject=fact["subject"], as_posted=posted)
-    after = replace(after, unannounced=bool(state.notices) and new != posted)
-    return replace(state, items={**state.items, fact["order"]: after})
+
+    posted_version = item.as_posted or (old if state.notices and not item.unannounced else None)
+    corrected_item = replace(
+        item, title=title, about=about, purpose=purpose, subject=payload["subject"], as_posted=posted_version
+    )
+    corrected_item = replace(corrected_item, unannounced=bool(state.notices) and new != posted_version)
+    return replace(state, items={**state.items, payload["order"]: corrected_item})
 
 
 def apply_agenda_item_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
@@ -40,26 +43,34 @@ def apply_agenda_item_removed(state: MeetingState, said: MeetingEntry) -> Meetin
     order = said.payload["order"]
     _get_undecided_agenda_item(state, order)
     require(len(state.items) > 1 or not state.notices, _("不能删除唯一的议题。请先新增议题，或取消会议。"))
-    items = {other: item for other, item in state.items.items() if other != order}
+    items = {other_order: item for other_order, item in state.items.items() if other_order != order}
     return replace(state, items=items, struck_items=state.struck_items + 1)
 
 
 def apply_sign_in_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Remove a mistaken sign-in from every headcount, including those of earlier votes."""
-    name = said.payload["seat"]
-    seat = get_signed_in_attendee(state, name)
-    fixed = state.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED}
-    require(not fixed, _("纪要已公布，不能修改签到。请在纪要中说明。"))
+    seat_uuid = said.payload["seat"]
+    seat = get_signed_in_attendee(state, seat_uuid)
+
+    are_minutes_posted = state.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED}
+    require(not are_minutes_posted, _("纪要已公布，不能修改签到。请在纪要中说明。"))
     require(
         seat.sitting == state.sitting and state.phase is not MeetingPhase.INQUORATE,
         _("该次会议已因人数不足改期，无需更正签到。"),
     )
-    require(name != state.chair, _("此人是主持人，请先更换主持人。"))
+    require(seat_uuid != state.chair, _("此人是主持人，请先更换主持人。"))
     require(
-        all(other.proxy != name for other in state.seats.values()), _("此人还受托代他人参会，请先删除委托人的签到。")
+        all(other_seat.proxy != seat_uuid for other_seat in state.seats.values()),
+        _("此人还受托代他人参会，请先删除委托人的签到。"),
     )
-    seats = {uuid: one for uuid, one in state.seats.items() if uuid != name}
-    same_door = [uuid for uuid, one in seats.items() if one.with_seat == name]
-    for uuid in same_door:  # the next of the household now carries its one vote
-        seats[uuid] = replace(seats[uuid], with_seat="" if uuid == same_door[0] else same_door[0])
-    return replace(state, seats=seats, struck_seats=state.struck_seats | {(state.sitting, state.seat_numbers[name])})
+
+    seats = {other_uuid: other_seat for other_uuid, other_seat in state.seats.items() if other_uuid != seat_uuid}
+    household_uuids = [other_uuid for other_uuid, other_seat in seats.items() if other_seat.with_seat == seat_uuid]
+    for other_uuid in household_uuids:  # the next of the household now carries its one vote
+        seats[other_uuid] = replace(
+            seats[other_uuid], with_seat="" if other_uuid == household_uuids[0] else household_uuids[0]
+        )
+
+    return replace(
+        state, seats=seats, struck_seats=state.struck_seats | {(state.sitting, state.seat_numbers[seat_uuid])}
+    )

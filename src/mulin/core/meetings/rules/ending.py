@@ -30,46 +30,51 @@ from mulin.core.refusals import require
 def apply_agenda_item_result(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an agenda item's result, or mark the item as postponed to another meeting."""
     require_meeting_not_over(state)
-    fact = said.payload
+    payload = said.payload
     at = get_event_time(said)
-    item = get_agenda_item(state, fact["order"])
+    item = get_agenda_item(state, payload["order"])
+
     require(is_meeting_in_session(state, at), _("会议尚未召开，不能登记结果。"))
     require(state.sitting_seats, _("暂无人员签到，请先签到再登记结果。"))
     require(not item.disposition, _("该议题已登记结果。"))
-    require(fact["text"], _("请填写议题结果。"))
-    after = replace(item, disposition=fact["text"], postponed=fact["postponed"])
-    return replace(state, items={**state.items, fact["order"]: after})
+    require(payload["text"], _("请填写议题结果。"))
+
+    decided_item = replace(item, disposition=payload["text"], postponed=payload["postponed"])
+    return replace(state, items={**state.items, payload["order"]: decided_item})
 
 
 def apply_agenda_result_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Replace an agenda item's result after its vote was corrected or invalidated."""
-    fact = said.payload
-    item = get_agenda_item(state, fact["order"])
-    require(item.disposition and fact["text"], _("请填写议题结果。"))
-    after = replace(item, disposition=fact["text"], postponed=fact["postponed"])
-    return replace(state, items={**state.items, fact["order"]: after})
+    payload = said.payload
+    item = get_agenda_item(state, payload["order"])
+    require(item.disposition and payload["text"], _("请填写议题结果。"))
+    corrected_item = replace(item, disposition=payload["text"], postponed=payload["postponed"])
+    return replace(state, items={**state.items, payload["order"]: corrected_item})
 
 
 def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Close a meeting; without a procedure its summary is required and serves as the minutes."""
     require_meeting_not_over(state)
-    fact = said.payload
+    payload = said.payload
     at = get_event_time(said)
+
     require(is_meeting_in_session(state, at), _("会议尚未召开，不能散会。"))
     require(state.sitting_seats, _("暂无人员签到。如会议未能召开，请取消会议。"))
     if state.phase is MeetingPhase.OPEN:
         require_no_blocking_violations(
             list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "close", at)
         )
+
     require(not state.unsettled, _("还有议题未登记结果，未审议的请登记为“留待下次”。"))
-    require(fact["summary"] or state.procedure is not None, _("请填写会议纪要。"))
-    by = fact.get("minutes_by")
+    require(payload["summary"] or state.procedure is not None, _("请填写会议纪要。"))
+
+    minutes_deadline = payload.get("minutes_by")
     return replace(
         state,
         phase=MeetingPhase.HELD,
-        summary=fact["summary"],
+        summary=payload["summary"],
         closed_at=at,
-        minutes_by=date.fromisoformat(by) if by else None,
+        minutes_by=date.fromisoformat(minutes_deadline) if minutes_deadline else None,
     )
 
 
@@ -83,51 +88,65 @@ def apply_meeting_cancelled(state: MeetingState, said: MeetingEntry) -> MeetingS
 
 def apply_minutes_posted(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Publish a new version of the minutes, keeping the objections to earlier versions."""
-    fact = said.payload
+    payload = said.payload
     require_no_blocking_violations(
         list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "post_minutes", said.at)
     )
-    before = state.minutes
-    require(fact["version"] == (before.version if before else 0) + 1, _("纪要版本已更新，请刷新页面后重试。"))
-    require(before is None or before.sha256 != fact["sha256"], _("纪要内容未修改。"))
-    minutes = MinutesState(fact["version"], fact["sha256"], said.at)
-    if before is not None:
-        minutes = replace(minutes, earlier=(*before.earlier, before.sha256), objections=before.objections)
+
+    previous_minutes = state.minutes
+    require(
+        payload["version"] == (previous_minutes.version if previous_minutes else 0) + 1,
+        _("纪要版本已更新，请刷新页面后重试。"),
+    )
+    require(previous_minutes is None or previous_minutes.sha256 != payload["sha256"], _("纪要内容未修改。"))
+
+    minutes = MinutesState(payload["version"], payload["sha256"], said.at)
+    if previous_minutes is not None:
+        minutes = replace(
+            minutes,
+            earlier=(*previous_minutes.earlier, previous_minutes.sha256),
+            objections=previous_minutes.objections,
+        )
+
     return replace(state, phase=MeetingPhase.MINUTES, minutes=minutes)
 
 
 def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add an attendee's objection to the current version of the minutes."""
-    fact = said.payload
+    payload = said.payload
     minutes = state.minutes
     require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已确认，不能修改，可以补充说明。"))
     require(minutes is not None, _("纪要尚未公布。"))
     assert minutes is not None  # noqa: S101  asked just above
-    get_signed_in_attendee(state, fact["seat"])
-    require(fact["text"], _("请填写具体内容。"))
-    said_against = ObjectionState(fact["seat"], minutes.version, fact["text"]["sealed"], said.at)
-    objections = {**minutes.objections, fact["objection"]: said_against}
+    get_signed_in_attendee(state, payload["seat"])
+    require(payload["text"], _("请填写具体内容。"))
+
+    objection = ObjectionState(payload["seat"], minutes.version, payload["text"]["sealed"], said.at)
+    objections = {**minutes.objections, payload["objection"]: objection}
     return replace(state, minutes=replace(minutes, objections=objections))
 
 
 def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Make the minutes final, recording which attendees signed and which refused."""
-    fact = said.payload
+    payload = said.payload
     minutes = state.minutes
     require_no_blocking_violations(
         list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "confirm", said.at)
     )
     assert minutes is not None  # noqa: S101  why() has refused
     require(
-        (fact["version"], fact["sha256"]) == (minutes.version, minutes.sha256), _("纪要已被修改，请重新核对后确认。")
+        (payload["version"], payload["sha256"]) == (minutes.version, minutes.sha256),
+        _("纪要已被修改，请重新核对后确认。"),
     )
-    signed = frozenset(fact["signed"])
-    refused = frozenset(fact["refused"])
-    for name in signed | refused:
-        get_signed_in_attendee(state, name)
+
+    signed = frozenset(payload["signed"])
+    refused = frozenset(payload["refused"])
+    for seat_uuid in signed | refused:
+        get_signed_in_attendee(state, seat_uuid)
+
     require(not signed & refused, _("同一人不能同时选为已签字和拒绝签字。"))
-    after = replace(minutes, signed=signed, refused=refused)
-    return replace(state, phase=MeetingPhase.CONFIRMED, minutes=after, confirmed_at=said.at)
+    signed_minutes = replace(minutes, signed=signed, refused=refused)
+    return replace(state, phase=MeetingPhase.CONFIRMED, minutes=signed_minutes, confirmed_at=said.at)
 
 
 def apply_minutes_annotated(state: MeetingState, said: MeetingEntry) -> MeetingState:

@@ -19,16 +19,17 @@ def _make_rule_value_comparable(value: int | Share) -> tuple[Fraction, bool]:
 
 def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
     """Return whether a local rule's value is laxer than the legally binding one in the built-in procedure."""
-    cited = parse_citation(shipped.source(name))
-    lawful = getattr(shipped, name)
-    if cited is None or not cited.binds or not lawful or value == lawful:
+    citation = parse_citation(shipped.source(name))
+    lawful_value = getattr(shipped, name)
+    if citation is None or not citation.binds or not lawful_value or value == lawful_value:
         return False
     if not value or not isinstance(value, int | Share):
         return True
+
     return (
-        _make_rule_value_comparable(value) > _make_rule_value_comparable(lawful)
+        _make_rule_value_comparable(value) > _make_rule_value_comparable(lawful_value)
         if name in CEILINGS
-        else _make_rule_value_comparable(value) < _make_rule_value_comparable(lawful)
+        else _make_rule_value_comparable(value) < _make_rule_value_comparable(lawful_value)
     )
 
 

@@ -55,20 +55,21 @@ app_event_types.register_event_types(_STEPS, app_event_types.MEETING)
 
 def apply_meeting_entry(state: MeetingState | None, said: MeetingEntry) -> MeetingState:
     """Return a meeting's state after one more entry; refuse an entry that the rules do not allow."""
-    move = _STEPS.get(said.verb)
+    transition = _STEPS.get(said.verb)
     # An app's own event on this thread: the app folds it, and the meeting's state is unaffected.
-    if move is None and state is not None and said.verb in app_event_types.get_claimed_event_types():
+    if transition is None and state is not None and said.verb in app_event_types.get_claimed_event_types():
         return state
-    if move is None:
+    if transition is None:
         raise Refusal(_("会议不支持该操作：%(verb)s。") % {"verb": said.verb})
     if (state is None) != (said.verb == "wanted"):
         raise Refusal(_("该会议不存在。") if state is None else _("该会议已创建。"))
-    return move(state, said)
+
+    return transition(state, said)
 
 
 def replay_meeting_entries(entries: Iterable[MeetingEntry]) -> MeetingState | None:
     """Return the meeting state that results from all entries, or None if there are none."""
     state: MeetingState | None = None
-    for said in entries:
-        state = apply_meeting_entry(state, said)
+    for entry in entries:
+        state = apply_meeting_entry(state, entry)
     return state

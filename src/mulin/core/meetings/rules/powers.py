@@ -65,7 +65,7 @@ def detect_agenda_category_in_title(title: str, kind: str = "") -> str:
     if kind == "collective":
         return "members_only" if re.search(_MEMBERS_ONLY, title) else ""
     # The first match wins, so raising the repair fund is tested before merely mentioning it.
-    return next((subject for subject, words in _SUBJECT_PATTERNS.items() if re.search(words, title)), "")
+    return next((subject for subject, pattern in _SUBJECT_PATTERNS.items() if re.search(pattern, title)), "")
 
 
 def get_agenda_item_category(procedure: Procedure, item: AgendaItemState) -> str:
@@ -75,13 +75,14 @@ def get_agenda_item_category(procedure: Procedure, item: AgendaItemState) -> str
 
 def list_topics_assembly_may_delegate(held_in: str) -> tuple[str, ...]:
     """List the topics an assembly may delegate; village law omits the charter (articles 27, 28, 31)."""
-    return tuple(one for one in RESERVED if (held_in, one) != ("village", "charter"))
+    return tuple(subject for subject in RESERVED if (held_in, subject) != ("village", "charter"))
 
 
 def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, day: date) -> Iterator[str]:
     """Yield the reasons why a meeting cannot pass a resolution on an agenda item on a given day."""
     if not procedure.powers:
         return
+
     subject = get_agenda_item_category(procedure, item)
     if subject not in _DECIDES[procedure.powers]:
         yield str(_WRONG_MEETING_MESSAGES[subject])

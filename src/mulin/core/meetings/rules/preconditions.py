@@ -45,8 +45,8 @@ def is_meeting_in_session(state: MeetingState, at: datetime, *, late: bool = Fal
 
     With `late`, finished sittings count too, for events that are recorded afterwards.
     """
-    running = state.phase is MeetingPhase.OPEN or (state.phase is MeetingPhase.NOTICED and state.procedure is None)
-    begun = state.opened_at or state.starts_at
-    if running and begun is not None and at >= begun:
+    is_running = state.phase is MeetingPhase.OPEN or (state.phase is MeetingPhase.NOTICED and state.procedure is None)
+    began_at = state.opened_at or state.starts_at
+    if is_running and began_at is not None and at >= began_at:
         return True
-    return late and any(first <= at <= last for first, last in state.sessions)
+    return late and any(opened_at <= at <= closed_at for opened_at, closed_at in state.sessions)

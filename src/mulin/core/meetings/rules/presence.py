@@ -42,10 +42,10 @@ class Headcount:
         """Describe the headcount in words."""
         if self.quorum is None:
             return _("在场 %(present)s 人") % {"present": self.present}
-        facts = {"entitled": self.entitled, "present": self.present, "aside": self.conflicted}
+        placeholders = {"entitled": self.entitled, "present": self.present, "aside": self.conflicted}
         if self.conflicted:
-            return _("应到 %(entitled)s 人，在场 %(present)s 人，其中回避 %(aside)s 人") % facts
-        return _("应到 %(entitled)s 人，在场 %(present)s 人") % facts
+            return _("应到 %(entitled)s 人，在场 %(present)s 人，其中回避 %(aside)s 人") % placeholders
+        return _("应到 %(entitled)s 人，在场 %(present)s 人") % placeholders
 
 
 def list_attendees_present(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
@@ -61,8 +61,8 @@ def _is_attendee_present(seats: Mapping[str, Seat], seat: Seat, moment: datetime
 
 def list_roll_lines_with_vote(procedure: Procedure, meeting: MeetingState) -> list[RollLineState]:
     """List the lines of a meeting's roll whose capacity has a vote under the procedure; guests have none."""
-    who = ELIGIBLE[procedure.eligible]
-    return [line for line in meeting.roll.values() if not who or line.capacity in who]
+    voting_capacities = ELIGIBLE[procedure.eligible]
+    return [line for line in meeting.roll.values() if not voting_capacities or line.capacity in voting_capacities]
 
 
 def count_entitled_voters(meeting: MeetingState) -> int:
@@ -74,56 +74,57 @@ def count_entitled_voters(meeting: MeetingState) -> int:
 
 def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) -> bool:
     """Return whether an attendee has a vote: the capacity is eligible, and on the roll if there is one."""
-    who = ELIGIBLE[procedure.eligible]
-    if not who:
+    voting_capacities = ELIGIBLE[procedure.eligible]
+    if not voting_capacities:
         return True
     if procedure.edition and seat.office and seat.listed in meeting.roll:
-        return meeting.roll[seat.listed].capacity in who
-    return seat.capacity in who and (not meeting.roll or seat.listed in meeting.roll)
+        return meeting.roll[seat.listed].capacity in voting_capacities
+    return seat.capacity in voting_capacities and (not meeting.roll or seat.listed in meeting.roll)
 
 
 def list_attendees_who_may_vote(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
 ) -> tuple[str, ...]:
     """List the attendees who may vote on an item at a moment: one per person or household, none recused."""
-    there, aside = _collect_present_and_recused_voters(procedure, meeting, moment, item)
-    return tuple(root for root in there if root not in aside)
+    present_voters, recused_voters = _collect_present_and_recused_voters(procedure, meeting, moment, item)
+    return tuple(voter_uuid for voter_uuid in present_voters if voter_uuid not in recused_voters)
 
 
 def _collect_present_and_recused_voters(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None
 ) -> tuple[dict[str, None], set[str]]:
     seats = meeting.seats
-    there: dict[str, None] = {}
-    aside: set[str] = set()
+    present_voters: dict[str, None] = {}
+    recused_voters: set[str] = set()
     for uuid in list_attendees_present(seats, moment):
         seat = seats[uuid]
         if not has_voting_right(procedure, meeting, seat):
             continue
         # Members of one household share the vote of the first to arrive.
-        root = seat.with_seat or uuid
-        there[root] = None
+        voter_uuid = seat.with_seat or uuid
+        present_voters[voter_uuid] = None
         if item is not None and (item in seat.conflicts or (seat.proxy and item in seats[seat.proxy].conflicts)):
-            aside.add(root)
-    return there, aside
+            recused_voters.add(voter_uuid)
+
+    return present_voters, recused_voters
 
 
 def compute_headcount_at(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
 ) -> Headcount:
     """Return a meeting's headcount at a moment; with `item`, less the voters recused from that item."""
-    there, aside = _collect_present_and_recused_voters(procedure, meeting, moment, item)
-    return Headcount(count_entitled_voters(meeting), len(there), len(aside), procedure.quorum)
+    present_voters, recused_voters = _collect_present_and_recused_voters(procedure, meeting, moment, item)
+    return Headcount(count_entitled_voters(meeting), len(present_voters), len(recused_voters), procedure.quorum)
 
 
 def _list_presence_change_times(meeting: MeetingState) -> set[datetime]:
-    found = set()
+    change_times = set()
     for seat in meeting.sitting_seats.values():
-        found.add(seat.came_at)
-        found.update(at for gap in seat.away for at in gap)
+        change_times.add(seat.came_at)
+        change_times.update(at for absence in seat.away for at in absence)
         if seat.left_at is not None:
-            found.add(seat.left_at)
-    return found
+            change_times.add(seat.left_at)
+    return change_times
 
 
 def find_quorum_lost_time(
@@ -132,25 +133,29 @@ def find_quorum_lost_time(
     """Return since when a meeting has continuously lacked a quorum up to `until`; None if it has one."""
     if compute_headcount_at(procedure, meeting, until, item).ok:
         return None
+
     start = meeting.opened_at or meeting.starts_at or until
-    since: datetime | None = None
+    lost_at: datetime | None = None
     for at in sorted({start, *(at for at in _list_presence_change_times(meeting) if start < at <= until)}):
         if compute_headcount_at(procedure, meeting, at, item).ok:
-            since = None
-        elif since is None:
-            since = at
-    return min(since, until) if since else until
+            lost_at = None
+        elif lost_at is None:
+            lost_at = at
+
+    return min(lost_at, until) if lost_at else until
 
 
 def describe_missing_quorum(
     procedure: Procedure, meeting: MeetingState, until: datetime, item: int | None = None
 ) -> str:
     """Return the refusal text for a missing quorum, with its time and numbers; "" if the quorum is met."""
-    since = find_quorum_lost_time(procedure, meeting, until, item)
-    if since is None:
+    lost_at = find_quorum_lost_time(procedure, meeting, until, item)
+    if lost_at is None:
         return ""
-    count = compute_headcount_at(procedure, meeting, until, item)
-    if not count.entitled:
+
+    headcount = compute_headcount_at(procedure, meeting, until, item)
+    if not headcount.entitled:
         return _("尚未填写应到人数，无法计算法定人数。")
-    facts = {"time": format_clock_time(since), "count": count.words(), "needed": count.needed}
-    return _("%(time)s 起不足法定人数：%(count)s，至少需 %(needed)s 人。") % facts
+
+    placeholders = {"time": format_clock_time(lost_at), "count": headcount.words(), "needed": headcount.needed}
+    return _("%(time)s 起不足法定人数：%(count)s，至少需 %(needed)s 人。") % placeholders

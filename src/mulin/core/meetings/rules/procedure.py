@@ -48,9 +48,9 @@ class Procedure:
     title: str
     title_en: str
     kind: str
-    phase: str = ""
-    convenes: tuple[str, ...] = ()
-    eligible: str = "anyone"
+    phase: str = ""  # one of `PHASES`
+    convenes: tuple[str, ...] = ()  # the kinds of group that may convene the meeting
+    eligible: str = "anyone"  # who may vote: a key of `ELIGIBLE`
     notice_days: int = 0
     material_days: int = 0
     quorum: Share | None = None
@@ -81,9 +81,9 @@ class Procedure:
     demand_representatives: Share | None = None
     every_months: int = 0
     powers: str = ""  # see `powers.py`
-    by_area: bool = False
+    by_area: bool = False  # votes are also counted by the owners' floor area
     supervisor_chairs: bool = False
-    consent: bool = False
+    consent: bool = False  # all parties must consent, as to a public mediation
     sources: Mapping[str, str] = field(default_factory=dict, compare=False)
 
     @property
@@ -134,10 +134,10 @@ def _to_json_value(value: object) -> object:
 
 def deserialize_procedure(facts: Mapping[str, Any], sources: Mapping[str, str] | None = None) -> Procedure:
     """Rebuild a meeting procedure from its serialised fields and, optionally, the basis of each rule."""
-    made: dict[str, Any] = {name: facts[name] for name in FACTS if name in facts}
+    field_values: dict[str, Any] = {name: facts[name] for name in FACTS if name in facts}
     for name in SHARES:
-        made[name] = Share(*made[name]) if made.get(name) else None
+        field_values[name] = Share(*field_values[name]) if field_values.get(name) else None
     for name in LISTS:
-        made[name] = tuple(made.get(name, ()))
-    made["starts_on"] = date.fromisoformat(made["starts_on"])
-    return Procedure(**made, sources=sources or {})
+        field_values[name] = tuple(field_values.get(name, ()))
+    field_values["starts_on"] = date.fromisoformat(field_values["starts_on"])
+    return Procedure(**field_values, sources=sources or {})

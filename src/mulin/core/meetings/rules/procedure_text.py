@@ -138,14 +138,15 @@ def _make_fraction_field_formatter(name: str) -> Callable[[Procedure], str]:
     return lambda one: describe_required_fraction(getattr(one, name)) if getattr(one, name) else ""
 
 
-def _make_optional_field_formatter(name: str, words: object) -> Callable[[Procedure], str]:
+def _make_optional_field_formatter(name: str, template: object) -> Callable[[Procedure], str]:
     """Return a function that formats a text with a procedure field's value as `n`, if that field is set."""
-    return lambda one: str(words) % {"n": getattr(one, name)} if getattr(one, name) else ""
+    return lambda one: str(template) % {"n": getattr(one, name)} if getattr(one, name) else ""
 
 
+# Each rule's field name, its title and the function that puts it into words; a rule without words is not shown.
 _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     ("convenes", gettext_lazy("召集单位"), describe_convenors),
-    ("eligible", gettext_lazy("参会人员"), lambda one: str(ELIGIBILITY_LABELS[one.eligible])),
+    ("eligible", gettext_lazy("参会人员"), lambda procedure: str(ELIGIBILITY_LABELS[procedure.eligible])),
     ("least_age", gettext_lazy("年龄"), _make_optional_field_formatter("least_age", gettext_lazy("年满 %(n)s 周岁"))),
     (
         "representatives_share",
@@ -153,7 +154,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
         _make_fraction_field_formatter("representatives_share"),
     ),
     ("women_share", gettext_lazy("妇女代表所占比例"), _make_fraction_field_formatter("women_share")),
-    ("powers", gettext_lazy("职权范围"), lambda one: str(POWERS.get(one.powers, ""))),
+    ("powers", gettext_lazy("职权范围"), lambda procedure: str(POWERS.get(procedure.powers, ""))),
     (
         "consent",
         gettext_lazy("自愿原则"),
@@ -180,8 +181,10 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "notice_days",
         gettext_lazy("会议通知"),
-        lambda one: (
-            _("提前 %(days)s张贴") % {"days": describe_day_count(one, "notice_days")} if one.notice_days else ""
+        lambda procedure: (
+            _("提前 %(days)s张贴") % {"days": describe_day_count(procedure, "notice_days")}
+            if procedure.notice_days
+            else ""
         ),
     ),
     (
@@ -192,14 +195,20 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "material_days",
         gettext_lazy("材料"),
-        lambda one: (
-            _("提前 %(days)s送达") % {"days": describe_day_count(one, "material_days")} if one.material_days else ""
+        lambda procedure: (
+            _("提前 %(days)s送达") % {"days": describe_day_count(procedure, "material_days")}
+            if procedure.material_days
+            else ""
         ),
     ),
     (
         "representatives_least",
         gettext_lazy("代表人数"),
-        lambda one: _("至少 %(count)s 名") % {"count": one.representatives_least} if one.representatives_least else "",
+        lambda procedure: (
+            _("至少 %(count)s 名") % {"count": procedure.representatives_least}
+            if procedure.representatives_least
+            else ""
+        ),
     ),
     (
         "affected_share",
@@ -209,8 +218,10 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "quorum",
         gettext_lazy("法定出席人数"),
-        lambda one: (
-            _("应到人员%(share)s") % {"share": describe_required_fraction(one.quorum)} if one.quorum else _("不作要求")
+        lambda procedure: (
+            _("应到人员%(share)s") % {"share": describe_required_fraction(procedure.quorum)}
+            if procedure.quorum
+            else _("不作要求")
         ),
     ),
     ("majority", gettext_lazy("通过条件"), _describe_majority_rule),
@@ -219,44 +230,56 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
         gettext_lazy("专有部分面积"),
         _make_optional_field_formatter("by_area", gettext_lazy("参与比例和赞成比例，按人数和面积均须达到")),
     ),
-    ("channels", gettext_lazy("表决方式"), lambda one: _("、").join(str(CHANNEL[way]) for way in one.channels)),
+    (
+        "channels",
+        gettext_lazy("表决方式"),
+        lambda procedure: _("、").join(str(CHANNEL[channel]) for channel in procedure.channels),
+    ),
     ("speech_seconds", gettext_lazy("发言"), _describe_speaking_rules),
     (
         "speeches_each",
         gettext_lazy("每人发言次数上限"),
-        lambda one: _("每人最多 %(count)s 次") % {"count": one.speeches_each} if one.speeches_each else "",
+        lambda procedure: (
+            _("每人最多 %(count)s 次") % {"count": procedure.speeches_each} if procedure.speeches_each else ""
+        ),
     ),
     (
         "answer_opinions",
         gettext_lazy("意见"),
-        lambda one: _("逐条答复采纳、部分采纳或不采纳；不采纳的须说明理由") if one.answer_opinions else "",
+        lambda procedure: _("逐条答复采纳、部分采纳或不采纳；不采纳的须说明理由") if procedure.answer_opinions else "",
     ),
     (
         "proxies",
         gettext_lazy("委托参会"),
-        lambda one: _("每人最多接受 %(most)s 人委托") % {"most": one.proxies} if one.proxies else "",
+        lambda procedure: _("每人最多接受 %(most)s 人委托") % {"most": procedure.proxies} if procedure.proxies else "",
     ),
     (
         "summary_days",
         gettext_lazy("纪要"),
-        lambda one: (
-            _("散会后 %(days)s内公布") % {"days": describe_day_count(one, "summary_days")} if one.summary_days else ""
+        lambda procedure: (
+            _("散会后 %(days)s内公布") % {"days": describe_day_count(procedure, "summary_days")}
+            if procedure.summary_days
+            else ""
         ),
     ),
     (
         "posting_days",
         gettext_lazy("决议"),
-        lambda one: _("公示 %(days)s") % {"days": describe_day_count(one, "posting_days")} if one.posting_days else "",
+        lambda procedure: (
+            _("公示 %(days)s") % {"days": describe_day_count(procedure, "posting_days")}
+            if procedure.posting_days
+            else ""
+        ),
     ),
 )
 
 
 def _find_rule_value_start_date(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
     """Return the day since which a procedure's rule has had its value, or None if it never changed."""
-    for other in earlier:
-        if getattr(other, name) != getattr(procedure, name):
+    for earlier_version in earlier:
+        if getattr(earlier_version, name) != getattr(procedure, name):
             break
-        procedure = other
+        procedure = earlier_version
     return None if procedure.starts_on == SINCE else procedure.starts_on
 
 
@@ -273,12 +296,14 @@ def list_procedure_rules_for_display(
                     name, str(title), said, str(cited), checked=True, binds=cited.binds, since=cited.law.since
                 )
                 continue
+
             checked = not source.startswith(UNVERIFIED)
             shown = _(source) if checked and source != LOCAL else ""
             law = parse_citation(SHIPPED.get(procedure.code, procedure).source(name))
             binds = bool(shown and procedure.edition and law and law.binds)  # a stricter local figure
             if binds:
                 shown = f"{shown} · {law}"
+
             yield ProcedureFigure(
                 name, str(title), said, shown, checked, binds, _find_rule_value_start_date(procedure, name, earlier)
             )

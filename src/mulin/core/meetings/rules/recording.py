@@ -27,7 +27,9 @@ def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingS
 
     seats = state.seats
     if starts_at != state.starts_at:
-        seats = {name: replace(seat, came_at=starts_at, left_at=None, away=()) for name, seat in seats.items()}
+        seats = {
+            seat_uuid: replace(seat, came_at=starts_at, left_at=None, away=()) for seat_uuid, seat in seats.items()
+        }
 
     items = dict(state.items)
     for order, text in payload["results"]:

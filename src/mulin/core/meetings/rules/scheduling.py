@@ -36,68 +36,74 @@ MAX_TIME_BACK = timedelta(days=366)  # how long ago a meeting written down from 
 ANSWERS = frozenset({"comes", "sends", "declines"})
 
 
-def _parse_payload_procedure(fact: Mapping[str, Any]) -> Procedure | None:
-    return deserialize_procedure(fact["procedure"]) if fact.get("procedure") else None
+def _parse_payload_procedure(payload: Mapping[str, Any]) -> Procedure | None:
+    return deserialize_procedure(payload["procedure"]) if payload.get("procedure") else None
 
 
 def apply_meeting_requested(_state: None, said: MeetingEntry) -> MeetingState:
     """Return the initial state of a newly requested meeting."""
-    fact = said.payload
+    payload = said.payload
     return MeetingState(
         MeetingPhase.WANTED,
-        fact["kind"],
-        fact["title"],
-        fact["place"],
-        convenor=fact["convenor"],
-        procedure=_parse_payload_procedure(fact),
+        payload["kind"],
+        payload["title"],
+        payload["place"],
+        convenor=payload["convenor"],
+        procedure=_parse_payload_procedure(payload),
     )
 
 
 def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set a meeting's time and room; after a change of day or hour its notice must be posted again."""
     require_meeting_not_over(state)
-    fact = said.payload
-    starts_at = parse_entry_datetime(fact["starts_at"])
-    again = state.phase is MeetingPhase.INQUORATE
+    payload = said.payload
+    starts_at = parse_entry_datetime(payload["starts_at"])
+    is_next_sitting = state.phase is MeetingPhase.INQUORATE
+
     require(state.phase is not MeetingPhase.OPEN, _("会议正在进行，不能修改时间地点。"))
-    require(again or not state.sitting_seats, _("已有人员签到，不能修改时间地点。"))
+    require(is_next_sitting or not state.sitting_seats, _("已有人员签到，不能修改时间地点。"))
     require(starts_at <= said.at + MAX_TIME_AHEAD, _("会议时间过晚，请检查年份。"))
     require(starts_at >= said.at - MAX_TIME_BACK, _("会议时间过早，请检查年份。"))
-    require(fact["room"], _("请填写会议地点。"))
-    require(fact.get("entitled", 0) >= 0, _("应到人数不能小于 0。"))
-    moved = again or (state.starts_at is not None and starts_at != state.starts_at)
-    after = replace(
+    require(payload["room"], _("请填写会议地点。"))
+    require(payload.get("entitled", 0) >= 0, _("应到人数不能小于 0。"))
+
+    is_rescheduled = is_next_sitting or (state.starts_at is not None and starts_at != state.starts_at)
+    new_state = replace(
         state,
         phase=MeetingPhase.NOTICED,
-        kind=fact["kind"],
-        title=fact["title"],
-        room=fact["room"],
+        kind=payload["kind"],
+        title=payload["title"],
+        room=payload["room"],
         starts_at=starts_at,
-        convenor=fact["convenor"],
-        notice=fact["notice"],
-        procedure=_parse_payload_procedure(fact),
-        entitled=fact.get("entitled", 0),
-        material_by=date.fromisoformat(fact["material_by"]) if fact.get("material_by") else None,
-        sitting=state.sitting + again,
+        convenor=payload["convenor"],
+        notice=payload["notice"],
+        procedure=_parse_payload_procedure(payload),
+        entitled=payload.get("entitled", 0),
+        material_by=date.fromisoformat(payload["material_by"]) if payload.get("material_by") else None,
+        sitting=state.sitting + is_next_sitting,
         opened_at=None,
-        chair="" if again else state.chair,
-        notices=() if moved else state.notices,
-        items=_mark_agenda_items_announced(state) if moved else state.items,
-        invited=_reset_invitation_answers(state, fact.get("ask_again", ())),
-        urgent=fact.get("urgent", ""),
-        part=fact.get("part", ""),
-        part_name=fact.get("part_name", ""),
-        women=fact.get("women", 0),
-        area=fact.get("area", 0),
+        chair="" if is_next_sitting else state.chair,
+        notices=() if is_rescheduled else state.notices,
+        items=_mark_agenda_items_announced(state) if is_rescheduled else state.items,
+        invited=_reset_invitation_answers(state, payload.get("ask_again", ())),
+        urgent=payload.get("urgent", ""),
+        part=payload.get("part", ""),
+        part_name=payload.get("part_name", ""),
+        women=payload.get("women", 0),
+        area=payload.get("area", 0),
     )
-    missing = "".join(list_meeting_announcement_faults(after.procedure or NO_PROCEDURE, after))
-    require(not missing, missing)
-    return after
+
+    faults = "".join(list_meeting_announcement_faults(new_state.procedure or NO_PROCEDURE, new_state))
+    require(not faults, faults)
+    return new_state
 
 
-def _reset_invitation_answers(state: MeetingState, guests: Collection[str]) -> Mapping[str, InvitationState]:
+def _reset_invitation_answers(state: MeetingState, invitation_uuids: Collection[str]) -> Mapping[str, InvitationState]:
     """Clear the answers of invitees who accepted an earlier date; entries from older releases list none."""
-    return {name: replace(one, answer="") if name in guests else one for name, one in state.invited.items()}
+    return {
+        invitation_uuid: replace(invitation, answer="") if invitation_uuid in invitation_uuids else invitation
+        for invitation_uuid, invitation in state.invited.items()
+    }
 
 
 def _mark_agenda_items_announced(state: MeetingState) -> dict[int, AgendaItemState]:
@@ -107,38 +113,44 @@ def _mark_agenda_items_announced(state: MeetingState) -> dict[int, AgendaItemSta
 def apply_agenda_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add an agenda item; one added after the notice may be discussed but not voted on."""
     require_meeting_not_over(state)
-    fact = said.payload
-    require(fact["order"] == state.next_order, _("议题顺序有误。"))
-    require(fact["title"], _("请填写议题。"))
-    about = fact["about"]
-    purpose = fact.get("purpose", "")
+    payload = said.payload
+    require(payload["order"] == state.next_order, _("议题顺序有误。"))
+    require(payload["title"], _("请填写议题。"))
+
+    about = payload["about"]
+    purpose = payload.get("purpose", "")
     require(not about or all(item.about != about for item in state.items.values()), _("该事项已列入议题。"))
     require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
+
     item = AgendaItemState(
-        fact["title"], about, purpose=purpose, unannounced=bool(state.notices), subject=fact.get("subject", "")
+        payload["title"], about, purpose=purpose, unannounced=bool(state.notices), subject=payload.get("subject", "")
     )
-    item = replace(item, earlier=tuple((number, order) for number, order in fact.get("earlier", ())))
-    return replace(state, items={**state.items, fact["order"]: item})
+    item = replace(item, earlier=tuple((number, order) for number, order in payload.get("earlier", ())))
+    return replace(state, items={**state.items, payload["order"]: item})
 
 
 def apply_agenda_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
     require_meeting_not_over(state)
-    fact = said.payload
-    item = get_agenda_item(state, fact["order"])
+    payload = said.payload
+    item = get_agenda_item(state, payload["order"])
     require(not item.disposition, _("该议题已有结果。"))
-    require(fact["subject"] in SUBJECTS, _("请选择事项类别。"))
-    party_on, until = (date.fromisoformat(fact[name]) if fact[name] else None for name in ("party_on", "mandate_until"))
-    require(party_on is None or party_on <= to_local_date(said.at), _("党组织研究日期不能晚于今天。"))
-    after = replace(
-        item,
-        subject=fact["subject"],
-        party_on=party_on,
-        party_record=fact["party_record"],
-        mandate=fact["mandate"],
-        mandate_until=until,
+    require(payload["subject"] in SUBJECTS, _("请选择事项类别。"))
+
+    party_on, mandate_until = (
+        date.fromisoformat(payload[name]) if payload[name] else None for name in ("party_on", "mandate_until")
     )
-    return replace(state, items={**state.items, fact["order"]: after})
+    require(party_on is None or party_on <= to_local_date(said.at), _("党组织研究日期不能晚于今天。"))
+
+    classified_item = replace(
+        item,
+        subject=payload["subject"],
+        party_on=party_on,
+        party_record=payload["party_record"],
+        mandate=payload["mandate"],
+        mandate_until=mandate_until,
+    )
+    return replace(state, items={**state.items, payload["order"]: classified_item})
 
 
 def apply_mediation_consent_noted(state: MeetingState, said: MeetingEntry) -> MeetingState:
@@ -149,18 +161,20 @@ def apply_mediation_consent_noted(state: MeetingState, said: MeetingEntry) -> Me
 def apply_agenda_material_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add reading material to an agenda item; the latest addition counts as the time of sending."""
     require_meeting_not_over(state)
-    fact = said.payload
-    item = get_agenda_item(state, fact["order"])
-    require(fact["text"] or fact["files"], _("请填写材料内容或上传文件。"))
-    at = parse_entry_datetime(fact["handed_at"]) if "handed_at" in fact else said.at
-    require(at <= said.at, _("材料送达时间不能晚于当前时间。"))
-    sent = replace(
+    payload = said.payload
+    item = get_agenda_item(state, payload["order"])
+    require(payload["text"] or payload["files"], _("请填写材料内容或上传文件。"))
+
+    sent_at = parse_entry_datetime(payload["handed_at"]) if "handed_at" in payload else said.at
+    require(sent_at <= said.at, _("材料送达时间不能晚于当前时间。"))
+
+    updated_item = replace(
         item,
-        material_at=at,
-        material="\n\n".join(part for part in (item.material, fact["text"]) if part),
-        files=(*item.files, *fact["files"]),
+        material_at=sent_at,
+        material="\n\n".join(part for part in (item.material, payload["text"]) if part),
+        files=(*item.files, *payload["files"]),
     )
-    return replace(state, items={**state.items, fact["order"]: sent})
+    return replace(state, items={**state.items, payload["order"]: updated_item})
 
 
 def apply_added_to_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
@@ -177,54 +191,57 @@ def apply_added_to_meeting_roll(state: MeetingState, said: MeetingEntry) -> Meet
 def apply_removed_from_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Remove a line from a meeting's roll, unless somebody is signed in for it."""
     require_meeting_not_over(state)
-    name = said.payload["listed"]
-    require(name in state.roll, _("名单中没有此人。"))
-    require(all(seat.listed != name for seat in state.sitting_seats.values()), _("已签到的人员不能移出名单。"))
-    return replace(state, roll={uuid: line for uuid, line in state.roll.items() if uuid != name})
+    line_uuid = said.payload["listed"]
+    require(line_uuid in state.roll, _("名单中没有此人。"))
+    require(all(seat.listed != line_uuid for seat in state.sitting_seats.values()), _("已签到的人员不能移出名单。"))
+    return replace(state, roll={other_uuid: line for other_uuid, line in state.roll.items() if other_uuid != line_uuid})
 
 
 def apply_invitation_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add the invitation of an office holder or a unit to a meeting's state."""
     require_meeting_not_over(state)
-    fact = said.payload
-    require(bool(fact["office"]) != bool(fact["unit"]), _("请选择任职人员或单位。"))
-    guest = InvitationState(fact["office"], fact["unit"])
+    payload = said.payload
+    require(bool(payload["office"]) != bool(payload["unit"]), _("请选择任职人员或单位。"))
+    invitation = InvitationState(payload["office"], payload["unit"])
     require(
-        all((one.office, one.unit) != (guest.office, guest.unit) for one in state.invited.values()),
+        all((other.office, other.unit) != (invitation.office, invitation.unit) for other in state.invited.values()),
         _("已邀请，无需重复邀请。"),
     )
-    return replace(state, invited={**state.invited, fact["invited"]: guest})
+    return replace(state, invited={**state.invited, payload["invited"]: invitation})
 
 
 def apply_invitation_answered(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an invitation's answer; a later answer replaces an earlier one until the meeting ends."""
     require_meeting_not_over(state)
-    fact = said.payload
-    guest = state.invited.get(fact["invited"])
-    require(guest is not None, _("未邀请该人员或单位。"))
-    assert guest is not None  # noqa: S101  asked just above
-    require(fact["answer"] in ANSWERS, _("请选择是否参会。"))
-    words = fact["words"]["sealed"] if fact["words"] else ""
-    after = replace(guest, answer=fact["answer"], words=words)
-    return replace(state, invited={**state.invited, fact["invited"]: after})
+    payload = said.payload
+    invitation = state.invited.get(payload["invited"])
+    require(invitation is not None, _("未邀请该人员或单位。"))
+    assert invitation is not None  # noqa: S101  asked just above
+    require(payload["answer"] in ANSWERS, _("请选择是否参会。"))
+
+    sealed_uuid = payload["words"]["sealed"] if payload["words"] else ""
+    answered_invitation = replace(invitation, answer=payload["answer"], words=sealed_uuid)
+    return replace(state, invited={**state.invited, payload["invited"]: answered_invitation})
 
 
 def apply_notice_posted(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Record a posting of a meeting's notice; only the first posting must meet the notice period."""
     require_meeting_not_over(state)
-    fact = said.payload
-    posted_at = parse_entry_datetime(fact["posted_at"])
+    payload = said.payload
+    posted_at = parse_entry_datetime(payload["posted_at"])
     require(posted_at <= said.at, _("张贴时间不能晚于当前时间。"))
     require(posted_at >= said.at - MAX_TIME_BACK, _("张贴时间过早，请检查年份。"))
-    require(fact["where"], _("请填写张贴位置。"))
+    require(payload["where"], _("请填写张贴位置。"))
     require(state.phase is MeetingPhase.NOTICED and state.starts_at is not None, _("尚未确定会议的时间和地点。"))
+
     procedure = state.procedure
     if procedure is not None and not state.notices:
         require_no_blocking_violations(list_meeting_action_violations(procedure, state, "notice", posted_at))
+
     # A notice posted in time also announces the items added since an earlier one, so they may be voted on.
-    in_time = procedure is None or not describe_late_meeting_notice(procedure, state, posted_at)
+    is_in_time = procedure is None or not describe_late_meeting_notice(procedure, state, posted_at)
     return replace(
         state,
-        notices=(*state.notices, PostedNotice(posted_at, fact["where"], fact["photo"])),
-        items=_mark_agenda_items_announced(state) if in_time else state.items,
+        notices=(*state.notices, PostedNotice(posted_at, payload["where"], payload["photo"])),
+        items=_mark_agenda_items_announced(state) if is_in_time else state.items,
     )

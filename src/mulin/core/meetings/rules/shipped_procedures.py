@@ -276,4 +276,4 @@ DEFAULT_PROCEDURES = (
         },
     ),
 )
-SHIPPED = {one.code: one for one in DEFAULT_PROCEDURES}
+SHIPPED = {procedure.code: procedure for procedure in DEFAULT_PROCEDURES}

@@ -57,9 +57,9 @@ class AgendaItemState:
     material: str = ""
     files: tuple[str, ...] = ()
     subject: str = ""
-    party_on: date | None = None
-    party_record: str = ""
-    mandate: str = ""
+    party_on: date | None = None  # the day on which the Party body discussed the item
+    party_record: str = ""  # where the Party body's discussion is recorded
+    mandate: str = ""  # the assembly's authorisation for a representatives' meeting
     mandate_until: date | None = None
     earlier: tuple[tuple[str, int], ...] = ()  # the meetings that left it over, each with its order there
     as_posted: tuple[str, str, str] | None = None  # title, about and purpose on the notice, once they were corrected
@@ -90,7 +90,7 @@ class Seat:
         """Return whether the attendee had arrived, and had not left or stepped out, at a moment."""
         if moment < self.came_at or (self.left_at is not None and moment >= self.left_at):
             return False
-        return all(not gone <= moment < back for gone, back in self.away)
+        return all(not left_at <= moment < returned_at for left_at, returned_at in self.away)
 
 
 @dataclass(frozen=True)
@@ -221,8 +221,8 @@ class MeetingState:
     @property
     def seat_numbers(self) -> dict[str, int]:
         """Return each attendee's fixed number in the current sitting, assigned in order of signing in."""
-        free = (n for n in count(1) if (self.sitting, n) not in self.struck_seats)
-        return dict(zip(self.sitting_seats, free, strict=False))
+        free_numbers = (number for number in count(1) if (self.sitting, number) not in self.struck_seats)
+        return dict(zip(self.sitting_seats, free_numbers, strict=False))
 
     @property
     def unsettled(self) -> list[AgendaItemState]:
@@ -241,7 +241,7 @@ class MeetingState:
 
     @property
     def latest_known_time(self) -> datetime | None:
-        """Return the last recorded moment of the current sitting, or its start; paper gives no later time."""
+        """Return the last recorded moment of the current sitting, or its start if nothing later is recorded."""
         seat_times = (at for seat in self.sitting_seats.values() for at in (seat.came_at, seat.left_at))
         return max(filter(None, (self.starts_at, self.opened_at, *seat_times)), default=None)
 
@@ -253,8 +253,9 @@ class MeetingState:
         """
         if self.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED, MeetingPhase.CANCELLED}:
             return []
-        found = [(one.begun_at, one.at) for one in self.broken]
-        begun = self.opened_at or self.starts_at
-        if self.phase is MeetingPhase.HELD and begun is not None and self.closed_at is not None:
-            found.append((begun, self.closed_at))
-        return found
+
+        sessions = [(adjournment.begun_at, adjournment.at) for adjournment in self.broken]
+        began_at = self.opened_at or self.starts_at
+        if self.phase is MeetingPhase.HELD and began_at is not None and self.closed_at is not None:
+            sessions.append((began_at, self.closed_at))
+        return sessions

@@ -25,8 +25,10 @@ def _map_rules_to_law_citations(law: str, articles: dict[int, str]) -> dict[str,
     return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
-def _copy_procedure_with_changes(other: Procedure, code: str, title: str, title_en: str, **facts: Any) -> Procedure:
-    return replace(other, code=code, title=title, title_en=title_en, **facts)
+def _copy_procedure_with_changes(
+    base_procedure: Procedure, code: str, title: str, title_en: str, **facts: Any
+) -> Procedure:
+    return replace(base_procedure, code=code, title=title, title_en=title_en, **facts)
 
 
 _VOTING = Procedure(
@@ -182,12 +184,12 @@ MEMBER_DELEGATES = _copy_procedure_with_changes(
 
 
 def _build_committee_appraisal_procedure(
-    body: Procedure, code: str, title: str, title_en: str, source: str
+    base_procedure: Procedure, code: str, title: str, title_en: str, source: str
 ) -> Procedure:
     """Build the procedure by which representatives appraise the committee; it passes no resolutions."""
-    sources = {name: one for name, one in body.sources.items() if name != "majority"}
+    sources = {name: basis for name, basis in base_procedure.sources.items() if name != "majority"}
     return _copy_procedure_with_changes(
-        body,
+        base_procedure,
         code,
         title,
         title_en,

@@ -87,21 +87,25 @@ def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
         raise Refusal(_("按“%(title)s”的规程，本次会议不进行表决。") % {"title": procedure.name})
     if not tally.counts:
         raise Refusal(_("请填写票数。"))
-    seen: set[str] = set()
+
+    seen_channels: set[str] = set()
     for count in tally.counts:
         if count.channel not in procedure.channels:
             raise Refusal(_("规程不允许这种表决方式。"))
-        if count.channel in seen:
+        if count.channel in seen_channels:
             raise Refusal(_("同一表决方式重复填写，请合并为一行。"))
-        seen.add(count.channel)
+
+        seen_channels.add(count.channel)
         if min(count.yes, count.no, count.abstain, count.invalid, count.issued or 0) < 0:
             raise Refusal(_("票数不能小于 0。"))
         if count.issued is not None and count.returned > count.issued:
             params = {"returned": count.returned, "issued": count.issued}
             raise Refusal(_("收回 %(returned)s 张，多于发出的 %(issued)s 张，请重新清点。") % params)
+
     if tally.returned > tally.present:
         params = {"votes": tally.returned, "present": tally.present}
         raise Refusal(_("共 %(votes)s 票，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
+
     if sum(count.issued or 0 for count in tally.counts) > tally.present:
         params = {"votes": sum(count.issued or 0 for count in tally.counts), "present": tally.present}
         raise Refusal(_("发出 %(votes)s 张，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
@@ -119,6 +123,7 @@ def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) ->
         "needed": majority.least(area),
     }
     params = {name: Decimal(value) / 100 for name, value in areas.items()} | {"people": quorum.least(tally.entitled)}
+
     require(0 < area <= tally.area, _("请填写参与表决的面积，不能超过全体业主的 %(all)s 平方米。") % params)
     is_consistent = (
         0 <= area_yes <= area
@@ -126,10 +131,12 @@ def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) ->
         and (area_yes == area) == (tally.yes == tally.returned)
     )
     require(is_consistent, _("赞成面积与票数不符，请重新核算。"))
+
     has_quorum = quorum.reached(tally.returned, tally.entitled) and quorum.reached(area, tally.area)
     summary = _("；参与表决面积 %(area)s 平方米，赞成 %(yes)s 平方米，通过需 %(needed)s 平方米")
     if not has_quorum:
         summary += _("；参与比例不足，至少需 %(people)s 人、%(quorum)s 平方米")
+
     return has_quorum and majority.reached(area_yes, area), summary % params
 
 
@@ -138,6 +145,7 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
     require_plausible_tally(procedure, tally)
     majority = procedure.majority
     assert majority is not None  # noqa: S101  check has refused
+
     base_count = {
         "present": tally.present,
         "entitled": tally.entitled,
@@ -146,6 +154,7 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
     }[procedure.base]
     needed = majority.least(base_count)
     passed = majority.reached(tally.yes, base_count)
+
     params = {"of": base_count, "yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "needed": needed}
     base_text = {
         "present": _("在场有表决权的 %(of)s 人"),
@@ -158,6 +167,7 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
         passed_by_area, area_text = _evaluate_owners_vote(procedure.quorum, majority, tally)
         passed = passed and passed_by_area
         votes_text = votes_text + area_text
+
     result = _("通过") if passed else pgettext("vote", "未通过")
     return MotionVerdict(
         passed,

@@ -45,9 +45,9 @@ def list_meeting_action_violations(
 
 def require_no_blocking_violations(findings: Iterable[ProcedureViolation]) -> None:
     """Raise one refusal that lists every blocking violation, if there is any."""
-    words = [finding.words for finding in findings if finding.blocks]
-    if words:
-        raise Refusal("".join(words))
+    reasons = [violation.words for violation in findings if violation.blocks]
+    if reasons:
+        raise Refusal("".join(reasons))
 
 
 def count_notice_days_late(procedure: Procedure, starts_at: datetime, posted_at: datetime) -> int:
@@ -57,15 +57,16 @@ def count_notice_days_late(procedure: Procedure, starts_at: datetime, posted_at:
 
 def describe_short_notice_period(procedure: Procedure, starts_at: datetime, posted_at: datetime) -> str:
     """Return the message about a notice period that is too short, or "" if it is long enough."""
-    short = count_notice_days_late(procedure, starts_at, posted_at)
-    if not short:
+    days_short = count_notice_days_late(procedure, starts_at, posted_at)
+    if not days_short:
         return ""
-    facts = {
-        "short": short,
+
+    placeholders = {
+        "short": days_short,
         "days": procedure.notice_days,
         "first": format_short_date(to_local_date(posted_at) + timedelta(days=procedure.notice_days)),
     }
-    return _("通知期还差 %(short)s 天：须提前 %(days)s 天通知，最早可于 %(first)s 召开。") % facts
+    return _("通知期还差 %(short)s 天：须提前 %(days)s 天通知，最早可于 %(first)s 召开。") % placeholders
 
 
 def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, posted_at: datetime) -> str:
@@ -82,22 +83,24 @@ def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) 
         ProcedureViolation("representatives", words)
         for words in list_representative_roll_violations(procedure, meeting)
     )
-    there = list_roll_lines_with_vote(procedure, meeting)
-    have = len(there)
-    least = procedure.representatives_least
-    if have < least:
-        facts = {"short": least - have, "least": least, "have": have}
+
+    voting_lines = list_roll_lines_with_vote(procedure, meeting)
+    listed_count = len(voting_lines)
+    required_count = procedure.representatives_least
+    if listed_count < required_count:
+        placeholders = {"short": required_count - listed_count, "least": required_count, "have": listed_count}
         yield ProcedureViolation(
-            "representatives", _("代表还差 %(short)s 人：至少需 %(least)s 人，名单现有 %(have)s 人。") % facts
+            "representatives", _("代表还差 %(short)s 人：至少需 %(least)s 人，名单现有 %(have)s 人。") % placeholders
         )
+
     share = procedure.affected_share
-    if share is not None and have:
-        touched = sum(line.affected for line in there)
-        if not share.reached(touched, have):
-            facts = {"needed": share.least(have), "have": have, "touched": touched}
+    if share is not None and listed_count:
+        affected_count = sum(line.affected for line in voting_lines)
+        if not share.reached(affected_count, listed_count):
+            placeholders = {"needed": share.least(listed_count), "have": listed_count, "touched": affected_count}
             yield ProcedureViolation(
                 "affected",
-                _("利害关系人不足：%(have)s 名代表中至少需 %(needed)s 名，现有 %(touched)s 名。") % facts,
+                _("利害关系人不足：%(have)s 名代表中至少需 %(needed)s 名，现有 %(touched)s 名。") % placeholders,
             )
 
 
@@ -116,12 +119,14 @@ def _check_notice_may_be_posted(
 def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
     if not procedure.notice_days or meeting.starts_at is None:
         return
+
     if not meeting.notices:
         words = _("未登记通知张贴情况，通知须提前 %(days)s 天张贴。") % {"days": procedure.notice_days}
         yield ProcedureViolation("posted", words, blocks=procedure.is_binding)
         return
-    first = min(notice.posted_at for notice in meeting.notices)
-    if words := describe_late_meeting_notice(procedure, meeting, first):
+
+    first_posted_at = min(notice.posted_at for notice in meeting.notices)
+    if words := describe_late_meeting_notice(procedure, meeting, first_posted_at):
         yield ProcedureViolation("notice", words, blocks=procedure.is_binding)
 
 
@@ -131,29 +136,34 @@ def _check_meeting_may_open(
     if meeting.phase is not MeetingPhase.NOTICED or meeting.starts_at is None:
         yield ProcedureViolation("phase", _("会议不是“已通知”状态，不能宣布开会。"))
         return
-    early = at < meeting.starts_at - SIGN_IN_LEAD_TIME
-    if early:
+
+    is_early = at < meeting.starts_at - SIGN_IN_LEAD_TIME
+    if is_early:
         yield ProcedureViolation("early", _("尚未到会议时间。"))
     if not meeting.items:
         yield ProcedureViolation("agenda", _("请先新增议题，通知须写明会议议题。"))
+
     yield from _check_notice_was_posted(procedure, meeting)
     yield from (ProcedureViolation("call", words) for words in list_meeting_announcement_faults(procedure, meeting))
-    late = procedure.material_first and any(
-        _is_agenda_material_late(meeting, one) for one in meeting.items.values() if not one.unannounced
+
+    is_material_late = procedure.material_first and any(
+        _is_agenda_material_late(meeting, item) for item in meeting.items.values() if not item.unannounced
     )
-    if late and meeting.material_by:
+    if is_material_late and meeting.material_by:
         yield ProcedureViolation(
             "material",
             _("听证材料最迟须于 %(day)s 送达，否则须改期。") % {"day": format_short_date(meeting.material_by)},
         )
+
     yield from _check_representatives_on_roll(procedure, meeting)
     if procedure.quorum is not None and not count_entitled_voters(meeting):
         yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
-    elif not early and (words := describe_missing_quorum(procedure, meeting, at)):
+    elif not is_early and (words := describe_missing_quorum(procedure, meeting, at)):
         # A meeting that votes may open and wait for its quorum; hearings and representatives' meetings may not.
         yield ProcedureViolation(
             "quorum", words, blocks=procedure.majority is None or procedure.eligible == "delegates"
         )
+
     if procedure.neutral_chair and not meeting.chair:
         yield ProcedureViolation("chair", _("请先确定主持人。"), blocks=False)
 
@@ -166,8 +176,8 @@ def _check_quorum(
 
 
 def _is_agenda_material_late(meeting: MeetingState, item: AgendaItemState) -> bool:
-    by: date | None = meeting.material_by
-    return by is not None and (item.material_at is None or to_local_date(item.material_at) > by)
+    deadline: date | None = meeting.material_by
+    return deadline is not None and (item.material_at is None or to_local_date(item.material_at) > deadline)
 
 
 def _check_vote_may_be_held(
@@ -179,6 +189,7 @@ def _check_vote_may_be_held(
     if meeting.opened_at is None or at < meeting.opened_at or meeting.phase is not MeetingPhase.OPEN:
         yield ProcedureViolation("phase", _("会议未在进行中，不能表决。"))
         return
+
     item = meeting.items.get(order) if order is not None else None
     if item is None:
         yield ProcedureViolation("item", _("该议题不存在。"))
@@ -187,11 +198,13 @@ def _check_vote_may_be_held(
         yield ProcedureViolation("settled", _("该议题已有结果。"))
     if item.unannounced:
         yield ProcedureViolation("unannounced", _("该议题未列入通知，本次只能讨论，不能表决。"))
+
     if item.purpose in ("inform", "hear"):
         yield ProcedureViolation("purpose", _("该议题不是表决议题。"))
     elif _is_agenda_material_late(meeting, item):
-        by = format_short_date(meeting.material_by) if meeting.material_by else ""
-        yield ProcedureViolation("material", _("材料未在 %(day)s 前送达，本次不能表决。") % {"day": by})
+        deadline_text = format_short_date(meeting.material_by) if meeting.material_by else ""
+        yield ProcedureViolation("material", _("材料未在 %(day)s 前送达，本次不能表决。") % {"day": deadline_text})
+
     yield from (
         ProcedureViolation("powers", words) for words in list_obstacles_to_vote(procedure, item, to_local_date(at))
     )
@@ -229,9 +242,9 @@ def _check_minutes_may_be_posted(
     elif meeting.phase not in HELD_PHASES:
         yield ProcedureViolation("phase", _("会议尚未结束，不能公布纪要。"))
     elif meeting.minutes is None and meeting.minutes_by is not None and to_local_date(at) > meeting.minutes_by:
-        late = (to_local_date(at) - meeting.minutes_by).days
-        facts = {"late": late, "by": meeting.minutes_by.isoformat()}
-        yield ProcedureViolation("late", _("纪要已逾期 %(late)s 天，应于 %(by)s 前公布。") % facts, blocks=False)
+        days_late = (to_local_date(at) - meeting.minutes_by).days
+        placeholders = {"late": days_late, "by": meeting.minutes_by.isoformat()}
+        yield ProcedureViolation("late", _("纪要已逾期 %(late)s 天，应于 %(by)s 前公布。") % placeholders, blocks=False)
 
 
 def _check_minutes_may_be_confirmed(

@@ -29,38 +29,38 @@ ITEM_INTRO = "meetings/item_intro.html"
 @declare_page_access(verb="meeting.call", post=True)
 def create_agenda_item(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that adds an item to a meeting's agenda."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     action = Action(
         _("新增议题"),
         lambda form: actions.add_agenda_item(number=number, by=request.viewer, now=timezone.now(), **form.cleaned_data),
-        partial(AgendaItemForm, procedure=bool(row.procedure)),
+        partial(AgendaItemForm, procedure=bool(meeting.procedure)),
         note=_("议题会公开，请不要写居民姓名。通知张贴以后新增的议题只能讨论，不能表决。"),
         success=_("议题已新增。"),
     )
-    return serve_action(request, build_meeting_subject(row), action)
+    return serve_action(request, build_meeting_subject(meeting), action)
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
     """Change an agenda item, or with `?do=strike` take it off the agenda."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    state = queries.load_meeting_state(row)
-    striking = get_requested_action(request) == "strike" or "reason" in request.POST
+    state = queries.load_meeting_state(meeting)
+    is_removing = get_requested_action(request) == "strike" or "reason" in request.POST
     item = state.items.get(order)
     if item is None:
-        if striking:  # pressed twice
+        if is_removing:  # the form was submitted twice
             return redirect("meetings:keep", number)
         raise Http404
 
     def save_agenda_item_change(form: forms.Form) -> None:
-        act = actions.remove_agenda_item if striking else actions.correct_agenda_item
-        act(number=number, order=order, by=by, now=now, **form.cleaned_data)
+        change_item = actions.remove_agenda_item if is_removing else actions.correct_agenda_item
+        change_item(number=number, order=order, by=by, now=now, **form.cleaned_data)
         if state.notices:
             messages.warning(request, _("已张贴的通知内容未更新，请重新打印张贴。"))
 
-    if striking:
+    if is_removing:
         note = _("原因会公开。只为这项议题邀请的人会收到不必参会的通知。")
         action = Action(
             _("删除议题"),
@@ -71,21 +71,30 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
             intro=ITEM_INTRO,
         )
     else:
-        form = partial(AgendaItemForm, procedure=bool(row.procedure), initial=vars(item))
+        form_class = partial(AgendaItemForm, procedure=bool(meeting.procedure), initial=vars(item))
         note = _("修改前后的内容都会留在公开台账。")
         action = Action(
-            _("修改议题"), save_agenda_item_change, form, note=note, button=_("保存"), intro=ITEM_INTRO, edits=True
+            _("修改议题"),
+            save_agenda_item_change,
+            form_class,
+            note=note,
+            button=_("保存"),
+            intro=ITEM_INTRO,
+            edits=True,
         )
-    return serve_action(request, build_meeting_subject(row, lambda: {"item": item, "striking": striking}), action)
+
+    return serve_action(
+        request, build_meeting_subject(meeting, lambda: {"item": item, "striking": is_removing}), action
+    )
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def upload_agenda_item_material(request: Request, number: str, order: int) -> HttpResponse:
     """Show and handle the form that publishes an agenda item's reading material."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    state = queries.load_meeting_state(row)
+    state = queries.load_meeting_state(meeting)
     if order not in state.items:
         raise Http404
 
@@ -100,7 +109,7 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
         return {
             "item": state.items[order],
             "late": state.material_by is not None and to_local_date(now) > state.material_by,
-            "files": list(row.thread.attachments.filter(role=format_agenda_attachment_role(order)).order_by("pk")),
+            "files": list(meeting.thread.attachments.filter(role=format_agenda_attachment_role(order)).order_by("pk")),
         }
 
     action = Action(
@@ -113,14 +122,16 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
         draft=f"material-{number}-{order}",
     )
     return serve_action(
-        request, build_meeting_subject(row, build_material_page_context, facts="meetings/material_facts.html"), action
+        request,
+        build_meeting_subject(meeting, build_material_page_context, facts="meetings/material_facts.html"),
+        action,
     )
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that records when and where a meeting's notice was posted, with a photo."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
 
@@ -131,8 +142,8 @@ def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
         )
 
     def build_notice_page_context() -> dict[str, Any]:
-        plan = queries.build_meeting_progress(row, now=now)
-        photos = {one.sha256: one for one in row.thread.attachments.filter(role=NOTICE)}
+        plan = queries.build_meeting_progress(meeting, now=now)
+        photos = {one.sha256: one for one in meeting.thread.attachments.filter(role=NOTICE)}
         return {
             "plan": plan,
             "against": [] if plan.state.notices else queries.list_procedure_violations(plan.state, "notice", now),
@@ -149,5 +160,5 @@ def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
         intro="meetings/notice_intro.html",
     )
     return serve_action(
-        request, build_meeting_subject(row, build_notice_page_context, facts="meetings/notice_facts.html"), action
+        request, build_meeting_subject(meeting, build_notice_page_context, facts="meetings/notice_facts.html"), action
     )

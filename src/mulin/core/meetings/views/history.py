@@ -58,8 +58,9 @@ def build_thread_timeline(thread: Thread, headings: Mapping[str, Heading]) -> li
         )
 
     items = build_register_timeline(
-        thread, headings, describe=describe_timeline_entry, keep=lambda line: line.verb in headings
+        thread, headings, describe=describe_timeline_entry, keep=lambda entry: entry.verb in headings
     )
+
     runs = [list(run) for _same, run in groupby(items, lambda item: (item.title, item.who, item.text))]
     return [
         replace(run[0], title=_("%(what)s（%(n)s 次）") % {"what": run[0].title, "n": len(run)}) if run[1:] else run[0]

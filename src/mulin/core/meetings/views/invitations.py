@@ -22,20 +22,20 @@ from mulin.core.workbench import Action, serve_action
 @declare_page_access(verb="meeting.call", post=True)
 def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     """Show and handle the invitation form, beside those already invited; it reopens for the next invitee."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    units = list_groups_in_meeting_area(row).filter(answers=True)
+    units = list_groups_in_meeting_area(meeting).filter(answers=True)
 
     def send_invitation(form: MeetingInvitationForm) -> str:
         actions.invite_to_meeting(number=number, by=by, now=now, **form.cleaned_data)
         return reverse("meetings:invitations", args=[number])
 
     subject = build_meeting_subject(
-        row,
+        meeting,
         lambda: {
-            "guests": queries.list_meeting_invitees(row),
-            "needed": queries.list_uninvited_responsible_units(row, units),
+            "guests": queries.list_meeting_invitees(meeting),
+            "needed": queries.list_uninvited_responsible_units(meeting, units),
             "running": True,
         },
         facts="meetings/invitation_facts.html",
@@ -43,7 +43,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     action = Action(
         _("邀请参会"),
         send_invitation,
-        partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(row, now), units=units),
+        partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(meeting, now), units=units),
         note=_("请邀请有决定权的人员。受邀方、答复和到会情况都会公开。"),
         success=_("已邀请。"),
         button=_("发出邀请"),
@@ -54,18 +54,21 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
 @declare_page_access(verb="meeting.call", post=True)
 def record_invitation_answer(request: Request, number: str, invited: UUID) -> HttpResponse:
     """Show and handle the form that records an invitee's answer."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     by = request.viewer
     now = timezone.now()
-    guest = next((one for one in queries.list_meeting_invitees(row) if one.row.uuid == invited), None)
-    if guest is None:
+    invitee = next(
+        (candidate for candidate in queries.list_meeting_invitees(meeting) if candidate.row.uuid == invited), None
+    )
+    if invitee is None:
         raise Http404
+
     action = Action(
         _("登记答复"),
         lambda form: actions.answer_invitation(number=number, invited=invited, by=by, now=now, **form.cleaned_data),
-        partial(InvitationAnswerForm, initial={"answer": guest.row.answer, "words": guest.words}),
+        partial(InvitationAnswerForm, initial={"answer": invitee.row.answer, "words": invitee.words}),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
         edits=True,
     )
-    return serve_action(request, replace(build_meeting_subject(row), number=guest.title), action)
+    return serve_action(request, replace(build_meeting_subject(meeting), number=invitee.title), action)

@@ -60,27 +60,27 @@ def build_meeting_status_cell(row: Meeting) -> Cell:
     return Cell(text, style=style)
 
 
-def _build_meeting_title_cell(row: Meeting) -> Cell:
+def _build_meeting_title_cell(meeting: Meeting) -> Cell:
     return Cell(
-        translate_stored_text(row.title),
-        href=reverse("meetings:keep", args=[row.thread.number]),
-        note=row.thread.number,
+        translate_stored_text(meeting.title),
+        href=reverse("meetings:keep", args=[meeting.thread.number]),
+        note=meeting.thread.number,
     )
 
 
-def _build_time_cell(row: Meeting) -> Cell:
+def _build_time_cell(meeting: Meeting) -> Cell:
     """Return the cell of a meeting's time, or only its day, and its room."""
-    if row.starts_at is None:
-        return Cell("", note=row.room)
+    if meeting.starts_at is None:
+        return Cell("", note=meeting.room)
 
-    return Cell(row.starts_at if row.has_time else to_local_date(row.starts_at), note=row.room)
+    return Cell(meeting.starts_at if meeting.has_time else to_local_date(meeting.starts_at), note=meeting.room)
 
 
 COLUMNS = (
     Column(_("会议"), _build_meeting_title_cell, sort="title"),
     Column(_("状态"), build_meeting_status_cell, sort="state"),
-    Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
-    Column(_("社区"), lambda row: row.place.title, sort="place_path"),
+    Column(_("类别"), lambda meeting: meeting.get_kind_display(), sort="kind"),
+    Column(_("社区"), lambda meeting: meeting.place.title, sort="place_path"),
     Column(_("时间地点"), _build_time_cell, sort="starts_at"),
 )
 
@@ -103,14 +103,15 @@ def build_state_tabs(
 def list_meetings(request: Request) -> HttpResponse:
     """Show the staff list of the meetings in the viewer's places."""
     viewer = request.viewer
-    rows = queries.list_visible_meetings(viewer, purpose="desk").filter(viewer.build_scope_filter("meeting.call"))
-    rows = rows.exclude(thread__public=False, state=State.CANCELLED)
+    meetings = queries.list_visible_meetings(viewer, purpose="desk").filter(viewer.build_scope_filter("meeting.call"))
+    meetings = meetings.exclude(thread__public=False, state=State.CANCELLED)
+
     listing = Listing(
         title=TITLE,
-        rows=rows,
+        rows=meetings,
         columns=COLUMNS,
         export=EXPORT,
-        views=build_state_tabs(rows, VIEWS),
+        views=build_state_tabs(meetings, VIEWS),
         filters=[
             SearchFilter(_("名称或编号"), ["title", "thread__number"], storable=True),
             ChoiceFilter("state", _("状态"), [(state, label) for state, (label, _style) in STATUS.items()]),

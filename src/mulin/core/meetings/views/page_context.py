@@ -22,17 +22,17 @@ PAGE_SIZE = 25
 
 def get_managed_meeting_or_404(request: Request, number: str) -> Meeting:
     """Return the meeting with a register number if the viewer manages it; raise 404 otherwise."""
-    rows = Meeting.objects.select_related("thread", "place", "convenor")
-    row = gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
-    gate.require_permission(request.viewer, "keep", row)
-    return row
+    meetings = Meeting.objects.select_related("thread", "place", "convenor")
+    meeting = gate.get_visible_or_404(meetings, request.viewer, "desk", thread__number=number)
+    gate.require_permission(request.viewer, "keep", meeting)
+    return meeting
 
 
 def list_groups_in_meeting_area(row: Meeting) -> QuerySet[Group]:
     """List the active organisations of a meeting's community and of the sub-district."""
-    root = row.place_path.partition("/")[0] + "/"
-    here = Q(place_path__startswith=row.place_path) | Q(place_path=root)
-    return Group.objects.filter(here, ended_on=None).order_by("place_path", "pk")
+    root_path = row.place_path.partition("/")[0] + "/"
+    is_in_area = Q(place_path__startswith=row.place_path) | Q(place_path=root_path)
+    return Group.objects.filter(is_in_area, ended_on=None).order_by("place_path", "pk")
 
 
 def submit_form_action(form: forms.Form, act: Callable[[dict[str, Any]], object]) -> bool:

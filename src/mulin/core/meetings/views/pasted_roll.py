@@ -46,8 +46,8 @@ class RollPasteTarget:
     def list_members(self) -> list[SignUpListMember]:
         """Return every line of the meeting's roll."""
         return [
-            SignUpListMember(row.person, row.name, row.line_key)
-            for row in self.meeting.roll.select_related("person").order_by("pk")
+            SignUpListMember(line.person, line.name, line.line_key)
+            for line in self.meeting.roll.select_related("person").order_by("pk")
         ]
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
@@ -67,32 +67,39 @@ class RollPasteTarget:
 
     def remove_party(self, line_key: str) -> None:
         """Remove from the roll the people who came from one pasted line."""
-        for row in self.meeting.roll.filter(line_key=line_key).order_by("pk"):
-            actions.remove_from_meeting_roll(listed=row.uuid, **self._build_action_kwargs())
+        for line in self.meeting.roll.filter(line_key=line_key).order_by("pk"):
+            actions.remove_from_meeting_roll(listed=line.uuid, **self._build_action_kwargs())
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def paste_meeting_signups(request: Request, number: str) -> HttpResponse:
     """Show and handle the page for pasting a WeChat sign-up chain (接龙) into a meeting's roll."""
-    row = get_managed_meeting_or_404(request, number)
-    state = queries.load_meeting_state(row)
-    voting = ELIGIBLE[state.procedure.eligible] if state.procedure else frozenset()
+    meeting = get_managed_meeting_or_404(request, number)
+    state = queries.load_meeting_state(meeting)
+    voting_capacities = ELIGIBLE[state.procedure.eligible] if state.procedure else frozenset()
     if (
         state.procedure and state.procedure.quorum and not state.roll
     ):  # the quorum would be counted from those who happened to sign up
         messages.warning(request, _("该会议按应到名单计算法定人数。请先登记应到名单，再粘贴接龙。"))
         return redirect("meetings:roll", number)
-    # Where there are votes, writing one's name in a group gives none unless the worker says so.
-    codes = (
-        [Capacity.GUEST, *(code for code in Capacity if code in voting)]
-        if voting
+
+    # Guest comes first where there are votes: signing up gives no vote unless the worker chooses so.
+    capacities = (
+        [Capacity.GUEST, *(code for code in Capacity if code in voting_capacities)]
+        if voting_capacities
         else [Capacity.RESIDENT, Capacity.GUEST]
     )
-    capacity = forms.ChoiceField(label=_("居民的参会身份"), choices=[(code.value, code.label) for code in codes])
+    capacity_field = forms.ChoiceField(
+        label=_("居民的参会身份"), choices=[(code.value, code.label) for code in capacities]
+    )
+
     subject = ActionSubject(
-        title=_("应到名单"), url=reverse("meetings:roll", args=[number]), number=number, parent=build_meeting_link(row)
+        title=_("应到名单"),
+        url=reverse("meetings:roll", args=[number]),
+        number=number,
+        parent=build_meeting_link(meeting),
     )
     note = _("来宾和同行人员均登记为列席，姓名不公开。")
     return serve_signup_paste_page(
-        request, subject, RollPasteTarget(row, request.viewer), note=note, options={"capacity": capacity}
+        request, subject, RollPasteTarget(meeting, request.viewer), note=note, options={"capacity": capacity_field}
     )

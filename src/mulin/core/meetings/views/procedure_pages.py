@@ -68,31 +68,37 @@ def render_staff_procedure_list(
 
 def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) -> HttpResponse:
     """Render the staff record of one procedure; `context` is that of its public page."""
-    one = context["procedure"]
+    procedure = context["procedure"]
     place = context["place"]
-    code = place.code if place else ""
+    place_code = place.code if place else ""
+
     links = []
     if context["may_call"]:
-        links.append(Link(_("按此规程新建会议"), f"{reverse('meetings:new')}?way={one.code}", "plus"))
+        links.append(Link(_("按此规程新建会议"), f"{reverse('meetings:new')}?way={procedure.code}", "plus"))
     if context["may_differ"]:
-        links.append(Link(_("修改本社区规程"), reverse("meetings:local_figures", args=[one.code, code]), "pencil-line"))
+        links.append(
+            Link(
+                _("修改本社区规程"), reverse("meetings:local_figures", args=[procedure.code, place_code]), "pencil-line"
+            )
+        )
     if context["may_change"]:
-        links.append(Link(_("修改规程"), reverse("meetings:change_procedure", args=[one.code]), "pencil-line"))
+        links.append(Link(_("修改规程"), reverse("meetings:change_procedure", args=[procedure.code]), "pencil-line"))
+
     versions = [version for version, _last_day in context["versions"]]
     history = [
         TimelineItem(
             None if version is versions[-1] else version.starts_on,
             _("初始版本") if version is versions[-1] else _("修订生效"),
             _("现行") if version == context["current"] else "",
-            href=f"?version={version.starts_on.isoformat()}&place={code}",
+            href=f"?version={version.starts_on.isoformat()}&place={place_code}",
             icon="book-open",
         )
         for version in versions
     ]
     record = Record(
-        title=one.name,
+        title=procedure.name,
         url=request.path,
-        parent=Link(TITLE, reverse("meetings:procedures") + (f"?place={code}" if code else "")),
+        parent=Link(TITLE, reverse("meetings:procedures") + (f"?place={place_code}" if place_code else "")),
         template="meetings/procedure_record.html",
         context=lambda: {**context, "history": history},
     )

@@ -55,15 +55,18 @@ def list_procedures_page(request: Request) -> HttpResponse:
     place = _find_requested_community(request)
     today = to_local_date(timezone.now())
     path = place.path if place else ""
+
     found = group_multi_meeting_procedures(queries.list_procedures_in_force(today, path))
     groups = [(course, [(one, summarize_procedure(one)) for one in steps]) for course, steps in found]
-    others = [
+    app_groups = [
         (kind, [(one, kind.in_short(one)) for one in list_app_rules_in_force(kind, today, path)])
         for kind in rule_kinds.list_app_rule_kinds()
     ]
+
     if _may_manage_procedures(request):
-        return render_staff_procedure_list(request, groups, others, place)
-    return render(request, "meetings/procedures.html", {"groups": groups, "place": place, "others": others})
+        return render_staff_procedure_list(request, groups, app_groups, place)
+
+    return render(request, "meetings/procedures.html", {"groups": groups, "place": place, "others": app_groups})
 
 
 def _list_rule_versions_or_404(code: str, place: Place | None) -> list[Any]:
@@ -75,10 +78,14 @@ def _list_rule_versions_or_404(code: str, place: Place | None) -> list[Any]:
 
 def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
     """List the communities that override a meeting procedure's rules, today or from a future day."""
-    rows = list(LocalFigures.objects.filter(code=code).select_related("place").order_by("place__path", "starts_on"))
-    current = {row.place: row for row in rows if row.starts_on <= today}
-    counting = [row for row in rows if row.starts_on > today or row == current[row.place]]
-    return list(dict.fromkeys(row.place for row in counting if row.figures != "{}"))
+    overrides = list(
+        LocalFigures.objects.filter(code=code).select_related("place").order_by("place__path", "starts_on")
+    )
+    current_by_place = {override.place: override for override in overrides if override.starts_on <= today}
+    relevant_overrides = [
+        override for override in overrides if override.starts_on > today or override == current_by_place[override.place]
+    ]
+    return list(dict.fromkeys(override.place for override in relevant_overrides if override.figures != "{}"))
 
 
 @declare_page_access(everybody=True)
@@ -96,6 +103,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         place = meeting.place if meeting.place.kind in COMMUNITIES else None
     else:
         place = _find_requested_community(request)
+
     versions = _list_rule_versions_or_404(code, place)
     current = next((one for one in versions if one.starts_on <= today), versions[-1])
     one = held = next((one for one in versions if one.starts_on.isoformat() == version), current)
@@ -103,6 +111,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         # A version may have been corrected since, so only the meeting's entry is sure to have its figures.
         same = {name: source for name, source in held.sources.items() if getattr(held, name) == getattr(followed, name)}
         one = replace(followed, sources=same if followed.edition == held.edition else {})
+
     last_days = [None, *(later.starts_on - timedelta(days=1) for later in versions[:-1])]
     context = {
         "procedure": one,
@@ -120,35 +129,47 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     }
     if _may_manage_procedures(request):
         return render_staff_procedure_record(request, context)
+
     return render(request, "meetings/procedure.html", context)
 
 
-def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> HttpResponse:
+def _serve_procedure_form(request: Request, procedure: Any, place: Place | None) -> HttpResponse:
     now = timezone.now()
     by = request.viewer
-    kept = rule_kinds.get_rule_kind(one.code).kept
+    old_rules_note = rule_kinds.get_rule_kind(procedure.code).kept
     query = f"?place={place.code}" if place else ""
 
     def save_procedure_rule_values(form: ProcedureForm) -> None:
-        data = form.cleaned_data
-        how: dict[str, Any] = {"figures": form.figures(), "starts_on": data["starts_on"], "source": data["source"]}
+        cleaned_data = form.cleaned_data
+        change: dict[str, Any] = {
+            "figures": form.figures(),
+            "starts_on": cleaned_data["starts_on"],
+            "source": cleaned_data["source"],
+        }
         if place:
-            override_procedure_locally(code=one.code, place=place, by=by, now=now, **how)
+            override_procedure_locally(code=procedure.code, place=place, by=by, now=now, **change)
         else:
-            create_procedure_version(code=one.code, by=by, now=now, **how)
+            create_procedure_version(code=procedure.code, by=by, now=now, **change)
 
     subject = ActionSubject(
-        title=one.name,
-        url=reverse("meetings:procedure", args=[one.code]) + query,
-        number=one.name,
+        title=procedure.name,
+        url=reverse("meetings:procedure", args=[procedure.code]) + query,
+        number=procedure.name,
         parent=Link(_("议事规程"), reverse("meetings:procedures") + query),
-        context=lambda: {"procedure": one, "planned": one.starts_on > to_local_date(now), "place": place, "kept": kept},
+        context=lambda: {
+            "procedure": procedure,
+            "planned": procedure.starts_on > to_local_date(now),
+            "place": place,
+            "kept": old_rules_note,
+        },
     )
     action = Action(
         _("修改规程"),
         save_procedure_rule_values,
-        partial(ProcedureForm, procedure=one, initial={"starts_on": max(one.starts_on, to_local_date(now))}),
-        note=kept or _("修改内容和依据会公开。已安排的会议仍按原规程。"),
+        partial(
+            ProcedureForm, procedure=procedure, initial={"starts_on": max(procedure.starts_on, to_local_date(now))}
+        ),
+        note=old_rules_note or _("修改内容和依据会公开。已安排的会议仍按原规程。"),
         button=_("保存并公布"),
         intro="meetings/procedure_intro.html",
         edits=True,
@@ -167,6 +188,7 @@ def edit_local_procedure(request: Request, code: str, community: str) -> HttpRes
     """Show and handle the form that changes a meeting procedure's rules for one community."""
     place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
+
     if _list_rule_versions_or_404(code, None)[0].held_in not in ("", place.kind):
         raise Http404
     return _serve_procedure_form(

@@ -68,10 +68,10 @@ def build_meeting_link(row: Meeting) -> Link:
     return Link(translate_stored_text(row.title), reverse("meetings:keep", args=[row.thread.number]))
 
 
-def _build_meeting_sidebar_context(row: Meeting, state: rules.MeetingState) -> dict[str, Any]:
+def _build_meeting_sidebar_context(meeting: Meeting, state: rules.MeetingState) -> dict[str, Any]:
     procedure = state.procedure
     return {
-        "meeting": row,
+        "meeting": meeting,
         "state": state,
         "rules": procedure,
         "rules_said": summarize_procedure(procedure) if procedure else "",
@@ -93,42 +93,47 @@ def build_meeting_subject(
     )
 
 
-def _build_preparation_step_links(row: Meeting, plan: queries.MeetingProgress) -> dict[str, Link]:
+def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingProgress) -> dict[str, Link]:
     """Return links to the meeting's pages that can be opened now, keyed by preparation step."""
-    number = row.thread.number
-    procedure = plan.state.procedure
-    running = _is_meeting_upcoming_or_open(plan)
-    before = _is_meeting_upcoming_or_open(plan) and row.state != Meeting.State.OPEN
-    preparing = _("会前准备")
-    other = _("其他")
-    call = _("修改时间地点") if plan.step != "call" else _("改期") if row.starts_at else _("安排会议")
+    number = meeting.thread.number
+    procedure = progress.state.procedure
+    is_active = _is_meeting_upcoming_or_open(progress)
+    is_upcoming = _is_meeting_upcoming_or_open(progress) and meeting.state != Meeting.State.OPEN
+
+    preparation_group = _("会前准备")
+    other_group = _("其他")
+
+    call_label = _("修改时间地点") if progress.step != "call" else _("改期") if meeting.starts_at else _("安排会议")
+
     pages = {
-        "call": (before, call, "meetings:call", "calendar-days", preparing),
-        "agenda": (running, _("新增议题"), "meetings:item", "plus", preparing),
-        "roll": (plan.wants_roll, _("应到名单"), "meetings:roll", "list-checks", preparing),
-        "invite": (running, _("邀请参会"), "meetings:invitations", "send", preparing),
-        "posted": (running and row.starts_at, _("张贴通知"), "meetings:posted", "megaphone", preparing),
-        "room": (running and row.starts_at, _("进入会场"), "deliberation:room", "door-open", other),
-        "rate": (procedure and procedure.supervisor_chairs, _("民主评议计票"), "governance:rate", "vote", other),
-        "public": (True, _("预览公开页面"), "deliberation:meeting", "eye", other),
-        "cancel": (before, _("取消会议"), "meetings:cancel", "circle-x", other),
+        "call": (is_upcoming, call_label, "meetings:call", "calendar-days", preparation_group),
+        "agenda": (is_active, _("新增议题"), "meetings:item", "plus", preparation_group),
+        "roll": (progress.wants_roll, _("应到名单"), "meetings:roll", "list-checks", preparation_group),
+        "invite": (is_active, _("邀请参会"), "meetings:invitations", "send", preparation_group),
+        "posted": (is_active and meeting.starts_at, _("张贴通知"), "meetings:posted", "megaphone", preparation_group),
+        "room": (is_active and meeting.starts_at, _("进入会场"), "deliberation:room", "door-open", other_group),
+        "rate": (procedure and procedure.supervisor_chairs, _("民主评议计票"), "governance:rate", "vote", other_group),
+        "public": (True, _("预览公开页面"), "deliberation:meeting", "eye", other_group),
+        "cancel": (is_upcoming, _("取消会议"), "meetings:cancel", "circle-x", other_group),
     }
     return {
-        step: Link(label, reverse(name, args=[number]), icon, group, frequent=step in {"call", "agenda"})
-        for step, (offered, label, name, icon, group) in pages.items()
-        if offered
+        step: Link(label, reverse(url_name, args=[number]), icon, group, frequent=step in {"call", "agenda"})
+        for step, (is_offered, label, url_name, icon, group) in pages.items()
+        if is_offered
     }
 
 
-def _list_work_log_links(row: Meeting, state: rules.MeetingState, now: datetime) -> list[Link]:
+def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datetime) -> list[Link]:
     """Return the link that finishes a meeting in one form or, once it is over, to its photos and record."""
-    url = reverse("worklog:event", args=[row.thread.number, 0])
-    if row.kind == Meeting.Kind.MEDIATION:
+    url = reverse("worklog:event", args=[meeting.thread.number, 0])
+    if meeting.kind == Meeting.Kind.MEDIATION:
         return []
     if state.phase in rules.HELD_PHASES:
         return [Link(_("照片和台账"), url, "camera", _("其他"), frequent=True)]
 
-    has_begun = row.state in {Meeting.State.NOTICED, Meeting.State.OPEN} and row.starts_at and row.starts_at <= now
+    has_begun = (
+        meeting.state in {Meeting.State.NOTICED, Meeting.State.OPEN} and meeting.starts_at and meeting.starts_at <= now
+    )
     return (
         [Link(_("补记"), url, "pencil-line", _("其他"), frequent=True)]
         if has_begun and can_record_afterwards(state)
@@ -136,22 +141,24 @@ def _list_work_log_links(row: Meeting, state: rules.MeetingState, now: datetime)
     )
 
 
-def _is_meeting_upcoming_or_open(plan: queries.MeetingProgress) -> bool:
-    return plan.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
+def _is_meeting_upcoming_or_open(progress: queries.MeetingProgress) -> bool:
+    return progress.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
 
 
 def _find_next_meeting_step(
-    row: Meeting, plan: queries.MeetingProgress, links: Mapping[str, Link], today: date
+    meeting: Meeting, progress: queries.MeetingProgress, links: Mapping[str, Link], today: date
 ) -> MeetingNextStep | None:
-    if plan.step not in links:
+    if progress.step not in links:
         return None
-    link = links[plan.step]
-    if row.state == Meeting.State.OPEN:
+
+    link = links[progress.step]
+    if meeting.state == Meeting.State.OPEN:
         return MeetingNextStep(link, _("会议正在进行，请在会场记录发言和表决。"))
-    if row.state == Meeting.State.INQUORATE:
+    if meeting.state == Meeting.State.INQUORATE:
         return MeetingNextStep(link, _("上次到会人数不足，请另定时间，并重新张贴通知。"))
-    if plan.step == "room" and row.starts_at and (day := to_local_date(row.starts_at)) > today:
+    if progress.step == "room" and meeting.starts_at and (day := to_local_date(meeting.starts_at)) > today:
         return MeetingNextStep(link, _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}, waits=True)
+
     texts = {
         "call": _("确定会议的时间和地点。"),
         "agenda": _("新增至少一项议题。"),
@@ -159,14 +166,14 @@ def _find_next_meeting_step(
         "posted": _("打印通知并张贴，再登记张贴的位置。"),
         "room": _("进入会场签到并召开会议；未能召开的，请改期或取消。"),
     }
-    return MeetingNextStep(link, texts[plan.step])
+    return MeetingNextStep(link, texts[progress.step])
 
 
-def _list_meeting_deadlines(row: Meeting, plan: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
-    state = plan.state
-    unsent = row.prepare_by and any(not item.material_at for item in state.items.values())
+def _list_meeting_deadlines(meeting: Meeting, progress: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
+    state = progress.state
+    unsent = meeting.prepare_by and any(not item.material_at for item in state.items.values())
     days = (
-        (_("张贴通知"), state.phase is rules.MeetingPhase.NOTICED and not state.notices and plan.post_by),
+        (_("张贴通知"), state.phase is rules.MeetingPhase.NOTICED and not state.notices and progress.post_by),
         (_("发送材料"), state.phase is rules.MeetingPhase.NOTICED and unsent and state.material_by),
         (_("公布纪要"), state.phase is rules.MeetingPhase.HELD and state.minutes_by),
     )
@@ -213,30 +220,34 @@ def _build_meeting_record_context(
 @declare_page_access(verb="meeting.call", post=True)
 def show_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's staff record: steps, agenda, invitees and history."""
-    row = get_managed_meeting_or_404(request, number)
-    if not row.thread.public and not get_requested_action(request):
+    meeting = get_managed_meeting_or_404(request, number)
+    if not meeting.thread.public and not get_requested_action(request):
         return redirect("worklog:event", number, 0)
 
     now = timezone.now()
-    plan = queries.build_meeting_progress(row, now=now)
-    extensions = [extend(request, row) for extend in _extenders.values()]
-    links = _build_preparation_step_links(row, plan)
+    progress = queries.build_meeting_progress(meeting, now=now)
+    extensions = [extend(request, meeting) for extend in _extenders.values()]
+    links = _build_preparation_step_links(meeting, progress)
     added = next((part.turn for part in extensions if part.turn), None)
-    turn = added if added and added.first else _find_next_meeting_step(row, plan, links, to_local_date(now)) or added
-    context = partial(_build_meeting_record_context, request, row, plan, extensions, turn)
+    turn = (
+        added
+        if added and added.first
+        else _find_next_meeting_step(meeting, progress, links, to_local_date(now)) or added
+    )
+    context = partial(_build_meeting_record_context, request, meeting, progress, extensions, turn)
     return serve_record(
         request,
         Record(
-            **vars(build_meeting_subject(row)) | {"context": context},
+            **vars(build_meeting_subject(meeting)) | {"context": context},
             template="meetings/record.html",
-            dated=row,
-            group_post=number if row.thread.public else "",
+            dated=meeting,
+            group_post=number if meeting.thread.public else "",
         ),
         {name: action for part in extensions for name, action in part.actions.items()},
         next_step=turn.step if turn else "",
         links=[
             *links.values(),
-            *_list_work_log_links(row, plan.state, now),
+            *_list_work_log_links(meeting, progress.state, now),
             *(link for part in extensions for link in part.links),
         ],
     )

@@ -54,65 +54,78 @@ EDITABLE_STATES = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meetin
 
 
 def _collect_people_to_add_to_roll(
-    form: AddToRollForm, meeting: Meeting, before: list[Listed], by: Viewer, now: datetime
+    form: AddToRollForm, meeting: Meeting, previous_roll: list[Listed], by: Viewer, now: datetime
 ) -> list[actions.NewRollLine]:
     """List everybody to add to a meeting's roll: picked, typed, in the chosen group or on the previous roll."""
-    data = form.cleaned_data
-    more = {name: data[name] for name in ("capacity", "affected", "named", "of_age")}
-    people = [form.found[uuid] for uuid in data.get("people", ())]
-    if data["group"]:
-        people += [one.person for one in groups.list_group_memberships(data["group"], to_local_date(now), viewer=by)]
-    lines = [actions.NewRollLine(person=person, **more) for person in people]
-    typed = match_pasted_names(data["names"], meeting, by)
-    lines += [actions.NewRollLine(person=person, name=name, phone=phone, **more) for name, person, phone in typed]
-    if data.get("last"):
-        lines += [
-            actions.NewRollLine(row.capacity, row.person, row.name, row.affected, row.named, of_age=True)
-            for row in before
-            if row.name != ERASED_NAME and not (row.person and row.person.left_on)
+    cleaned_data = form.cleaned_data
+    line_options = {name: cleaned_data[name] for name in ("capacity", "affected", "named", "of_age")}
+    people = [form.found[uuid] for uuid in cleaned_data.get("people", ())]
+    if cleaned_data["group"]:
+        people += [
+            one.person for one in groups.list_group_memberships(cleaned_data["group"], to_local_date(now), viewer=by)
         ]
+
+    lines = [actions.NewRollLine(person=person, **line_options) for person in people]
+    pasted_names = match_pasted_names(cleaned_data["names"], meeting, by)
+    lines += [
+        actions.NewRollLine(person=person, name=name, phone=phone, **line_options)
+        for name, person, phone in pasted_names
+    ]
+    if cleaned_data.get("last"):
+        lines += [
+            actions.NewRollLine(line.capacity, line.person, line.name, line.affected, line.named, of_age=True)
+            for line in previous_roll
+            if line.name != ERASED_NAME and not (line.person and line.person.left_on)
+        ]
+
     return lines
 
 
-def _build_roll_page_header(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> ActionSubject:
-    url = reverse("meetings:roll", args=[row.thread.number])
+def _build_roll_page_header(
+    meeting: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = ""
+) -> ActionSubject:
+    url = reverse("meetings:roll", args=[meeting.thread.number])
     return replace(
-        build_meeting_subject(row, context, facts=facts), title=TITLE, url=url, parent=build_meeting_link(row)
+        build_meeting_subject(meeting, context, facts=facts), title=TITLE, url=url, parent=build_meeting_link(meeting)
     )
 
 
-def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingState) -> HttpResponse:
+def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.MeetingState) -> HttpResponse:
     """Serve the form that adds people to a roll: by search, pasted, a whole group or the previous roll."""
     by = request.viewer
     now = timezone.now()
-    words = request.GET.get("q", "")[:120]
-    before = list_previous_meeting_roll(row) if row.procedure else []
+    search_text = request.GET.get("q", "")[:120]
+    previous_roll = list_previous_meeting_roll(meeting) if meeting.procedure else []
 
     def add_people(form: AddToRollForm) -> str:
         actions.add_to_meeting_roll(
-            number=row.thread.number, lines=_collect_people_to_add_to_roll(form, row, before, by, now), by=by, now=now
+            number=meeting.thread.number,
+            lines=_collect_people_to_add_to_roll(form, meeting, previous_roll, by, now),
+            by=by,
+            now=now,
         )
-        return f"{request.path}?do=add" if words else request.path  # whoever searches has more names to find
+        # After a search, reopen the form for the next name.
+        return f"{request.path}?do=add" if search_text else request.path
 
-    form = partial(
+    form_class = partial(
         AddToRollForm,
-        found=queries.search_possible_attendees(words, row, by),
-        groups=list_groups_in_meeting_area(row).filter(memberships__isnull=False).distinct(),
-        last=len(before),
+        found=queries.search_possible_attendees(search_text, meeting, by),
+        groups=list_groups_in_meeting_area(meeting).filter(memberships__isnull=False).distinct(),
+        last=len(previous_roll),
         adults=bool(state.procedure and state.procedure.least_age),
         capacities=ELIGIBLE[state.procedure.eligible] if state.procedure else (),
     )
     action = Action(
         _("新增人员"),
         add_people,
-        form,
+        form_class,
         note=_("公开页面只显示人数，以及本人同意公布的姓名。"),
         success=_("已加入名单。"),
         button=_("加入名单"),
         intro="meetings/roll_search.html",
     )
     return serve_action(
-        request, _build_roll_page_header(row, lambda: {"words": words}, "meetings/roll_facts.html"), action
+        request, _build_roll_page_header(meeting, lambda: {"words": search_text}, "meetings/roll_facts.html"), action
     )
 
 
@@ -151,9 +164,9 @@ def _build_roll_member_name_cell(line: Listed) -> Cell:
     return Cell(line.name, note=_("来宾") if line.person.guest else line.person.place.title, tags=tags)
 
 
-def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
+def _build_roll_columns(meeting: Meeting, viewer: Viewer) -> list[Column]:
     def build_roll_line_url(name: str, line: Listed) -> str:
-        return reverse(name, args=[row.thread.number, line.uuid])
+        return reverse(name, args=[meeting.thread.number, line.uuid])
 
     return [
         Column(_("姓名"), _build_roll_member_name_cell, sort="name"),
@@ -173,7 +186,7 @@ def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
         Column(
             _("操作"),
             lambda line: Cell(_("移出名单"), href=build_roll_line_url("meetings:strike_off", line)),
-            shown=row.state in EDITABLE_STATES,
+            shown=meeting.state in EDITABLE_STATES,
         ),
     ]
 
@@ -181,36 +194,41 @@ def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
 @declare_page_access(verb="meeting.call", post=True)
 def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     """Show a meeting's roll of voters or representatives; `?q=` searches residents to add."""
-    row = get_managed_meeting_or_404(request, number)
-    name = get_requested_action(request)
-    state = queries.load_meeting_state(row)
-    changeable = row.state in EDITABLE_STATES
-    adding = name == "add" or (not name and "q" in request.GET and "save" not in request.GET)
-    if (request.method == "POST" and name in {"", "add"}) or (adding and changeable):
-        return _serve_add_people_form(request, row, state)
-    if adding:
+    meeting = get_managed_meeting_or_404(request, number)
+    action_name = get_requested_action(request)
+    state = queries.load_meeting_state(meeting)
+    is_editable = meeting.state in EDITABLE_STATES
+
+    is_adding = action_name == "add" or (not action_name and "q" in request.GET and "save" not in request.GET)
+    if (request.method == "POST" and action_name in {"", "add"}) or (is_adding and is_editable):
+        return _serve_add_people_form(request, meeting, state)
+    if is_adding:
         return redirect("meetings:roll", number)
-    bulk = {"name": BulkAction(_("公布姓名设置"), partial(_build_publish_names_action, request, number), icon="eye")}
-    if changeable:
-        bulk["strike"] = BulkAction(
+
+    bulk_actions = {
+        "name": BulkAction(_("公布姓名设置"), partial(_build_publish_names_action, request, number), icon="eye")
+    }
+    if is_editable:
+        bulk_actions["strike"] = BulkAction(
             _("移出名单"), partial(_build_remove_from_roll_action, request, number), icon="trash-2"
         )
+
     capacities = {line.capacity for line in state.roll.values()}
     listing = Listing(
         title=TITLE,
         subtitle=number,
-        parent=build_meeting_link(row),
-        rows=queries.list_visible_meeting_roll(row, request.viewer),
-        columns=_build_roll_columns(row, request.viewer),
+        parent=build_meeting_link(meeting),
+        rows=queries.list_visible_meeting_roll(meeting, request.viewer),
+        columns=_build_roll_columns(meeting, request.viewer),
         filters=[
             SearchFilter(_("姓名"), ["name"], name="name"),
             ChoiceFilter("capacity", _("身份"), [one for one in Capacity.choices if one[0] in capacities]),
         ],
         key="uuid",
-        bulk=bulk,
-        primary=Link(_("新增人员"), f"{request.path}?do=add", "plus") if changeable else "",
+        bulk=bulk_actions,
+        primary=Link(_("新增人员"), f"{request.path}?do=add", "plus") if is_editable else "",
         links=[Link(_("粘贴接龙"), reverse("meetings:paste_roll", args=[number]), "clipboard-list")]
-        if changeable
+        if is_editable
         else [],
         export=Export(
             lambda rows: Disclosure(
@@ -220,21 +238,23 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
         ),
         empty=_("暂无名单。也可以在安排会议时直接填写应到人数。"),
     )
+
     findings = queries.list_procedure_violations(state, "notice", timezone.now())
     against = [one for one in findings if one.code in {"representatives", "affected"}]
     return serve_list(request, listing, "meetings/roll.html", {"against": against})
 
 
 def _serve_action_on_roll_member(
-    request: Request, number: str, listed: UUID, build: Callable[[Request, str, list[Listed]], Action]
+    request: Request, number: str, listed: UUID, build_action: Callable[[Request, str, list[Listed]], Action]
 ) -> HttpResponse:
-    row = get_managed_meeting_or_404(request, number)
-    line = queries.list_visible_meeting_roll(row, request.viewer).filter(uuid=listed).first()
+    meeting = get_managed_meeting_or_404(request, number)
+    line = queries.list_visible_meeting_roll(meeting, request.viewer).filter(uuid=listed).first()
     if line is None:  # a colleague removed the line, or the button was pressed twice
         messages.warning(request, _("名单中没有此人。"))
         return redirect("meetings:roll", number)
-    action = replace(build(request, number, [line]), intro="meetings/roll_line.html")
-    return serve_action(request, _build_roll_page_header(row, lambda: {"line": line}), action)
+
+    action = replace(build_action(request, number, [line]), intro="meetings/roll_line.html")
+    return serve_action(request, _build_roll_page_header(meeting, lambda: {"line": line}), action)
 
 
 @declare_page_access(verb="meeting.call", post=True)

@@ -49,26 +49,29 @@ def add_meeting(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     places = list_permitted_places(viewer, "meeting.call")
-    own = find_viewer_community(viewer)
-    way = request.GET.get("way", "")
-    offered = queries.list_procedures_in_force(to_local_date(now), own.path if own else "")
-    chosen = next((one for one in offered if one.code == way), None)
+    own_community = find_viewer_community(viewer)
+    procedure_code = request.GET.get("way", "")
+    procedures = queries.list_procedures_in_force(to_local_date(now), own_community.path if own_community else "")
+    chosen_procedure = next((procedure for procedure in procedures if procedure.code == procedure_code), None)
 
     def create_meeting_from_form(form: NewMeetingForm) -> str:
-        row = actions.create_meeting(by=viewer, now=now, **form.cleaned_data)
-        return reverse("meetings:call", args=[row.thread.number])
+        meeting = actions.create_meeting(by=viewer, now=now, **form.cleaned_data)
+        return reverse("meetings:call", args=[meeting.thread.number])
 
     subject = ActionSubject(
         title=TITLE,
         url=reverse("meetings:desk"),
         facts="meetings/new_facts.html",
-        context=lambda: {"rules": chosen, "figures": list(list_procedure_rules_for_display(chosen)) if chosen else []},
+        context=lambda: {
+            "rules": chosen_procedure,
+            "figures": list(list_procedure_rules_for_display(chosen_procedure)) if chosen_procedure else [],
+        },
     )
     action = Action(
         _("新建会议"),
         create_meeting_from_form,
-        lambda *sent: NewMeetingForm(
-            *sent, places=places, procedures=offered, initial={"place": places.first(), "way": way}
+        lambda *form_args: NewMeetingForm(
+            *form_args, places=places, procedures=procedures, initial={"place": places.first(), "way": procedure_code}
         ),
         note=_("会议名称会公开，请不要写居民姓名。下一步确定时间和地点。"),
         success="",
@@ -76,85 +79,101 @@ def add_meeting(request: Request) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _require_statutory_notice_period(data: dict[str, Any], state: rules.MeetingState, now: datetime) -> None:
+def _require_statutory_notice_period(cleaned_data: dict[str, Any], state: rules.MeetingState, now: datetime) -> None:
     """Refuse a meeting date that leaves less than the legal notice period, since the date is published at once.
 
     Meetings in the past are entered from paper and are not checked.
     """
-    starts_at = data["starts_at"]
-    procedure = find_applicable_procedure(state, data["procedure"], starts_at) or rules.NO_PROCEDURE
-    unchanged = (starts_at, procedure, "") == (state.starts_at, state.procedure, state.urgent)
-    if starts_at > now and is_notice_period_statutory(procedure) and not (unchanged or data["particulars"].urgent):
-        late = describe_short_notice_period(procedure, starts_at, now)
-        require(not late, late)
+    starts_at = cleaned_data["starts_at"]
+    procedure = find_applicable_procedure(state, cleaned_data["procedure"], starts_at) or rules.NO_PROCEDURE
+    is_unchanged = (starts_at, procedure, "") == (state.starts_at, state.procedure, state.urgent)
+    if (
+        starts_at > now
+        and is_notice_period_statutory(procedure)
+        and not (is_unchanged or cleaned_data["particulars"].urgent)
+    ):
+        refusal_text = describe_short_notice_period(procedure, starts_at, now)
+        require(not refusal_text, refusal_text)
 
 
-def _build_schedule_form(row: Meeting, state: rules.MeetingState, now: datetime, *sent: Any) -> CallMeetingForm:
+def _build_schedule_form(
+    meeting: Meeting, state: rules.MeetingState, now: datetime, *form_args: Any
+) -> CallMeetingForm:
     initial = {
-        "way": get_procedure_choice(row),
-        "title": row.title,
-        "starts_at": row.starts_at,
-        "room": row.room,
-        "hours": row.hours,
-        "convenor": row.convenor
-        or list_groups_in_meeting_area(row).filter(kind=GroupKind.COMMITTEE, place_path=row.place_path).first(),
+        "way": get_procedure_choice(meeting),
+        "title": meeting.title,
+        "starts_at": meeting.starts_at,
+        "room": meeting.room,
+        "hours": meeting.hours,
+        "convenor": meeting.convenor
+        or list_groups_in_meeting_area(meeting).filter(kind=GroupKind.COMMITTEE, place_path=meeting.place_path).first(),
         "entitled": state.entitled or None,
-        "notice": row.notice,
+        "notice": meeting.notice,
         **{name: getattr(state, name) or None for name in ("urgent", "part", "women", "area")},
-        "based_on": compute_meeting_version(row),
+        "based_on": compute_meeting_version(meeting),
     }
-    parts = Place.objects.filter(path__startswith=row.place_path).exclude(kind=Kind.DOOR).order_by("path")
+    parts = Place.objects.filter(path__startswith=meeting.place_path).exclude(kind=Kind.DOOR).order_by("path")
     procedures = queries.list_procedures_in_force(to_local_date(now))
     form = CallMeetingForm(
-        *sent, groups=list_groups_in_meeting_area(row), parts=parts, procedures=procedures, initial=initial
+        *form_args, groups=list_groups_in_meeting_area(meeting), parts=parts, procedures=procedures, initial=initial
     )
+
     if form.chosen.eligible in ("residents", "households") and (state.part or not form.chosen.of_part):
         hint = _("居民档案中有成年人 %(adults)s 人，共 %(households)s 户；有应到名单的，以名单为准")
-        form.fields["entitled"].help_text = hint % count_electorate(state.part or row.place_path, to_local_date(now))
+        form.fields["entitled"].help_text = hint % count_electorate(
+            state.part or meeting.place_path, to_local_date(now)
+        )
+
     return form
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     """Edit a meeting's time, room and notice; a colleague's concurrent edit is shown beside the input."""
-    row = get_managed_meeting_or_404(request, number)
+    meeting = get_managed_meeting_or_404(request, number)
     now = timezone.now()
-    state = queries.load_meeting_state(row)
+    state = queries.load_meeting_state(meeting)
 
     def save_schedule(form: CallMeetingForm) -> None:
-        data = form.cleaned_data
-        coming = row.invitations.filter(answer__in=ACCEPTING_ANSWERS)
-        before = coming.count()
-        outdated = data["based_on"] not in (
+        cleaned_data = form.cleaned_data
+        accepted_invitations = meeting.invitations.filter(answer__in=ACCEPTING_ANSWERS)
+        accepted_count = accepted_invitations.count()
+
+        is_outdated = cleaned_data["based_on"] not in (
             "",
-            compute_meeting_version(row),
+            compute_meeting_version(meeting),
         )  # the action says so, and that comes first
-        if not data.pop("posted", False) and not outdated:
-            _require_statutory_notice_period(data, state, now)
-        actions.call_meeting(number=number, by=request.viewer, now=now, **data)
-        if row.starts_at is None:
+        if not cleaned_data.pop("posted", False) and not is_outdated:
+            _require_statutory_notice_period(cleaned_data, state, now)
+
+        actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
+        if meeting.starts_at is None:
             enlist_branch_members(number=number, by=request.viewer, now=now)
-        called = queries.load_meeting_state(row)
-        said = _("已保存。通知可以打印张贴。")
-        late = not called.notices and describe_late_meeting_notice(called.procedure or rules.NO_PROCEDURE, called, now)
-        if late and form.chosen.notice_days and form.chosen.is_binding:
-            said = _("已保存。如通知尚未张贴，需要改期。")
-            messages.warning(request, late)
-        messages.success(request, said, extra_tags=f"draft-meeting-{number}")
-        if coming.count() < before:
+
+        new_state = queries.load_meeting_state(meeting)
+        success_text = _("已保存。通知可以打印张贴。")
+        late_warning = not new_state.notices and describe_late_meeting_notice(
+            new_state.procedure or rules.NO_PROCEDURE, new_state, now
+        )
+        if late_warning and form.chosen.notice_days and form.chosen.is_binding:
+            success_text = _("已保存。如通知尚未张贴，需要改期。")
+            messages.warning(request, late_warning)
+
+        messages.success(request, success_text, extra_tags=f"draft-meeting-{number}")
+        if accepted_invitations.count() < accepted_count:
             messages.warning(request, _("时间已变更，答复参加的人员需要在“邀请参会”里重新确认。"))
 
     subject = build_meeting_subject(
-        row,
+        meeting,
         lambda: {
-            "rooms": bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=row.place_path),
+            "rooms": bookings.list_bookable_rooms(to_local_date(now)).filter(place_path__startswith=meeting.place_path),
             "earliest": queries.compute_earliest_meeting_day(state.procedure, now=now),
         },
     )
     action = Action(
-        _("修改时间地点") if row.starts_at else _("安排会议"),
+        _("修改时间地点") if meeting.starts_at else _("安排会议"),
         save_schedule,
-        lambda *sent: _build_schedule_form(row, state, now, *sent),
+        lambda *form_args: _build_schedule_form(meeting, state, now, *form_args),
         note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
         success="",
         button=_("保存并公布"),

@@ -42,12 +42,12 @@ def build_canonical_query(query: Mapping[str, str]) -> str:
 
 def build_authorization_header(key_id: str, secret: str, query: Mapping[str, str], headers: Mapping[str, str]) -> str:
     """Return the signed Authorization header of a bodiless POST to `/`; header names must be lower case."""
-    names = ";".join(sorted(headers))
-    lines = "".join(f"{name}:{value}\n" for name, value in sorted(headers.items()))
-    request = f"POST\n/\n{build_canonical_query(query)}\n{lines}\n{names}\n{EMPTY_BODY}"
-    signed = f"{ALGORITHM}\n{hashlib.sha256(request.encode()).hexdigest()}"
-    signature = hmac.new(secret.encode(), signed.encode(), "sha256").hexdigest()
-    return f"{ALGORITHM} Credential={key_id},SignedHeaders={names},Signature={signature}"
+    header_names = ";".join(sorted(headers))
+    header_lines = "".join(f"{name}:{value}\n" for name, value in sorted(headers.items()))
+    canonical_request = f"POST\n/\n{build_canonical_query(query)}\n{header_lines}\n{header_names}\n{EMPTY_BODY}"
+    string_to_sign = f"{ALGORITHM}\n{hashlib.sha256(canonical_request.encode()).hexdigest()}"
+    signature = hmac.new(secret.encode(), string_to_sign.encode(), "sha256").hexdigest()
+    return f"{ALGORITHM} Credential={key_id},SignedHeaders={header_names},Signature={signature}"
 
 
 class AliyunSms(FittingGateway):
@@ -66,17 +66,19 @@ class AliyunSms(FittingGateway):
 
     def send_template(self, message: Message) -> None:
         """Send a message as a templated SMS, or raise OSError."""
-        mobile = MOBILE.fullmatch(re.sub(r"[ -]", "", message.to))
-        if mobile is None:
+        mobile_match = MOBILE.fullmatch(re.sub(r"[ -]", "", message.to))
+        if mobile_match is None:
             raise UndeliverableError("not a mobile number")
-        if message.retry and self._was_sms_already_sent(mobile[1], message.key):
+
+        if message.retry and self._was_sms_already_sent(mobile_match[1], message.key):
             return
-        code, values = self.fill(message)
+
+        template_code, values = self.fill(message)
         self._call_aliyun_api(
             "SendSms",
-            PhoneNumbers=mobile[1],
+            PhoneNumbers=mobile_match[1],
             SignName=self.sign,
-            TemplateCode=code,
+            TemplateCode=template_code,
             TemplateParam=json.dumps(values, ensure_ascii=False),
             OutId=message.key,
         )
@@ -88,12 +90,13 @@ class AliyunSms(FittingGateway):
         """
         today = timezone.localdate()
         for day in (today, today - timedelta(days=1)):
-            found = self._call_aliyun_api(
+            answer = self._call_aliyun_api(
                 "QuerySendDetails", PhoneNumber=phone, SendDate=f"{day:%Y%m%d}", PageSize="50", CurrentPage="1"
             )
-            rows = found.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", [])
-            if any(row.get("OutId") == key and row.get("SendStatus") != FAILED for row in rows):
+            send_records = answer.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", [])
+            if any(record.get("OutId") == key and record.get("SendStatus") != FAILED for record in send_records):
                 return True
+
         return False
 
     def _call_aliyun_api(self, action: str, **query: str) -> dict[str, Any]:
@@ -108,7 +111,9 @@ class AliyunSms(FittingGateway):
             "x-acs-version": "2017-05-25",
         }
         headers["authorization"] = build_authorization_header(self.account.id, self.account.secret, query, headers)
+
         answer = request_provider_json(f"{API}/?{build_canonical_query(query)}", b"", headers)
         if (code := answer.get("Code")) != "OK":
             raise log_provider_refusal(code, final=code in PERMANENT_ERROR_CODES)
+
         return answer

@@ -50,9 +50,11 @@ def find_group_robot() -> GroupRobot | None:
     url = settings.MULIN_GATEWAYS.get("MULIN_ROBOT_URL", "")
     if not url:
         return None
+
     if not WEBHOOK.fullmatch(url):
         raise SettingError(
             "MULIN_ROBOT_URL 要写完整的 Webhook 地址，连同 key= 或 access_token=。",
             "MULIN_ROBOT_URL is the whole webhook address, with its key= or access_token=.",
         )
+
     return GroupRobot(url, settings.MULIN_GATEWAYS.get("MULIN_ROBOT_SECRET", ""))

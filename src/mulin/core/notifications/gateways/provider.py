@@ -68,6 +68,7 @@ class Account:
         for form in set(TemplateKind) - {TemplateKind.NEWS}:
             if any(settings.MULIN_GATEWAYS.get(f"{prefix}_{name}_{form.name}") for name in ("TEMPLATE", "VARIABLES")):
                 self.templates[form] = _read_message_template_settings(prefix, f"_{form.name}")
+
         self.template = self.templates[TemplateKind.NEWS].code
         self.variables = self.templates[TemplateKind.NEWS].variables
 
@@ -77,23 +78,25 @@ class Account:
         def is_within_limit(name: str, _ours: str, value: str) -> bool:
             return len(value) <= limit(name)
 
-        general = self.templates[TemplateKind.NEWS]
-        fitted = template_filling.fit_message_to_template(
-            message, {TemplateKind.NEWS: general}, is_within_limit, opens_link=False
+        general_template = self.templates[TemplateKind.NEWS]
+        fitted_message = template_filling.fit_message_to_template(
+            message, {TemplateKind.NEWS: general_template}, is_within_limit, opens_link=False
         )
-        if message.whole and not fitted.whole:
+        if message.whole and not fitted_message.whole:
             raise UndeliverableError("the template cannot carry the message")
-        return template_filling.fill_template_variables(fitted, general, is_within_limit)
+        return template_filling.fill_template_variables(fitted_message, general_template, is_within_limit)
 
 
 def _read_message_template_settings(prefix: str, suffix: str) -> Template:
     code = get_required_gateway_setting(f"{prefix}_TEMPLATE{suffix}")
-    name = f"{prefix}_VARIABLES{suffix}"
-    pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", get_required_gateway_setting(name))]
+    setting_name = f"{prefix}_VARIABLES{suffix}"
+
+    pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", get_required_gateway_setting(setting_name))]
     variables = {pair[0]: pair[-1] for pair in pairs}
+
     if not set(variables.values()) <= set(VARIABLES):
-        known = ", ".join(VARIABLES)
-        raise SettingError(f"{name} 里只能用 {known}。", f"{name} can use only {known}.")
+        known_names = ", ".join(VARIABLES)
+        raise SettingError(f"{setting_name} 里只能用 {known_names}。", f"{setting_name} can use only {known_names}.")
     return Template(code, variables, dedicated=bool(suffix))
 
 
@@ -138,6 +141,7 @@ class FittingGateway(TemplateGateway):
             if build_message("无").whole
             else [text]
         )
+
         for index, piece in enumerate(pieces):
             self.send_template(build_message(piece, f"-{index}" if index else ""))
 
@@ -161,15 +165,17 @@ def download_from_provider(url: str, largest: int) -> bytes:
     """Return a response body; raise OSError if it is cut off, UndeliverableError if over `largest` bytes."""
     try:
         with urlopen(url, timeout=TIMEOUT) as response:  # noqa: S310 - fixed hosts
-            data: bytes = response.read(largest + 1)
-            announced = int(response.headers.get("Content-Length", 0))
+            content: bytes = response.read(largest + 1)
+            announced_length = int(response.headers.get("Content-Length", 0))
     except (HTTPException, ValueError) as error:
         raise OSError("the provider's answer cannot be read") from error
-    if len(data) > largest:
+
+    if len(content) > largest:
         raise UndeliverableError("the file is too large")
-    if len(data) < announced:
+    if len(content) < announced_length:
         raise OSError("the provider's answer broke off")
-    return data
+
+    return content
 
 
 def log_provider_refusal(code: object, *, final: bool = False) -> OSError:

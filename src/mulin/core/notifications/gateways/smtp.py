@@ -25,8 +25,8 @@ class SmtpMail:
         get_required_gateway_setting("MULIN_EMAIL_HOST")
         self.sender = get_required_gateway_setting("MULIN_EMAIL_FROM")
         if (settings.MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY") or "ssl").lower() not in SECURITY:
-            words = ", ".join(SECURITY)
-            raise SettingError(f"MULIN_EMAIL_SECURITY 只能写 {words}。", f"MULIN_EMAIL_SECURITY is one of {words}.")
+            choices = ", ".join(SECURITY)
+            raise SettingError(f"MULIN_EMAIL_SECURITY 只能写 {choices}。", f"MULIN_EMAIL_SECURITY is one of {choices}.")
         if not (settings.MULIN_GATEWAYS.get("MULIN_EMAIL_PORT") or "0").isdecimal():
             raise SettingError("MULIN_EMAIL_PORT 要写数字。", "MULIN_EMAIL_PORT must be a number.")
 
@@ -40,12 +40,13 @@ class SmtpMail:
             validate_email(message.to)
         except ValidationError as fault:
             raise UndeliverableError("not an e-mail address") from fault
+
         mail = EmailMessage(
             subject=f"{message.variables['community'] or '睦邻'}的消息",
             body="\n\n".join(filter(None, (message.text, message.link))),
             from_email=self.sender,
             to=[message.to],
-            # the same for a repeat, by which mail programs drop it
+            # A repeat has the same ID, so that mail programs drop it.
             headers={"Message-ID": f"<{message.key}@mulin.invalid>", "Auto-Submitted": "auto-generated"},
         )
         try:

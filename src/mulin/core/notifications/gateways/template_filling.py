@@ -27,9 +27,9 @@ class Template:
     variables: Mapping[str, str]
     dedicated: bool = False
 
-    def uses_variables(self, *ours: str) -> bool:
+    def uses_variables(self, *mulin_names: str) -> bool:
         """Return whether each of the given Mulin variables fills one of the template's variables."""
-        return set(ours) <= set(self.variables.values())
+        return set(mulin_names) <= set(self.variables.values())
 
 
 def _collapse_to_one_line(text: str) -> str:
@@ -45,14 +45,14 @@ def _join_sentences(*parts: str) -> str:
 
 def _list_ways_to_split_text(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
     """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma."""
-    names = [name for name in ("news", "note") if template.uses_variables(name)]
+    text_variables = [name for name in ("news", "note") if template.uses_variables(name)]
     text = text.removesuffix("。")
     if not text:
         yield {}
-    elif names:
-        yield {names[0]: text}
-        cuts = [pause.start() for pause in PAUSE.finditer(text)] if len(names) > 1 else []
-        for cut in reversed(cuts):
+    elif text_variables:
+        yield {text_variables[0]: text}
+        cut_positions = [pause.start() for pause in PAUSE.finditer(text)] if len(text_variables) > 1 else []
+        for cut in reversed(cut_positions):
             if cut < len(text) and (cut > typed_from or text[cut - 1] in "。；！？"):
                 yield {"news": text[:cut].rstrip("。，；"), "note": text[cut:]}
 
@@ -68,12 +68,14 @@ def _list_variable_arrangements(message: Message, template: Template) -> Iterato
             bodies.append(_join_sentences(ours["event"], was))
         if template.uses_variables("event") or template.dedicated:
             bodies.append(was)
+
     bodies.append(ours["news"])
     # Each way of naming the subject: what goes into `title`, and what goes before the news.
     titles = [(ours["title"], "")] if template.uses_variables("title") or not ours["title"] else []
     titles += [("", f"{ours['title']}：")] if ours["title"] else []
     if message.own_number and template.uses_variables("number"):
         titles.append(("", ""))
+
     for title, heading in titles:
         for body in bodies:
             for texts in _list_ways_to_split_text(
@@ -83,7 +85,11 @@ def _list_variable_arrangements(message: Message, template: Template) -> Iterato
 
 
 def _are_template_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
-    return all(accepts(name, ours, values[ours]) for name, ours in template.variables.items() if values.get(ours))
+    return all(
+        accepts(name, mulin_name, values[mulin_name])
+        for name, mulin_name in template.variables.items()
+        if values.get(mulin_name)
+    )
 
 
 def fit_message_to_template(
@@ -97,27 +103,32 @@ def fit_message_to_template(
         for values in _list_variable_arrangements(message, templates[form]) if form in templates else ():
             if _are_template_values_accepted(values, templates[form], accepts):
                 return replace(message, form=form, variables={**message.variables, **values})
-    general = templates[TemplateKind.NEWS]
+
+    general_template = templates[TemplateKind.NEWS]
     news, note, title = (_collapse_to_one_line(message.variables.get(name, "")) for name in ("news", "note", "title"))
     notice = OPEN_LINK if opens_link and message.link else WILL_CALL
-    blank = {**message.variables, **dict.fromkeys(CONTENT, "")}
+    blank_values = {**message.variables, **dict.fromkeys(CONTENT, "")}
+
     for text in [*([f"{news}{MORE}"] if note else []), notice]:
-        shorter = replace(message, variables=blank | {"title": title, "news": text})
-        for values in _list_variable_arrangements(shorter, general):
-            if _are_template_values_accepted(values, general, accepts):
-                return replace(message, form=TemplateKind.NEWS, variables=blank | values, whole=False)
-    return replace(message, form=TemplateKind.NEWS, variables=blank | {"title": title, "news": notice}, whole=False)
+        shorter_message = replace(message, variables=blank_values | {"title": title, "news": text})
+        for values in _list_variable_arrangements(shorter_message, general_template):
+            if _are_template_values_accepted(values, general_template, accepts):
+                return replace(message, form=TemplateKind.NEWS, variables=blank_values | values, whole=False)
+
+    return replace(
+        message, form=TemplateKind.NEWS, variables=blank_values | {"title": title, "news": notice}, whole=False
+    )
 
 
 def fill_template_variables(message: Message, template: Template, accepts: Accepts) -> dict[str, str]:
     """Return a template's variables for a fitted message; an empty one gets a filler of its type."""
-    filled = {}
-    for name, ours in template.variables.items():
-        value = _collapse_to_one_line(message.variables.get(ours, ""))
-        stand_ins = ("有新消息",) if ours == "event" else ()
+    values = {}
+    for name, mulin_name in template.variables.items():
+        value = _collapse_to_one_line(message.variables.get(mulin_name, ""))
+        stand_ins = ("有新消息",) if mulin_name == "event" else ()
         choices = (value, *stand_ins, *FILLERS, message.variables["time"])
-        filled[name] = next((one for one in choices if one and accepts(name, ours, one)), FILLERS[0])
-    return filled
+        values[name] = next((choice for choice in choices if choice and accepts(name, mulin_name, choice)), FILLERS[0])
+    return values
 
 
 def split_text_to_fit(text: str, fits: Callable[[str], bool]) -> list[str]:

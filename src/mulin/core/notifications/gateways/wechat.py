@@ -92,20 +92,23 @@ class OfficialAccount(FittingGateway):
         """Send a WeChat template message, or raise OSError."""
         if not OPENID.fullmatch(message.to):
             raise UndeliverableError("not an openid")
-        template, values = self.fill(message)
+
+        template_id, values = self.fill(message)
         body = {
             "touser": message.to,
-            "template_id": template,
+            "template_id": template_id,
             "client_msg_id": message.key,
             "data": {name: {"value": value} for name, value in values.items()},
             **({"url": message.link} if message.link else {}),
         }
+
         # The cached access token may have expired: try once more with a new one.
         for fresh in (False, True):
             query = urlencode({"access_token": self._get_access_token(fresh=fresh)})
             code = _post_to_wechat(f"/cgi-bin/message/template/send?{query}", body).get("errcode")
             if code not in STALE_TOKEN:
                 break
+
         if code != 0:
             raise log_provider_refusal(code, final=code in UNREACHABLE)
 
@@ -114,9 +117,11 @@ class OfficialAccount(FittingGateway):
         key = f"mulin.wechat.{self.app_id}"
         if not fresh and (known := cache.get(key)):
             return str(known)
+
         answer = _post_to_wechat("/cgi-bin/stable_token", {"grant_type": "client_credential", **self.credentials})
         if "access_token" not in answer:
             raise log_provider_refusal(answer.get("errcode"))
+
         cache.set(key, answer["access_token"], answer.get("expires_in", 0))
         return str(answer["access_token"])
 
@@ -124,15 +129,18 @@ class OfficialAccount(FittingGateway):
         """Download a WeChat message's photo or audio; raise OSError on a JSON response, which is a refusal."""
         for fresh in (False, True):
             query = urlencode({"access_token": self._get_access_token(fresh=fresh), "media_id": media_id})
-            data = download_from_provider(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
-            if data and not data.startswith(b"{"):
-                return data
+            content = download_from_provider(f"{API}/cgi-bin/media/get?{query}", LARGEST_MEDIA)
+            if content and not content.startswith(b"{"):
+                return content
+
             try:
-                code = json.loads(data).get("errcode")
+                code = json.loads(content).get("errcode")
             except ValueError:
                 code = None
+
             if code not in STALE_TOKEN:
                 break
+
         raise log_provider_refusal(code, final=code == NO_SUCH_MEDIA)
 
     def authorize_url(self, back: str, state: str = "") -> str:
@@ -146,6 +154,6 @@ class OfficialAccount(FittingGateway):
         """Exchange an OAuth code for the user's openid, or raise OSError."""
         query = urlencode({**self.credentials, "code": code, "grant_type": "authorization_code"})
         answer = request_provider_json(f"{API}/sns/oauth2/access_token?{query}")
-        if "openid" not in answer or answer.get("is_snapshotuser"):  # a preview's openid is nobody's
+        if "openid" not in answer or answer.get("is_snapshotuser"):  # the openid of a preview belongs to no real user
             raise log_provider_refusal(answer.get("errcode"))
         return str(answer["openid"])

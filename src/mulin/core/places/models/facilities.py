@@ -18,7 +18,7 @@ class Need(models.Model):
     name_en = models.CharField(max_length=60, blank=True)
     counts = models.BooleanField(default=True)
     order = models.PositiveSmallIntegerField(default=0)
-    source = models.CharField(max_length=200)
+    source = models.CharField(max_length=200)  # the standard or decision that defines the need
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
     set_by = models.CharField(max_length=60, blank=True)
@@ -64,8 +64,8 @@ class Facility(models.Model):
     capacity = models.PositiveIntegerField(null=True, blank=True)
     step_free = models.CharField(max_length=3, choices=StepFree.choices, blank=True)
     key = models.CharField(max_length=80, blank=True, db_index=True)
-    source = models.CharField(max_length=200)
-    checked_on = models.DateField(null=True, blank=True)
+    source = models.CharField(max_length=200)  # where the data comes from
+    checked_on = models.DateField(null=True, blank=True)  # when the data was last checked
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
 

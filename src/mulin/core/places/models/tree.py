@@ -53,7 +53,7 @@ class Place(models.Model):
     code = models.CharField(max_length=20)
     path = models.CharField(max_length=120, unique=True)
     name = models.CharField(max_length=80)
-    name_key = models.CharField(max_length=80, db_index=True)
+    name_key = models.CharField(max_length=80, db_index=True)  # the name normalised for searching
     name_en = models.CharField(max_length=120, blank=True)
     phone = models.CharField(max_length=40, blank=True)
     lat_e7 = models.IntegerField(null=True, blank=True)

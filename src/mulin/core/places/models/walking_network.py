@@ -15,8 +15,8 @@ class Survey(models.Model):
     """
 
     source = models.CharField(max_length=200)
-    credit = models.CharField(max_length=120, blank=True)  # what a map made of it has to say
-    ways = models.PositiveIntegerField()
+    credit = models.CharField(max_length=120, blank=True)  # the attribution that a map made from it must show
+    ways = models.PositiveIntegerField()  # the number of ways in `data`
     data = models.BinaryField()
     added_by = models.CharField(max_length=60)
     added_at = models.DateTimeField()
