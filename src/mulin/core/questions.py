@@ -100,45 +100,49 @@ class Question:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in values.items()}
 
 
-def parse_stored_question(plain: Mapping[str, Any]) -> Question:
+def parse_stored_question(stored_values: Mapping[str, Any]) -> Question:
     """Build a question from its stored dictionary."""
-    values: dict[str, Any] = {name: tuple(value) if isinstance(value, list) else value for name, value in plain.items()}
+    values: dict[str, Any] = {
+        name: tuple(value) if isinstance(value, list) else value for name, value in stored_values.items()
+    }
     return Question(**values)
 
 
-def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
+def require_valid_question(question: Question, earlier_questions: Sequence[Question]) -> None:
     """Refuse a question that is invalid in itself or cannot follow the questions before it."""
-    if asked.kind not in KINDS or not asked.label.strip():
+    if question.kind not in KINDS or not question.label.strip():
         raise Refusal(_("请填写题目。"))
-    if len(asked.label) > LONGEST_LABEL or any(len(option) > LONGEST_LABEL for option in asked.options):
+    if len(question.label) > LONGEST_LABEL or any(len(option) > LONGEST_LABEL for option in question.options):
         raise Refusal(_("题目和每个选项最多 %(n)s 个字。") % {"n": LONGEST_LABEL})
-    if len(before) >= MOST_QUESTIONS:
+    if len(earlier_questions) >= MOST_QUESTIONS:
         raise Refusal(_("每份问卷最多 %(n)s 道题。") % {"n": MOST_QUESTIONS})
 
-    if asked.kind in {ONE, MANY, RANK, AGREE}:
-        if not 2 <= len(asked.options) <= MOST_OPTIONS:
+    if question.kind in {ONE, MANY, RANK, AGREE}:
+        if not 2 <= len(question.options) <= MOST_OPTIONS:
             raise Refusal(_("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
-        if len(set(asked.options)) != len(asked.options):
+        if len(set(question.options)) != len(question.options):
             raise Refusal(_("选项不能重复。"))
 
-    has_two_distinct_ends = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
-    require(has_two_distinct_ends or not asked.ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
-    if asked.kind == BUDGET:
-        require(asked.rule in {TICKS, SHARES}, _("请选择计票规则。"))
-        amounts.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
+    has_two_distinct_ends = question.kind == SCALE and len(question.ends) == len({*question.ends} - {""}) == 2
+    require(has_two_distinct_ends or not question.ends, _("请分别填写 1 分和 5 分的含义，两者不能相同。"))
+    if question.kind == BUDGET:
+        require(question.rule in {TICKS, SHARES}, _("请选择计票规则。"))
+        amounts.validate_costed_options(
+            list(zip(question.options, question.costs, strict=True)), question.money, question.unit
+        )
 
-    if asked.kind in {BUDGET, AGREE}:
-        long_count = sum(other.kind in {BUDGET, AGREE} for other in before)
+    if question.kind in {BUDGET, AGREE}:
+        long_count = sum(other.kind in {BUDGET, AGREE} for other in earlier_questions)
         require(
             long_count < MAX_LONG_QUESTIONS,
             _("预算分配题和观点表态题合计最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
         )
 
-    require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("该题型须向所有人显示，不能设置显示条件。"))
-    if asked.most > len(asked.options):
+    require(not (question.when and question.kind in {BUDGET, AGREE}), _("该题型须向所有人显示，不能设置显示条件。"))
+    if question.most > len(question.options):
         raise Refusal(_("最多可选项数不能超过选项总数。"))
 
-    _require_valid_question_dependency(asked, before)
+    _require_valid_question_dependency(question, earlier_questions)
 
 
 def _require_valid_question_dependency(question: Question, earlier_questions: Sequence[Question]) -> None:
@@ -152,15 +156,14 @@ def _require_valid_question_dependency(question: Question, earlier_questions: Se
 
 def format_condition_options(earlier: Question, among: Sequence[int]) -> str:
     """Format the earlier answers that a question depends on: options in quotes, scale steps as numbers."""
-    named = (
-        [_("“%(option)s”") % {"option": earlier.options[number - 1]} for number in among] if earlier.options else among
-    )
-    return _("、").join(map(str, named))
+    if not earlier.options:
+        return _("、").join(map(str, among))
+    return _("、").join(_("“%(option)s”") % {"option": earlier.options[number - 1]} for number in among)
 
 
-def is_question_asked(asked: Question, values: Mapping[str, Sequence[int]]) -> bool:
+def is_question_asked(question: Question, values: Mapping[str, Sequence[int]]) -> bool:
     """Return whether a conditional question applies, given the earlier answers."""
-    return not asked.when or bool(set(asked.among) & set(values.get(asked.when, ())))
+    return not question.when or bool(set(question.among) & set(values.get(question.when, ())))
 
 
 def parse_natural_number(text: str) -> int | None:
@@ -222,13 +225,17 @@ def _split_unspaced_option_numbers(digits: str, top: int) -> list[str]:
 
 def _refuse_ambiguous_range(text: str, top: int) -> None:
     """Refuse input like 1-3, which may mean 1 and 3 or 1 to 3; 1-2 and 1-3-5 are unambiguous."""
-    for piece in re.split(r"[\s,、.。;/+]+", re.sub(r"\s*[-~〜到至]+\s*", "-", text)):
+    dashed_text = re.sub(r"\s*[-~〜到至]+\s*", "-", text)
+    for piece in re.split(r"[\s,、.。;/+]+", dashed_text):
         ends = [parse_natural_number(end) or 0 for end in piece.strip("-").split("-")]
-        if len(ends) == 2 and 1 <= ends[0] < ends[1] - 1 < top:
-            first, last = ends
+        if len(ends) != 2:
+            continue
+
+        first, last = ends
+        if first >= 1 and first + 1 < last <= top:
             message = _("无法判断是 %(first)s 和 %(last)s，还是 %(first)s 至 %(last)s。请输入 %(two)s 或 %(all)s。")
-            every = " ".join(map(str, range(first, last + 1)))
-            raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
+            whole_range = " ".join(map(str, range(first, last + 1)))
+            raise Refusal(message % {"first": first, "last": last, "two": f"{first} {last}", "all": whole_range})
 
 
 def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[int]:
@@ -263,9 +270,10 @@ def _parse_option_numbers(question: Question, raw: str | Sequence[str]) -> list[
 def _parse_agree_disagree_answers(question: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
     text = re.sub(r"[\s,、.;/]", "", parsing.normalize_input("".join(raw)))
-    if wrong := re.search("[^0-3]", text):
+    invalid_match = re.search("[^0-3]", text)
+    if invalid_match:
         message = _("第 %(n)s 位“%(typed)s”无效。请输入：1 同意，2 不同意，3 说不好，0 未填。")
-        raise Refusal(message % {"n": wrong.start() + 1, "typed": wrong[0]})
+        raise Refusal(message % {"n": invalid_match.start() + 1, "typed": invalid_match[0]})
     if text and len(text) != question.top:
         message = _("共 %(n)s 条观点，已输入 %(typed)s 位。每条请输入一个数字：1 同意，2 不同意，3 说不好，0 未填。")
         raise Refusal(message % {"n": question.top, "typed": len(text)})
@@ -273,24 +281,24 @@ def _parse_agree_disagree_answers(question: Question, raw: str | Sequence[str]) 
     return [int(digit) for digit in text] if text.strip("0") else []
 
 
-def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def parse_question_answer(question: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse the answer to a question that is answered in numbers; empty if it was skipped."""
-    if asked.kind == AGREE:
-        return _parse_agree_disagree_answers(asked, raw)
+    if question.kind == AGREE:
+        return _parse_agree_disagree_answers(question, raw)
 
-    if asked.kind == NUMBER:
+    if question.kind == NUMBER:
         text = raw if isinstance(raw, str) else " ".join(raw)
         if not text.strip():
             return []
-        number = parse_natural_number(text.strip().removesuffix(asked.unit) if asked.unit else text)
+        number = parse_natural_number(text.strip().removesuffix(question.unit) if question.unit else text)
         if number is None or number > MAX_NUMBER_ANSWER:
             raise Refusal(_("无法识别“%(typed)s”，请填写整数，如 3。") % {"typed": text.strip()[:20]})
         return [number]
 
-    numbers = _parse_option_numbers(asked, raw)
-    if asked.kind in {ONE, SCALE} and len(numbers) > 1:
+    numbers = _parse_option_numbers(question, raw)
+    if question.kind in {ONE, SCALE} and len(numbers) > 1:
         raise Refusal(_("本题为单选，当前选了 %(n)s 项。") % {"n": len(numbers)})
-    if asked.kind in MULTI_SELECT_KINDS and asked.most and len(numbers) > asked.most:
-        raise Refusal(_("本题最多选 %(most)s 项，当前选了 %(n)s 项。") % {"most": asked.most, "n": len(numbers)})
+    if question.kind in MULTI_SELECT_KINDS and question.most and len(numbers) > question.most:
+        raise Refusal(_("本题最多选 %(most)s 项，当前选了 %(n)s 项。") % {"most": question.most, "n": len(numbers)})
 
-    return sorted(numbers) if asked.kind in MULTI_SELECT_KINDS else numbers
+    return sorted(numbers) if question.kind in MULTI_SELECT_KINDS else numbers

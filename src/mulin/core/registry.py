@@ -34,7 +34,8 @@ class Registry(Mapping[Key, Item]):
     def override(self, items: Mapping[Key, Item] | None = None, *, clear: bool = False) -> Iterator[None]:
         """Add items for the length of a test; `clear` hides the others. What the block registers is undone too."""
         saved_items = self._items
-        self._items = {**({} if clear else saved_items), **(items or {})}
+        self._items = {} if clear else dict(saved_items)
+        self._items.update(items or {})
         try:
             yield
         finally:

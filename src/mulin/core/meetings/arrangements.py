@@ -55,9 +55,8 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         title = audience.shorten_title(meeting.title)
         if is_permanently_closed(room, to_local_date(starts_at)):
             text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
-            obstacle = Obstacle(
-                Cause.ROOM_CLOSED, MessageWording(text, ShortMessage(f"{room.name}已停用，请暂勿前往", title=title))
-            )
+            short_message = ShortMessage(f"{room.name}已停用，请暂勿前往", title=title)
+            obstacle = Obstacle(Cause.ROOM_CLOSED, MessageWording(text, short_message))
         elif history.is_now_outside_hours(
             room, starts_at, starts_at + timedelta(hours=meeting.hours), arranged_at=meeting.thread.opened_at
         ):

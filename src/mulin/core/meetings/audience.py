@@ -62,17 +62,26 @@ def find_roll_line_names(lines: Collection[UUID]) -> Iterable[tuple[UUID, str]]:
 
 
 def _list_roll_and_invitee_addressees(meeting: Meeting, state: rules.MeetingState) -> Iterator[Addressee]:
-    for line in meeting.roll.select_related("person").order_by("pk") if state.roll else ():
-        if line.person:
-            yield direct_recipients.build_person_addressee(line.person)
-        elif line.name != ERASED_NAME:
-            yield bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
+    if state.roll:
+        for line in meeting.roll.select_related("person").order_by("pk"):
+            if line.person:
+                yield direct_recipients.build_person_addressee(line.person)
+            elif line.name != ERASED_NAME:
+                yield bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
 
-    joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
-    for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
-        if row.office and row.office.person:
-            yield direct_recipients.build_person_addressee(row.office.person)
-        elif unit := row.office.group if row.office else row.unit:
+    if not state.invited:
+        return
+
+    invites_office = any(invitee.office for invitee in state.invited.values())
+    office_joins = ["office__group", "office__person"] if invites_office else []
+    for invitation in meeting.invitations.select_related("unit", *office_joins).order_by("pk"):
+        office = invitation.office
+        if office and office.person:
+            yield direct_recipients.build_person_addressee(office.person)
+            continue
+
+        unit = office.group if office else invitation.unit
+        if unit:
             yield direct_recipients.build_unit_addressee(unit, meeting.place_path)
 
 
@@ -84,11 +93,8 @@ def list_meeting_recipients(
     People known only by name are left out: a worker has to search for them, which is worth it only
     to tell them the meeting's date.
     """
-    return [
-        one
-        for one in _list_agenda_recipients(meeting, state, orders, numbers)
-        if not one.draft.number.startswith(BY_NAME)
-    ]
+    recipients = _list_agenda_recipients(meeting, state, orders, numbers)
+    return [recipient for recipient in recipients if not recipient.draft.number.startswith(BY_NAME)]
 
 
 def list_meeting_date_recipients(meeting: Meeting, state: rules.MeetingState) -> list[Recipient]:
@@ -100,20 +106,22 @@ def _list_agenda_recipients(
     meeting: Meeting, state: rules.MeetingState, orders: Iterable[int], numbers: Iterable[str]
 ) -> list[Recipient]:
     items = {order: state.items[order] for order in orders}
-    topics = AgendaTopics(
-        meeting.place_path,
-        tuple(one for order, item in items.items() for one in (*item.earlier, (meeting.thread.number, order))),
-        tuple(sorted({*numbers, *(item.about for item in items.values())} - {""})),
-        meeting,
-    )
-    found = [one for source in _sources.values() for one in source(topics)]
+    listings: list[tuple[str, int]] = []
+    for order, item in items.items():
+        listings += [*item.earlier, (meeting.thread.number, order)]
+    thread_numbers = {*numbers, *(item.about for item in items.values())} - {""}
+    topics = AgendaTopics(meeting.place_path, tuple(listings), tuple(sorted(thread_numbers)), meeting)
+
+    app_recipients = [recipient for source in _sources.values() for recipient in source(topics)]
+    follows = following.list_thread_subscriptions([meeting.thread.number, *topics.numbers], gone_too=True)
     followers = [
-        Recipient(direct_recipients.build_person_addressee(row.person), follows_matter=row.thread.kind == "matter")
-        for row in following.list_thread_subscriptions([meeting.thread.number, *topics.numbers], gone_too=True)
+        Recipient(
+            direct_recipients.build_person_addressee(follow.person), follows_matter=follow.thread.kind == "matter"
+        )
+        for follow in follows
     ]
-    return deduplicate_recipients(
-        [*found, *map(Recipient, _list_roll_and_invitee_addressees(meeting, state)), *followers]
-    )
+    participants = [Recipient(addressee) for addressee in _list_roll_and_invitee_addressees(meeting, state)]
+    return deduplicate_recipients([*app_recipients, *participants, *followers])
 
 
 def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:
@@ -139,6 +147,6 @@ def format_for_quoting(text: str) -> str:
     return " ".join(text.split()).rstrip("。")
 
 
-def shorten_title(text: str, most: int = 60) -> str:
+def shorten_title(text: str, max_length: int = 60) -> str:
     """Truncate a title to a length that identifies it on the telephone; use it for titles only."""
-    return str(Truncator(format_for_quoting(text)).chars(most))
+    return str(Truncator(format_for_quoting(text)).chars(max_length))

@@ -39,9 +39,8 @@ def _verify_meetings() -> Iterator[int | Finding]:
     numbers_by_thread_id = dict(Thread.objects.filter(kind="meeting").values_list("pk", "number"))
 
     for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__kind="meeting")):
-        yield from report_thread_differences(
-            numbers_by_thread_id[thread_id], _describe_meeting_mismatches(meetings_by_thread_id.get(thread_id), entries)
-        )
+        mismatches = _describe_meeting_mismatches(meetings_by_thread_id.get(thread_id), entries)
+        yield from report_thread_differences(numbers_by_thread_id[thread_id], mismatches)
 
     empty_threads = Thread.objects.filter(kind="meeting", meeting__isnull=True, entries__isnull=True)
     for number in empty_threads.values_list("number", flat=True):

@@ -20,7 +20,8 @@ def _refuse_merge_of_two_attendees(work: MergeContext) -> None:
     double_lines = upcoming_lines.filter(
         person=work.other, meeting__in=upcoming_lines.filter(person=work.kept).values("meeting")
     )
-    if title := double_lines.values_list("meeting__title", flat=True).first():
+    title = double_lines.values_list("meeting__title", flat=True).first()
+    if title:
         raise Refusal(_("两份档案都在“%(title)s”的应到名单中。请先移出其中一份，再合并。") % {"title": title})
 
     current_seats = Attendance.objects.filter(left_at=None, meeting__state=Meeting.State.OPEN)

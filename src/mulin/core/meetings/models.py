@@ -140,9 +140,8 @@ class Listed(models.Model):
     capacity = models.CharField(max_length=20, choices=Capacity.choices)
     affected = models.BooleanField(default=False)  # the agenda affects the person's interests
     named = models.BooleanField(default=False)
-    line_key = models.CharField(
-        max_length=32, blank=True, default=""
-    )  # identifies the line of a pasted 接龙 that added this person
+    # Identifies the line of a pasted 接龙 that added this person.
+    line_key = models.CharField(max_length=32, blank=True, default="")
 
 
 class Answer(models.TextChoices):

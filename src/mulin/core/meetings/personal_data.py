@@ -63,9 +63,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     today = to_local_date(timezone.now())
     for seat in _list_person_attendance(person):
         text = f"{seat.meeting.title} · {seat.get_capacity_display()} · {seat.name}"
-        yield PersonalDataRow(
-            seat.came_at, _("参加的会议"), text, seat.meeting.thread.number, _get_reason_not_to_erase_name(seat, today)
-        )
+        reason = _get_reason_not_to_erase_name(seat, today)
+        yield PersonalDataRow(seat.came_at, _("参加的会议"), text, seat.meeting.thread.number, reason)
 
     for line in _list_person_roll_lines(person):
         text = f"{line.meeting.title} · {line.get_capacity_display()} · {line.name}"
@@ -104,8 +103,9 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
         if invitation.words
     ]
     erased_count = redact_sealed_texts(sealed_texts, by=by, now=now)
-    retention_reasons = []
     erased_count += _list_person_roll_lines(person).update(person=None, name=ERASED_NAME)
+
+    retention_reasons = []
     for seat in _list_person_attendance(person):
         reason = _get_reason_not_to_erase_name(seat, to_local_date(now))
         if reason:

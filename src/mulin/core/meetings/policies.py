@@ -14,8 +14,10 @@ class MeetingPolicy:
 
     def visible(self, rows: QuerySet[Meeting], viewer: Viewer, purpose: str) -> QuerySet[Meeting]:
         """Return the public meetings and, for the purpose `desk`, also all where the viewer calls meetings."""
-        public = rows.filter(thread__public=True)
-        return public | rows.filter(viewer.build_scope_filter("meeting.call")) if purpose == "desk" else public
+        public_meetings = rows.filter(thread__public=True)
+        if purpose != "desk":
+            return public_meetings
+        return public_meetings | rows.filter(viewer.build_scope_filter("meeting.call"))
 
     def may(self, viewer: Viewer, verb: str, row: Meeting) -> bool:
         """Allow anybody to read a public meeting, and its organisers to do anything."""

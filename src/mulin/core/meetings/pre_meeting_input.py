@@ -44,5 +44,6 @@ def list_pre_meeting_input(meeting: Meeting, viewer: Viewer) -> list[PreMeetingI
 
 def summarize_expected_attendees(meeting: Meeting, viewer: Viewer) -> tuple[int, list[str]]:
     """Return how many residents said they will come, and the names of those the viewer may edit."""
-    people = [row.person for row in following.list_thread_subscriptions([meeting.thread.number]).filter(comes=True)]
-    return len(people), [one.name for one in people if viewer.can("people.edit", one.place_path)]
+    follows = following.list_thread_subscriptions([meeting.thread.number]).filter(comes=True)
+    people = [follow.person for follow in follows]
+    return len(people), [person.name for person in people if viewer.can("people.edit", person.place_path)]

@@ -55,9 +55,8 @@ def _upgrade_procedure_versions(versions: list[ProcedureVersion], shipped: Proce
             if not is_laxer_than_law(shipped, name, getattr(rules, name))
         }
         sources = {**shipped.sources, **{name: rules.source(name) for name in kept_figures}}
-        columns = build_procedure_columns(
-            replace(shipped, starts_on=max(today, version.starts_on), sources=sources, **kept_figures)
-        )
+        upgraded_rules = replace(shipped, starts_on=max(today, version.starts_on), sources=sources, **kept_figures)
+        columns = build_procedure_columns(upgraded_rules)
 
         # A version already in force is split at today, so that past days keep their old figures.
         if version.starts_on < today:

@@ -49,12 +49,15 @@ def hash_minutes_text(text: str) -> str:
 def update_meeting_child_rows(meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState) -> None:
     """Write one step's changes to the agenda item, attendance and roll rows of a meeting."""
     for order, item in after.items.items():
-        if order not in before.items:
-            AgendaItem.objects.create(meeting=meeting, order=order, **_build_agenda_item_columns(item))
-        elif item is not before.items[order] and _build_agenda_item_columns(item) != _build_agenda_item_columns(
-            before.items[order]
-        ):
-            AgendaItem.objects.filter(meeting=meeting, order=order).update(**_build_agenda_item_columns(item))
+        earlier_item = before.items.get(order)
+        if item is earlier_item:
+            continue
+
+        columns = _build_agenda_item_columns(item)
+        if earlier_item is None:
+            AgendaItem.objects.create(meeting=meeting, order=order, **columns)
+        elif columns != _build_agenda_item_columns(earlier_item):
+            AgendaItem.objects.filter(meeting=meeting, order=order).update(**columns)
 
     for row_uuid, seat in after.seats.items():
         earlier_seat = before.seats.get(row_uuid, seat)
@@ -75,7 +78,9 @@ def _get_meeting_deadline(state: rules.MeetingState) -> datetime | None:
     """Return a meeting's next deadline: its start, and after it is held the deadline for the minutes."""
     if state.phase is rules.MeetingPhase.NOTICED:
         return state.starts_at
-    return end_of_day(state.minutes_by) if state.phase is rules.MeetingPhase.HELD and state.minutes_by else None
+    if state.phase is rules.MeetingPhase.HELD and state.minutes_by:
+        return end_of_day(state.minutes_by)
+    return None
 
 
 def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
@@ -89,7 +94,8 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
 
     deadlines = []
     if procedure.notice_days and not state.notices:
-        deadlines.append(to_local_date(state.starts_at) - timedelta(days=0 if state.urgent else procedure.notice_days))
+        notice_days = 0 if state.urgent else procedure.notice_days
+        deadlines.append(to_local_date(state.starts_at) - timedelta(days=notice_days))
 
     unsent_items = [item for item in state.items.values() if item.material_at is None and not item.unannounced]
     is_vote_affected = procedure.majority is not None and any(
@@ -103,9 +109,8 @@ def _compute_preparation_deadline(state: rules.MeetingState) -> date | None:
 
 def save_meeting_state(writer: RegisterWriter, meeting: Meeting, state: rules.MeetingState) -> None:
     """Save a meeting's computed state to its own columns and to its thread's summary fields."""
-    columns = _build_meeting_columns(state) | {
-        "prepare_by": _compute_preparation_deadline(state)
-    }  # only a reminder, which older rows lack
+    # `prepare_by` is only a reminder, which older rows lack, so it is not among the columns that are verified.
+    columns = _build_meeting_columns(state) | {"prepare_by": _compute_preparation_deadline(state)}
     changed_columns = {name: value for name, value in columns.items() if getattr(meeting, name) != value}
     for name, value in changed_columns.items():
         setattr(meeting, name, value)
@@ -153,9 +158,9 @@ def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState
     if meeting.place_path != state.place:
         yield "地方"
 
-    if {row.order: _build_agenda_item_columns(row) for row in meeting.agenda.all()} != {  # type: ignore[arg-type]
-        order: _build_agenda_item_columns(item) for order, item in state.items.items()
-    }:
+    stored_items = {item.order: _build_agenda_item_columns(item) for item in meeting.agenda.all()}  # type: ignore[arg-type]
+    replayed_items = {order: _build_agenda_item_columns(item) for order, item in state.items.items()}
+    if stored_items != replayed_items:
         yield "议题或结果"
 
     stored_seats = {
@@ -168,18 +173,19 @@ def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState
         )
         for seat in meeting.attendance.all()
     }
-    if stored_seats != {
-        name: (seat.capacity, seat.office, seat.unit, seat.came_at, seat.left_at) for name, seat in state.seats.items()
-    }:
+    replayed_seats = {
+        seat_uuid: (seat.capacity, seat.office, seat.unit, seat.came_at, seat.left_at)
+        for seat_uuid, seat in state.seats.items()
+    }
+    if stored_seats != replayed_seats:
         yield "签到"
 
     yield from _list_roll_invite_minutes_mismatches(meeting, state)
 
 
 def _list_roll_invite_minutes_mismatches(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
-    if {str(row.uuid): rules.RollLineState(row.capacity, row.affected) for row in meeting.roll.all()} != dict(
-        state.roll
-    ):
+    stored_roll = {str(line.uuid): rules.RollLineState(line.capacity, line.affected) for line in meeting.roll.all()}
+    if stored_roll != dict(state.roll):
         yield "应到的名单"
 
     stored_invitations = {
@@ -208,5 +214,6 @@ def _list_roll_invite_minutes_mismatches(meeting: Meeting, state: rules.MeetingS
         )
         for objection in meeting.objections.all()
     }
-    if stored_objections != dict(state.minutes.objections if state.minutes else {}):
+    replayed_objections = state.minutes.objections if state.minutes else {}
+    if stored_objections != dict(replayed_objections):
         yield "对纪要的异议"

@@ -20,14 +20,16 @@ from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
 def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:
-    old = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter("meeting__place_path")
+    is_expired = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter(
+        "meeting__place_path"
+    )
+    seats = Attendance.objects.filter(is_expired, office=None).exclude(name=ERASED_NAME)
+    lines = Listed.objects.filter(is_expired).exclude(name=ERASED_NAME)
+    objections = Objection.objects.filter(is_expired, text__shredded_at=None)
     return [
-        *Attendance.objects.filter(old, office=None)
-        .exclude(name=ERASED_NAME)
-        .select_related("meeting__thread")
-        .order_by("pk"),
-        *Listed.objects.filter(old).exclude(name=ERASED_NAME).select_related("meeting__thread").order_by("pk"),
-        *Objection.objects.filter(old, text__shredded_at=None).select_related("meeting__thread", "text"),
+        *seats.select_related("meeting__thread").order_by("pk"),
+        *lines.select_related("meeting__thread").order_by("pk"),
+        *objections.select_related("meeting__thread", "text"),
     ]
 
 

@@ -25,9 +25,8 @@ class RuleKind:
 
     shipped: Mapping[str, Any]  # by code, which no other kind may use
     read: Callable[[Mapping[str, Any], Mapping[str, str]], Any]  # from facts and sources
-    figures: Callable[
-        [Any, Sequence[Any]], Iterable[procedure_text.ProcedureFigure]
-    ]  # of a version, given the earlier ones
+    # Lists the figures of a version, given the earlier versions.
+    figures: Callable[[Any, Sequence[Any]], Iterable[procedure_text.ProcedureFigure]]
     in_short: Callable[[Any], str]  # summarises a version
     laxer: Callable[[Any, str, Any], bool]  # whether a figure falls short of the rules above
     verb: str  # the permission needed to set a community's own figures

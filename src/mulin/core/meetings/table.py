@@ -12,14 +12,23 @@ from mulin.core.meetings.models import Listed, Meeting
 def build_meeting_export_rows(rows: QuerySet[Meeting]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one spreadsheet row for each meeting."""
     yield "台账号", "会议", "什么会", "哪里", "什么时候", "会场", "开了没有"
-    for row in rows.select_related("thread", "place").iterator(chunk_size=500):
-        what = row.thread.number, row.title, row.get_kind_display(), row.place.title
-        yield *what, row.starts_at, row.room, row.get_state_display()
+    for meeting in rows.select_related("thread", "place").iterator(chunk_size=500):
+        yield (
+            meeting.thread.number,
+            meeting.title,
+            meeting.get_kind_display(),
+            meeting.place.title,
+            meeting.starts_at,
+            meeting.room,
+            meeting.get_state_display(),
+        )
 
 
 def build_roll_export_rows(rows: QuerySet[Listed]) -> Iterator[tuple[object, ...]]:
     """Yield a header and one spreadsheet row for each person on a meeting's roll."""
     yield "姓名", "哪里", "身份", "牵涉到自己", "公布姓名"
-    for row in rows:
-        home = row.person.place.title if row.person and not row.person.guest else ""
-        yield row.name, home, row.get_capacity_display(), "是" if row.affected else "否", "是" if row.named else "否"
+    for line in rows:
+        home = line.person.place.title if line.person and not line.person.guest else ""
+        affected_label = "是" if line.affected else "否"
+        named_label = "是" if line.named else "否"
+        yield line.name, home, line.get_capacity_display(), affected_label, named_label

@@ -25,11 +25,9 @@ DAYS = {"notice_posted": ("posted_at", _("张贴时间")), "material_sent": ("ha
 
 def _list_correctable_dates(meeting: Meeting) -> list[CorrectableDate]:
     """List a meeting's correctable dates; there are none once it has begun, as its votes rest on them."""
-    return (
-        list(list_entry_dates(load_thread_entries(meeting.thread), DAYS))
-        if meeting.state == Meeting.State.NOTICED
-        else []
-    )
+    if meeting.state != Meeting.State.NOTICED:
+        return []
+    return list(list_entry_dates(load_thread_entries(meeting.thread), DAYS))
 
 
 def _refresh_after_date_correction(meeting: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:

@@ -79,16 +79,20 @@ def _get_preferences_queryset() -> QuerySet[Person, tuple[Any, ...]]:
 
 def _load_contact_preferences(drafts: Iterable[Addressee]) -> dict[int, _ContactPreference]:
     """Load the contact preferences of the registered addressees in one query, keyed by person id."""
-    keys = {draft.person.pk for draft in drafts if draft.person}
-    found: dict[int, _ContactPreference] = {}
-    for key, phone, way, pace, set_at, purpose, withdrawn_at in (
-        _get_preferences_queryset().filter(pk__in=keys) if keys else ()
-    ):
-        refused = bool(purpose == Purpose.CONTACT and withdrawn_at and not (set_at and set_at > withdrawn_at))
-        if refused or key not in found:
-            found[key] = _ContactPreference(phone, way or Channel.CALL, pace or Pace.ONCE, refused)
+    person_ids = {draft.person.pk for draft in drafts if draft.person}
+    if not person_ids:
+        return {}
 
-    return found
+    preferences: dict[int, _ContactPreference] = {}
+    preference_rows = _get_preferences_queryset().filter(pk__in=person_ids)
+    for person_id, phone, way, pace, set_at, purpose, withdrawn_at in preference_rows:
+        is_withdrawn = purpose == Purpose.CONTACT and withdrawn_at
+        # A preference set after the withdrawal counts as a new wish to be contacted.
+        has_refused = bool(is_withdrawn and not (set_at and set_at > withdrawn_at))
+        if has_refused or person_id not in preferences:
+            preferences[person_id] = _ContactPreference(phone, way or Channel.CALL, pace or Pace.ONCE, has_refused)
+
+    return preferences
 
 
 def _choose_channel_and_frequency(
@@ -96,14 +100,16 @@ def _choose_channel_and_frequency(
 ) -> tuple[str, str]:
     """Choose an addressee's channel and frequency; a message whose delivery an app awaits is never muted."""
     if draft.person is None:
-        sought = awaited or draft.number.startswith(BY_NAME)  # a bare name has no receipt to look it up
-        return (Channel.CALL if draft.phone else Channel.VISIT if sought else Channel.NONE), Pace.ONCE
+        if draft.phone:
+            return Channel.CALL, Pace.ONCE
+        # A person known only by name has no receipt with which to look the message up.
+        needs_visit = awaited or draft.number.startswith(BY_NAME)
+        return (Channel.VISIT if needs_visit else Channel.NONE), Pace.ONCE
 
     phone, way, pace, has_refused = preferences[draft.person.pk]
     # A worker calls instead if the gateway is not configured, or if an awaited message has no channel.
-    if (way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None) or (
-        awaited and way == Channel.NONE
-    ):
+    lacks_gateway = way in backends.GATEWAY_SETTINGS and backends.find_channel_backend(way) is None
+    if lacks_gateway or (awaited and way == Channel.NONE):
         way = Channel.CALL
 
     if (
@@ -134,11 +140,8 @@ def queue_notifications(
     *, app: str, about: str, text: str, drafts: Sequence[Addressee], now: datetime, details: MessageDetails = NO_DETAILS
 ) -> int:
     """Queue one text for each addressee, in the caller's transaction; return how many were queued."""
-    return len(
-        save_deliverable_notifications(
-            [(draft, build_notification(app, draft, about, text, details)) for draft in drafts], now
-        )
-    )
+    messages = [(draft, build_notification(app, draft, about, text, details)) for draft in drafts]
+    return len(save_deliverable_notifications(messages, now))
 
 
 def build_notification(
@@ -167,10 +170,13 @@ def set_notification_channels_and_times(messages: Sequence[tuple[Addressee, Noti
         notification.way, pace = _choose_channel_and_frequency(
             draft, preferences, now, awaited=kind.on_told is not None
         )
-        pace = Pace.ONCE if kind.at_once else pace
-        notification.ready_at = (
-            now if notification.way in MANUAL_CHANNELS else rules.compute_send_time(now, pace, notification.needed_by)
-        )
+        if kind.at_once:
+            pace = Pace.ONCE
+
+        if notification.way in MANUAL_CHANNELS:
+            notification.ready_at = now
+        else:
+            notification.ready_at = rules.compute_send_time(now, pace, notification.needed_by)
 
 
 def save_deliverable_notifications(
@@ -191,9 +197,8 @@ def readdress_pending_notifications(draft: Addressee, *, now: datetime) -> None:
     if way == Channel.NONE:
         pending_notifications.update(person=draft.person, done_at=now, outcome=Notification.Outcome.LAPSED)
     else:
-        pending_notifications.update(
-            person=draft.person, way=way, ready_at=now if way in MANUAL_CHANNELS else rules.compute_send_time(now, pace)
-        )
+        ready_at = now if way in MANUAL_CHANNELS else rules.compute_send_time(now, pace)
+        pending_notifications.update(person=draft.person, way=way, ready_at=ready_at)
 
 
 def set_notification_preference(
@@ -228,18 +233,16 @@ def set_notification_preference(
             defaults={"way": way, "address": clean_address, "pace": pace, "set_at": now, "set_by": by.ref},
         )
 
-        hers = Notification.objects.filter(person=person, done_at=None)
-        # what this gateway could not carry stays with the workers
-        pending_notifications = list(
-            hers.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False) if is_same_gateway else hers
-        )
-        set_notification_channels_and_times(
-            [
-                (Addressee(notification.number, person, notification.place_path), notification)
-                for notification in pending_notifications
-            ],
-            now,
-        )
+        all_pending = Notification.objects.filter(person=person, done_at=None)
+        # If the gateway stays the same, the messages that it could not deliver stay with the workers.
+        not_handed_over = all_pending.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False)
+        pending_notifications = list(not_handed_over if is_same_gateway else all_pending)
+
+        messages = [
+            (Addressee(notification.number, person, notification.place_path), notification)
+            for notification in pending_notifications
+        ]
+        set_notification_channels_and_times(messages, now)
         for notification in pending_notifications:
             if notification.way == Channel.NONE:
                 notification.done_at = now
@@ -256,9 +259,9 @@ def switch_to_wechat_notifications(*, person: Person, openid: str, by: Viewer, n
     return set_notification_preference(person=person, way=Channel.WECHAT, address=openid, pace=pace, by=by, now=now)
 
 
-def encode_shown_message_ids(rows: Iterable[Notification]) -> str:
+def encode_shown_message_ids(notifications: Iterable[Notification]) -> str:
     """Return the joined short ids of the notifications on a page, so that only those are marked delivered."""
-    return "-".join(notification.uuid.hex[:SHORT_ID_LENGTH] for notification in rows)
+    return "-".join(notification.uuid.hex[:SHORT_ID_LENGTH] for notification in notifications)
 
 
 def _mark_shown_messages_delivered(
@@ -282,11 +285,10 @@ def record_contact_attempt(*, numbers: Sequence[str], reached: bool, by: Viewer,
 
     With `said`, only the messages that the worker saw are marked; one that came meanwhile stays pending.
     """
-    listed = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
-    named = (listed if said else listed.filter(done_at=None)).filter(number__in=numbers)
-    notifications = listed.filter(
-        Q(number__in=numbers) | Q(person__in=set(named.values_list("person", flat=True)) - {None})
-    )
+    manual_notifications = Notification.objects.filter(build_worker_scope_filter(by), way__in=MANUAL_CHANNELS)
+    candidates = manual_notifications if said else manual_notifications.filter(done_at=None)
+    person_ids = set(candidates.filter(number__in=numbers).values_list("person", flat=True)) - {None}
+    notifications = manual_notifications.filter(Q(number__in=numbers) | Q(person__in=person_ids))
 
     with transaction.atomic():
         if reached and said:
@@ -335,6 +337,5 @@ def expire_stale_notifications(*, now: datetime) -> int:
     rewordable_notifications = list(
         pending_notifications.filter(RECIPIENT_NOT_DEPARTED, kind__in=kinds.list_reworded_kinds())
     )
-    return stale_count + delivery_records.expire_outdated_notifications(
-        rewordable_notifications, kinds.refresh_notification_wording(rewordable_notifications, now), now
-    )
+    wordings = kinds.refresh_notification_wording(rewordable_notifications, now)
+    return stale_count + delivery_records.expire_outdated_notifications(rewordable_notifications, wordings, now)

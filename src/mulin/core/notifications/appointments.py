@@ -92,7 +92,9 @@ def register(*styles: DateWordingStyle) -> None:
 
 
 def _serialize_time_slot(slot: Slot | None) -> list[str] | None:
-    return [slot.starts.isoformat(), slot.ends.isoformat() if slot.ends else "", slot.place] if slot else None
+    if not slot:
+        return None
+    return [slot.starts.isoformat(), slot.ends.isoformat() if slot.ends else "", slot.place]
 
 
 def _deserialize_time_slot(stored: list[str] | None) -> Slot | None:
@@ -113,10 +115,11 @@ def _serialize_date_known_to_recipient(key: str, belief: DateBelief) -> list[Any
 
 
 def _load_dates_known_to_recipient(message: Notification) -> dict[str, DateBelief]:
-    return {
-        key: DateBelief(tuple(map(_deserialize_time_slot, known)), _deserialize_time_slot(holds), why, back)
-        for key, known, holds, why, back in message.dates["dates"]
-    }
+    beliefs = {}
+    for key, stored_known, stored_holds, why, back in message.dates["dates"]:
+        known_slots = tuple(_deserialize_time_slot(stored_slot) for stored_slot in stored_known)
+        beliefs[key] = DateBelief(known_slots, _deserialize_time_slot(stored_holds), why, back)
+    return beliefs
 
 
 def _load_notified_appointment(message: Notification) -> AppointmentSubject:
@@ -132,12 +135,11 @@ def _compose_appointment_date_message(
 
 
 def _refresh_date_change_texts(rows: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    return {
-        message.pk: _compose_appointment_date_message(
-            _load_notified_appointment(message), _load_dates_known_to_recipient(message), now
-        )
-        for message in rows
-    }
+    wordings: dict[int, MessageWording | None] = {}
+    for message in rows:
+        subject = _load_notified_appointment(message)
+        wordings[message.pk] = _compose_appointment_date_message(subject, _load_dates_known_to_recipient(message), now)
+    return wordings
 
 
 def _list_date_change_messages(references: Collection[str]) -> QuerySet[Notification]:
@@ -160,18 +162,18 @@ class _RecipientDates:
         self.waiting: list[Notification] = []
         self.changed = False
 
-    def absorb_message(self, row: Notification) -> None:
+    def absorb_message(self, message: Notification) -> None:
         """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
-        if row.outcome in DELIVERED_OUTCOMES:
-            self.heard |= {key: belief.holds for key, belief in _load_dates_known_to_recipient(row).items()}
-        elif row.done_at is None:
-            self.waiting.append(row)
+        if message.outcome in DELIVERED_OUTCOMES:
+            self.heard |= {key: belief.holds for key, belief in _load_dates_known_to_recipient(message).items()}
+        elif message.done_at is None:
+            self.waiting.append(message)
             # A gateway that gave no answer may have sent it, and a link may have been opened.
-            may_have_arrived = row.announced_at is not None
-            for key, stored_belief in _load_dates_known_to_recipient(row).items():
-                belief = _add_slots_known_to_recipient(
-                    stored_belief, self.dates[key].known if key in self.dates else ()
-                )  # two merged records
+            may_have_arrived = message.announced_at is not None
+            for key, stored_belief in _load_dates_known_to_recipient(message).items():
+                # After two person records are merged, two pending messages can cover the same date.
+                earlier_slots = self.dates[key].known if key in self.dates else ()
+                belief = _add_slots_known_to_recipient(stored_belief, earlier_slots)
                 self.dates[key] = _add_slots_known_to_recipient(belief, [belief.holds]) if may_have_arrived else belief
 
     def apply_date_change(self, change: DateChange, now: datetime) -> None:
@@ -235,21 +237,25 @@ def _load_recipient_dates(
     messages = _list_date_change_messages(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
     for message in messages.select_for_update(of=("self",)):
         key = (message.about, message.person_id or message.number)
-        accounts.setdefault(
-            key, _RecipientDates(_get_message_addressee(message), message.app, _load_notified_appointment(message))
-        ).absorb_message(message)
+        new_account = _RecipientDates(_get_message_addressee(message), message.app, _load_notified_appointment(message))
+        accounts.setdefault(key, new_account).absorb_message(message)
 
     return accounts
 
 
 def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime) -> list[Notification]:
-    changed = [one for one in accounts if one.changed]
-    if replaced := [message.pk for one in changed for message in one.waiting]:
-        Notification.objects.filter(pk__in=replaced).update(done_at=now, outcome=LAPSED)
-    messages = [(one, one.build_message(now)) for one in changed]
-    return actions.save_deliverable_notifications(
-        [(one.draft, message) for one, message in messages if message.text or one.waiting], now
-    )
+    changed_accounts = [account for account in accounts if account.changed]
+    replaced_ids = [message.pk for account in changed_accounts for message in account.waiting]
+    if replaced_ids:
+        Notification.objects.filter(pk__in=replaced_ids).update(done_at=now, outcome=LAPSED)
+
+    new_messages = []
+    for account in changed_accounts:
+        message = account.build_message(now)
+        if message.text or account.waiting:
+            new_messages.append((account.draft, message))
+
+    return actions.save_deliverable_notifications(new_messages, now)
 
 
 def announce_date_changes(
@@ -278,7 +284,8 @@ def announce_date_changes(
 
     for subject, change in bystanders:
         for key, account in accounts.items():
-            if key[0] == subject.about and change.key in account.dates and (key, change) not in applied_changes:
+            about, _recipient = key
+            if about == subject.about and change.key in account.dates and (key, change) not in applied_changes:
                 account.subject = subject
                 account.apply_date_change(change, now)
 
@@ -292,17 +299,15 @@ def announce_date_changes(
 
 def _correct_superseded_message(message: Notification, now: datetime) -> None:
     """Queue a correction for a person who was told a message that a newer one had already replaced."""
-    hers = _list_date_change_messages([message.about]).filter(
-        Q(person=message.person) if message.person else Q(number=message.number)
-    )
-    later_messages = list(hers.filter(pk__gt=message.pk).select_related("person").order_by("pk"))
+    is_same_recipient = Q(person=message.person) if message.person else Q(number=message.number)
+    recipient_messages = _list_date_change_messages([message.about]).filter(is_same_recipient)
+    later_messages = list(recipient_messages.filter(pk__gt=message.pk).select_related("person").order_by("pk"))
     if not later_messages or later_messages[-1].outcome in DELIVERED_OUTCOMES:
         return
 
+    last_message = later_messages[-1]
     account = _RecipientDates(
-        _get_message_addressee(later_messages[-1]),
-        later_messages[-1].app,
-        _load_notified_appointment(later_messages[-1]),
+        _get_message_addressee(last_message), last_message.app, _load_notified_appointment(last_message)
     )
     for later_message in later_messages:
         account.dates |= _load_dates_known_to_recipient(later_message)
@@ -325,5 +330,7 @@ def cancel_pending_date_messages(
     about: Collection[str], *, now: datetime, people: Collection[Person] | None = None
 ) -> None:
     """Cancel pending date-change notifications about events that have begun, or only those for `people`."""
-    rows = list_pending_date_messages(about)
-    (rows if people is None else rows.filter(person__in=people)).update(done_at=now, outcome=LAPSED)
+    messages = list_pending_date_messages(about)
+    if people is not None:
+        messages = messages.filter(person__in=people)
+    messages.update(done_at=now, outcome=LAPSED)

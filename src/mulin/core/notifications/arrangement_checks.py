@@ -135,7 +135,8 @@ def get_dependency_key(row: Model) -> DependencyKey:
 
 def format_setback_reference(key: str) -> str:
     """Return the reference under which people are notified that an appointment cannot be kept."""
-    return private_notices.format_arrangement_reference("BG", UUID(bytes=hashlib.sha256(key.encode()).digest()[:16]))
+    digest = hashlib.sha256(key.encode()).digest()
+    return private_notices.format_arrangement_reference("BG", UUID(bytes=digest[:16]))
 
 
 def build_opening_hours_obstacle(title: str, room: str) -> Obstacle:
@@ -154,14 +155,23 @@ def build_opening_hours_all_clear(title: str, room: str) -> dict[str, MessageWor
 
 def list_all_arrangements(now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
     """Return the upcoming appointments and services promised by every app, soonest first."""
-    found = [(watch, one) for watch in _watches.values() for one in watch.list_arrangements(now)]
-    return sorted(found, key=lambda pair: (pair[1].day, pair[1].title, pair[1].key))
+
+    def get_sort_key(pair: tuple[ArrangementWatch, Arrangement]) -> tuple[date, str, str]:
+        _watch, arrangement = pair
+        return arrangement.day, arrangement.title, arrangement.key
+
+    pairs = [(watch, arrangement) for watch in _watches.values() for arrangement in watch.list_arrangements(now)]
+    return sorted(pairs, key=get_sort_key)
 
 
 def list_dependent_arrangements(rows: Iterable[Model], now: datetime) -> list[tuple[ArrangementWatch, Arrangement]]:
     """Return the promised appointments and services that depend on any of the given database rows."""
-    bases = set(map(get_dependency_key, rows))
-    return [pair for pair in list_all_arrangements(now) if not bases.isdisjoint(pair[1].rests_on)]
+    dependency_keys = {get_dependency_key(row) for row in rows}
+    return [
+        (watch, arrangement)
+        for watch, arrangement in list_all_arrangements(now)
+        if not dependency_keys.isdisjoint(arrangement.rests_on)
+    ]
 
 
 def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None) -> list[Setback]:
@@ -170,27 +180,44 @@ def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None
     An action narrows it to `only` one watch and to what depends `on` the row it changed. It writes only what
     differs, so it is safe to repeat.
     """
-    raised = []
-    for watch in [_watches[only]] if only else _watches.values():
-        known = {row.key: row for row in Setback.objects.filter(watch=watch.name)}
-        for one in watch.list_arrangements(now):
-            row = known.pop(one.key, None)
-            if (row or one.obstacle) and (on is None or get_dependency_key(on) in one.rests_on):
-                is_new = one.obstacle is not None and (row is None or row.cause != one.obstacle.cause)
-                # Compare before opening a transaction, so that an unchanged setback takes no lock.
-                if is_new or (row and _is_setback_outdated(row, one)):
-                    with transaction.atomic():
-                        row = _sync_setback_row(watch, one, now)
-                raised += [row] if is_new and row else []
+    watches = [_watches[only]] if only else _watches.values()
+    new_setbacks = []
+    for watch in watches:
+        unmatched_setbacks = {setback.key: setback for setback in Setback.objects.filter(watch=watch.name)}
+        for arrangement in watch.list_arrangements(now):
+            setback = unmatched_setbacks.pop(arrangement.key, None)
+            if not (setback or arrangement.obstacle):
+                continue
+            if on is not None and get_dependency_key(on) not in arrangement.rests_on:
+                continue
 
-        if known and on is None:  # over, cancelled or moved: its own app has said so
+            new_setback = _refresh_setback(watch, arrangement, setback, now)
+            if new_setback:
+                new_setbacks.append(new_setback)
+
+        # The remaining arrangements are over, cancelled or moved; their own app has told people so.
+        if unmatched_setbacks and on is None:
+            references = [format_setback_reference(key) for key in unmatched_setbacks]
             with transaction.atomic():
-                private_notices.cancel_pending_private_notices(
-                    [format_setback_reference(key) for key in known], now=now
-                )
-                Setback.objects.filter(pk__in=[row.pk for row in known.values()]).delete()
+                private_notices.cancel_pending_private_notices(references, now=now)
+                Setback.objects.filter(pk__in=[setback.pk for setback in unmatched_setbacks.values()]).delete()
 
-    return raised
+    return new_setbacks
+
+
+def _refresh_setback(
+    watch: ArrangementWatch, arrangement: Arrangement, setback: Setback | None, now: datetime
+) -> Setback | None:
+    """Bring an appointment's setback up to date, and return it if its obstacle is new."""
+    obstacle = arrangement.obstacle
+    is_new = obstacle is not None and (setback is None or setback.cause != obstacle.cause)
+
+    # Compare before opening a transaction, so that an unchanged setback takes no lock.
+    if is_new or (setback and _is_setback_outdated(setback, arrangement)):
+        with transaction.atomic():
+            setback = _sync_setback_row(watch, arrangement, now)
+
+    return setback if is_new else None
 
 
 def _build_setback_columns(arrangement: Arrangement) -> dict[str, str]:
@@ -207,7 +234,8 @@ def _sync_setback_row(watch: ArrangementWatch, arrangement: Arrangement, now: da
     locked_setbacks = Setback.objects.select_for_update()
     today = to_local_date(now)
     if arrangement.obstacle is None:
-        if setback := locked_setbacks.filter(watch=watch.name, key=arrangement.key).first():
+        setback = locked_setbacks.filter(watch=watch.name, key=arrangement.key).first()
+        if setback:
             _sync_setback_messages(setback, arrangement, now)
             setback.delete()
         return None
@@ -223,9 +251,10 @@ def _sync_setback_row(watch: ArrangementWatch, arrangement: Arrangement, now: da
         defaults={**obstacle_columns, **_build_setback_columns(arrangement), "since": now},
     )
 
-    for name, value in (
-        _build_setback_columns(arrangement) | (obstacle_columns if setback.cause != arrangement.obstacle.cause else {})
-    ).items():
+    changes: dict[str, object] = {**_build_setback_columns(arrangement)}
+    if setback.cause != arrangement.obstacle.cause:
+        changes.update(obstacle_columns)
+    for name, value in changes.items():
         setattr(setback, name, value)
 
     setback.save()
@@ -278,15 +307,14 @@ def _diff_setback_messages(
     if warning and known_texts and arrangement.link:
         known_texts |= dict.fromkeys(_list_people_invited_after_warning(heard_messages, arrangement.link), "")
 
-    people = sorted(
-        (person for person in arrangement.people() if not (warning and person.left_on)), key=attrgetter("pk")
-    )
+    people = [person for person in arrangement.people() if not (warning and person.left_on)]
+    people.sort(key=attrgetter("pk"))
+    addressees = [(direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people]
+    addressees.extend(arrangement.others())
+
     details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=arrangement.link)
     missing_messages = {}
-    for app, draft in [
-        *((direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people),
-        *arrangement.others(),
-    ]:
+    for app, draft in addressees:
         new_message = actions.build_notification(app, draft, about, text, details)
         key = _get_recipient_key(new_message)
         if wording and (warning or key in known_texts) and known_texts.get(key) != text:

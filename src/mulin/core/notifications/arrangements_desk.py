@@ -39,12 +39,11 @@ class DependentArrangementRow:
 
 def build_dependent_appointment_rows(viewer: Viewer, rows: Iterable[Model]) -> list[DependentArrangementRow]:
     """Return a display row for each promised appointment that depends on these records, soonest first."""
-    return [
-        DependentArrangementRow(
-            one.title, str(one.detail), one.day, one.url if viewer.can(watch.verb, one.place_path) else ""
-        )
-        for watch, one in arrangement_checks.list_dependent_arrangements(rows, timezone.now())
-    ]
+    display_rows = []
+    for watch, arrangement in arrangement_checks.list_dependent_arrangements(rows, timezone.now()):
+        href = arrangement.url if viewer.can(watch.verb, arrangement.place_path) else ""
+        display_rows.append(DependentArrangementRow(arrangement.title, str(arrangement.detail), arrangement.day, href))
+    return display_rows
 
 
 def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None:
@@ -95,22 +94,24 @@ def show_setback(request: Request, uuid: UUID) -> HttpResponse:
         arrangement_checks.mark_setback_handled(setback=setback, by=viewer, now=now)
         return reverse("desk")
 
+    def build_context() -> dict[str, Any]:
+        delivered_notifications = notifications.filter(outcome__in=DELIVERED_OUTCOMES)
+        unexpired_notifications = notifications.filter(outcome__in=["", *DELIVERED_OUTCOMES])
+        return {
+            "setback": setback,
+            "due": build_due_cell(setback.due_on, to_local_date(now)),
+            "heard": delivered_notifications.values("person").distinct().count(),
+            "waiting": notifications.filter(done_at=None).count(),
+            "wording": unexpired_notifications.order_by("pk").values_list("text", flat=True).last(),
+        }
+
     record = Record(
         title=setback.title,
         url=request.path,
         parent=Link(_("待办"), reverse("desk")),
         template="notifications/setback.html",
         facts="notifications/setback_facts.html",
-        context=lambda: {
-            "setback": setback,
-            "due": build_due_cell(setback.due_on, to_local_date(now)),
-            "heard": notifications.filter(outcome__in=DELIVERED_OUTCOMES).values("person").distinct().count(),
-            "waiting": notifications.filter(done_at=None).count(),
-            "wording": notifications.filter(outcome__in=["", *DELIVERED_OUTCOMES])
-            .order_by("pk")
-            .values_list("text", flat=True)
-            .last(),
-        },
+        context=build_context,
     )
     handled_action = Action(
         _("标为已处理"),

@@ -38,6 +38,17 @@ def build_name_only_addressee(line: UUID, place_path: str) -> Addressee:
 
 def find_name_only_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return a contact for each recipient known only by a name on a list, even if that line was deleted."""
-    lines = {UUID(bytes=urlsafe_b64decode(f"{one[1:]}==")): one for one in numbers if one.startswith(BY_NAME)}
-    names = {line: name for find in _sources.values() for line, name in find(lines)} if lines else {}
-    return {number: Contact(names.get(line) or _("已移出名单的人员"), "", "", line) for line, number in lines.items()}
+    numbers_by_line = {
+        UUID(bytes=urlsafe_b64decode(f"{number[1:]}==")): number for number in numbers if number.startswith(BY_NAME)
+    }
+    if not numbers_by_line:
+        return {}
+
+    names: dict[UUID, str] = {}
+    for find_names in _sources.values():
+        names.update(find_names(numbers_by_line))
+
+    return {
+        number: Contact(names.get(line) or _("已移出名单的人员"), "", "", line)
+        for line, number in numbers_by_line.items()
+    }

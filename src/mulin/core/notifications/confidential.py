@@ -17,4 +17,6 @@ def register(app: str, find: Finder) -> None:
 
 def find_confidential_numbers(numbers: Collection[str]) -> set[str]:
     """Return those of the given register numbers that any app marks as confidential."""
-    return {number for find in _finders.values() for number in find(numbers)} if numbers else set()
+    if not numbers:
+        return set()
+    return {number for find in _finders.values() for number in find(numbers)}

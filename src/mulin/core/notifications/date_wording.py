@@ -37,9 +37,14 @@ class Slot:
     @property
     def days(self) -> tuple[date, ...]:
         """Return the first and last day of an all-day appointment, without duplicates; otherwise nothing."""
-        if self.ends is None or {at.astimezone(ZONE).time() for at in (self.starts, self.ends)} != {time()}:
+        if self.ends is None:
             return ()
-        return tuple(dict.fromkeys(at.astimezone(ZONE).date() for at in (self.starts, self.ends - timedelta(hours=1))))
+        if any(at.astimezone(ZONE).time() != time() for at in (self.starts, self.ends)):
+            return ()
+
+        first_day = self.starts.astimezone(ZONE).date()
+        last_day = (self.ends - timedelta(hours=1)).astimezone(ZONE).date()  # `ends` is the following midnight
+        return (first_day,) if first_day == last_day else (first_day, last_day)
 
 
 @dataclass(frozen=True)
@@ -103,7 +108,9 @@ class _Sentence:
 
 
 def _name_part_of_day(at: datetime) -> str:
-    return "上午" if at.hour < NOON else "下午" if at.hour < EVENING else "晚上"
+    if at.hour < NOON:
+        return "上午"
+    return "下午" if at.hour < EVENING else "晚上"
 
 
 def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = False) -> str:
@@ -125,7 +132,9 @@ def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = F
     ends = slot.ends.astimezone(ZONE)
     until = format_chinese_datetime(ends)
     if ends.date() == starts.date():
-        until = until.partition("）")[2].replace("下午12点", "中午12点").removeprefix(_name_part_of_day(starts))
+        # On the same day, repeat neither the date, which ends with the weekday in brackets, nor the part of the day.
+        end_time = until.partition("）")[2].replace("下午12点", "中午12点")
+        until = end_time.removeprefix(_name_part_of_day(starts))
 
     return f"{format_chinese_datetime(starts)}到{until}"
 
@@ -149,7 +158,8 @@ def _format_time_slot_list(slots: Sequence[Slot], separator: str, format_slot: C
         for earlier, later in pairwise(slots)
     )
     if is_weekly and len(slots) > LISTED_AT_MOST and separator == "、":
-        return f"{format_slot(slots[0])}起每星期，到{format_chinese_date(slots[-1].starts.astimezone(ZONE).date())}为止"
+        last_day = slots[-1].starts.astimezone(ZONE).date()
+        return f"{format_slot(slots[0])}起每星期，到{format_chinese_date(last_day)}为止"
     return _join_unique_texts(separator, map(format_slot, slots))
 
 
@@ -160,28 +170,36 @@ def _choose_date_change_sentence(style: DateWordingStyle, belief: DateBelief, no
         cancelled_slots = [slot for slot in known_slots if slot.over_at > now and slot != belief.holds]
         return _Sentence(style.off, TemplateKind.CANCELLED, was=cancelled_slots) if cancelled_slots else None
 
-    if other_times := [
-        slot for slot in known_slots if (slot.starts, slot.ends) != (current_slot.starts, current_slot.ends)
-    ]:
+    other_times = [slot for slot in known_slots if (slot.starts, slot.ends) != (current_slot.starts, current_slot.ends)]
+    if other_times:
         return _Sentence(style.moved, TemplateKind.MOVED, other_times, [current_slot])
-    if other_places := [slot for slot in known_slots if slot != current_slot]:
+
+    other_places = [slot for slot in known_slots if slot != current_slot]
+    if other_places:
         return _Sentence(style.relocated or style.moved, TemplateKind.MOVED, other_places, [current_slot])
+
     if belief.known == (current_slot,):
         return _Sentence(style.moved, TemplateKind.MOVED, known_slots, [current_slot]) if style.asks_again else None
 
-    return _Sentence(style.kept if style.kept and belief.back else style.new, TemplateKind.DATE, when=[current_slot])
+    phrase = style.kept if style.kept and belief.back else style.new
+    return _Sentence(phrase, TemplateKind.DATE, when=[current_slot])
 
 
 def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
     """Merge cancelled dates into one sentence, and likewise new dates at the same place."""
-    merged: dict[object, _Sentence] = {}
-    for index, one in enumerate(sorted(sentences, key=lambda one: (one.was or one.when)[0].starts)):
-        key: object = index if one.form is TemplateKind.MOVED else (one.phrase, one.when[0].place if one.when else "")
-        if (first := merged.setdefault(key, one)) is not one:
-            first.was += one.was
-            first.when += one.when
-            first.count += 1
-    return list(merged.values())
+    sorted_sentences = sorted(sentences, key=lambda sentence: (sentence.was or sentence.when)[0].starts)
+    sentences_by_key: dict[object, _Sentence] = {}
+    for index, sentence in enumerate(sorted_sentences):
+        place = sentence.when[0].place if sentence.when else ""
+        key: object = index if sentence.form is TemplateKind.MOVED else (sentence.phrase, place)
+
+        merged_sentence = sentences_by_key.setdefault(key, sentence)
+        if merged_sentence is not sentence:
+            merged_sentence.was += sentence.was
+            merged_sentence.when += sentence.when
+            merged_sentence.count += 1
+
+    return list(sentences_by_key.values())
 
 
 def _fill_sentence_templates(sentence: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
@@ -218,7 +236,10 @@ def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: 
         return ShortMessage(news, title=title, note=note)
 
     slot = (sentence.when or sentence.was)[0]
-    names_former = bool(sentence.when and sentence.was) and "{was}" in sentence.phrase.short
+    was_at: datetime | None = None
+    names_former_time = sentence.when and sentence.was and "{was}" in sentence.phrase.short
+    if names_former_time and sentence.was[0].starts != slot.starts:
+        was_at = sentence.was[0].starts
 
     return ShortMessage(
         news,
@@ -227,7 +248,7 @@ def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: 
         event=sentence.phrase.event,
         when=slot.days[0] if slot.days else slot.starts,
         ends=slot.days[-1] if slot.days else slot.ends,
-        was=sentence.was[0].starts if names_former and sentence.was[0].starts != slot.starts else None,
+        was=was_at,
         place=slot.place,
         note=note,
     )
@@ -237,18 +258,24 @@ def compose_date_message(
     style: DateWordingStyle, title: str, dates: Mapping[str, DateBelief], now: datetime, *, nothing_left: bool = False
 ) -> MessageWording | None:
     """Return the text telling a recipient of changed dates, or None if the known dates are right or past."""
-    chosen = [(entry, one) for entry in dates.values() if (one := _choose_date_change_sentence(style, entry, now))]
-    if not chosen:
+    changed_beliefs = []
+    single_sentences = []
+    for belief in dates.values():
+        sentence = _choose_date_change_sentence(style, belief, now)
+        if sentence:
+            changed_beliefs.append(belief)
+            single_sentences.append(sentence)
+    if not single_sentences:
         return None
 
-    sentences = _merge_date_change_sentences(one for _entry, one in chosen)
-    for one in sentences:
-        if style.all_off and nothing_left and not one.when and one.count > LISTED_AT_MOST:
-            one.phrase = style.all_off
-            one.was = one.was[:1]
+    sentences = _merge_date_change_sentences(single_sentences)
+    for sentence in sentences:
+        if style.all_off and nothing_left and not sentence.when and sentence.count > LISTED_AT_MOST:
+            sentence.phrase = style.all_off
+            sentence.was = sentence.was[:1]
 
-    filled = [_fill_sentence_templates(one, title, style) for one in sentences]
-    reasons = _join_unique_texts("", (ensure_full_stop(entry.why) for entry, _one in chosen if entry.why))
-    text = style.heading.format(title=title) + "".join(long for long, _short in filled) + reasons
-    news = "；".join(short for _long, short in filled)
+    text_pairs = [_fill_sentence_templates(sentence, title, style) for sentence in sentences]
+    reasons = _join_unique_texts("", (ensure_full_stop(belief.why) for belief in changed_beliefs if belief.why))
+    text = style.heading.format(title=title) + "".join(long_text for long_text, _short_text in text_pairs) + reasons
+    news = "；".join(short_text for _long_text, short_text in text_pairs)
     return MessageWording(text, _build_short_date_message(sentences, news, title, reasons.removesuffix("。")))

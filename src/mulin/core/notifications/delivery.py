@@ -57,11 +57,8 @@ def _group_rows_into_messages(notifications: list[Notification]) -> list[list[No
 
     groups: dict[object, list[Notification]] = {}
     for notification in notifications:
-        subject = (
-            (notification.about or notification.pk)
-            if notification.way in templated_channels or notification.about in confidential_numbers
-            else None
-        )
+        is_sent_apart = notification.way in templated_channels or notification.about in confidential_numbers
+        subject = (notification.about or notification.pk) if is_sent_apart else None
         groups.setdefault((notification.person_id, notification.way, subject), []).append(notification)
     return list(groups.values())
 
@@ -69,9 +66,8 @@ def _group_rows_into_messages(notifications: list[Notification]) -> list[list[No
 def deliver_notifications(work: JobRun) -> None:
     """Send the ready notifications, one per job step; after a crash the gateway gets the same key again."""
     ready_notifications = _list_pending_gateway_messages().filter(ready_at__lte=work.now())
-    groups = _group_rows_into_messages(
-        list(ready_notifications.select_related("person").order_by("person", "way", "pk")[:BATCH_SIZE])
-    )
+    batch = list(ready_notifications.select_related("person").order_by("person", "way", "pk")[:BATCH_SIZE])
+    groups = _group_rows_into_messages(batch)
 
     for done_count, group in enumerate(groups, start=1):
         with work.step(done=done_count, size=len(groups)):
@@ -134,12 +130,12 @@ def _compose_gateway_messages(
 
     combined_message = backends.fit_message_to_backend(gateway, message)
     if not combined_message.whole and len(notifications) > 1:
-        apart = [
-            ([notification], backends.fit_message_to_backend(gateway, compose_gateway_message([notification], address)))
-            for notification in notifications
-        ]
-        if all(one.whole for _rows, one in apart):
-            return apart
+        separate_messages = []
+        for notification in notifications:
+            single_message = compose_gateway_message([notification], address)
+            separate_messages.append(([notification], backends.fit_message_to_backend(gateway, single_message)))
+        if all(fitted_message.whole for _notifications, fitted_message in separate_messages):
+            return separate_messages
 
     return [(notifications, combined_message)]
 
@@ -173,10 +169,13 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
             Notification.objects.bulk_update(unsent_notifications, ["announced_at"])  # as it was before this try
 
         is_final = isinstance(fault, UndeliverableError)
-        if any(
-            is_final or row.tries >= MAX_TRIES or rules.is_too_late_to_retry(row.ready_at, row.needed_by)
-            for row in unsent_notifications
-        ):
+        has_given_up = any(
+            is_final
+            or notification.tries >= MAX_TRIES
+            or rules.is_too_late_to_retry(notification.ready_at, notification.needed_by)
+            for notification in unsent_notifications
+        )
+        if has_given_up:
             _fall_back_to_call_or_visit(unsent_notifications, now)
 
 

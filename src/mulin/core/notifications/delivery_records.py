@@ -14,39 +14,46 @@ from mulin.core.notifications.models import DELIVERED_OUTCOMES, Notification
 
 def list_delivered_notifications(about: Iterable[str], *, kind: str = "") -> QuerySet[Notification]:
     """Return the delivered notifications about these references, oldest first; `done_at` is the time."""
-    rows = Notification.objects.filter(about__in=list(about), outcome__in=DELIVERED_OUTCOMES)
-    return (rows.filter(kind=kind) if kind else rows).order_by("done_at", "pk")
+    notifications = Notification.objects.filter(about__in=list(about), outcome__in=DELIVERED_OUTCOMES)
+    if kind:
+        notifications = notifications.filter(kind=kind)
+    return notifications.order_by("done_at", "pk")
 
 
-def mark_notifications_delivered(rows: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
+def mark_notifications_delivered(
+    notifications: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime
+) -> None:
     """Mark notifications as delivered with their current text and call their apps' hooks, once per row."""
     with transaction.atomic():
         undelivered_notifications = Notification.objects.filter(
-            pk__in=[notification.pk for notification in rows]
+            pk__in=[notification.pk for notification in notifications]
         ).exclude(outcome__in=DELIVERED_OUTCOMES)
         old_outcomes = dict(undelivered_notifications.order_by("pk").select_for_update().values_list("pk", "outcome"))
-        rows = [notification for notification in rows if notification.pk in old_outcomes]
-        for notification in rows:
+        notifications = [notification for notification in notifications if notification.pk in old_outcomes]
+        for notification in notifications:
             notification.done_at = now
             notification.done_by = by_ref
             notification.outcome = outcome
 
         Notification.objects.filter(pk__in=list(old_outcomes)).update(done_at=now, done_by=by_ref, outcome=outcome)
         reworded_notifications = [
-            notification for notification in rows if kinds.get_notification_kind(notification.kind).reword
+            notification for notification in notifications if kinds.get_notification_kind(notification.kind).reword
         ]
         Notification.objects.bulk_update(reworded_notifications, ["text", "short"], batch_size=200)
 
-        for notification in rows:
+        for notification in notifications:
             kind = kinds.get_notification_kind(notification.kind)
             # A row that already had an outcome had lapsed while it was being passed on.
-            if hook := kind.on_told_late if old_outcomes[notification.pk] else kind.on_told:
+            hook = kind.on_told_late if old_outcomes[notification.pk] else kind.on_told
+            if hook:
                 hook(notification, now)
 
 
-def mark_pending_as_delivered(rows: QuerySet[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:
+def mark_pending_as_delivered(
+    notifications: QuerySet[Notification], *, outcome: str, by_ref: str, now: datetime
+) -> None:
     """Reword pending notifications as of now and mark them as delivered; stale ones lapse instead."""
-    pending_notifications = list(rows.filter(done_at=None).order_by("pk"))
+    pending_notifications = list(notifications.filter(done_at=None).order_by("pk"))
     if not pending_notifications:
         return
 
@@ -55,12 +62,14 @@ def mark_pending_as_delivered(rows: QuerySet[Notification], *, outcome: str, by_
     mark_notifications_delivered(current_notifications, outcome=outcome, by_ref=by_ref, now=now)
 
 
-def expire_pending_notifications(rows: QuerySet[Notification], now: datetime) -> int:
+def expire_pending_notifications(notifications: QuerySet[Notification], now: datetime) -> int:
     """Mark the given notifications as expired if they are still pending, and return how many were."""
-    return rows.filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
+    return notifications.filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
 
 
-def expire_outdated_notifications(rows: Sequence[Notification], current: Sequence[Notification], now: datetime) -> int:
+def expire_outdated_notifications(
+    notifications: Sequence[Notification], current: Sequence[Notification], now: datetime
+) -> int:
     """Expire the pending notifications that are not among `current`, and return how many there were."""
-    stale_ids = {notification.pk for notification in rows} - {notification.pk for notification in current}
+    stale_ids = {notification.pk for notification in notifications} - {notification.pk for notification in current}
     return expire_pending_notifications(Notification.objects.filter(pk__in=stale_ids), now) if stale_ids else 0

@@ -53,41 +53,55 @@ MAX_CELL_LENGTH = 800  # characters; more go on in the next row
 
 def _build_bulk_contact_outcome_action(request: Request, lines: list[RecipientRow], *, reached: bool) -> Action:
     numbers = [recipient.number for recipient in lines]
+    if reached:
+        label = _("标为已通知")
+        note = _("所选居民的待通知消息将全部标为已通知，并移出列表。")
+    else:
+        label = _("标为未联系上")
+        note = _("将记录一次未联系上，并排到列表末尾。")
+
     return Action(
-        _("标为已通知") if reached else _("标为未联系上"),
+        label,
         lambda _form: actions.record_contact_attempt(
             numbers=numbers, reached=reached, by=request.viewer, now=timezone.now()
         ),
-        note=_("所选居民的待通知消息将全部标为已通知，并移出列表。")
-        if reached
-        else _("将记录一次未联系上，并排到列表末尾。"),
+        note=note,
     )
 
 
-def _build_message_cell(line: RecipientRow) -> Cell:
-    return Cell(f"{line.contact.name} {line.contact.door}".strip(), note=f"{line.words} {line.shown_number}")
+def _build_message_cell(recipient: RecipientRow) -> Cell:
+    heading = f"{recipient.contact.name} {recipient.contact.door}".strip()
+    return Cell(heading, note=f"{recipient.words} {recipient.shown_number}")
 
 
-def _build_call_or_visit_cell(line: RecipientRow) -> Cell:
-    if line.way == Channel.CALL:
-        return Cell(_("拨打"), post=reverse("notifications:phone", args=[line.number]))
-    return Cell(CHANNEL_LABELS[line.way], note=_("无电话和门牌") if line.nowhere else "")
+def _build_call_or_visit_cell(recipient: RecipientRow) -> Cell:
+    if recipient.way == Channel.CALL:
+        return Cell(_("拨打"), post=reverse("notifications:phone", args=[recipient.number]))
+    return Cell(CHANNEL_LABELS[recipient.way], note=_("无电话和门牌") if recipient.nowhere else "")
 
 
-def _build_contact_outcome_button(label: str, outcome: str, line: RecipientRow) -> Cell:
-    query = {"outcome": outcome} | ({"said": line.said} if outcome == "told" else {})
-    return Cell(label, post=reverse("notifications:told", args=[line.number], query=query))
+def _build_waiting_since_cell(recipient: RecipientRow) -> Cell:
+    note = ""
+    if recipient.tries:
+        note = ngettext("已联系 %(n)s 次", "已联系 %(n)s 次", recipient.tries) % {"n": recipient.tries}
+    return Cell(to_local_date(recipient.since), note=note)
+
+
+def _build_contact_outcome_button(label: str, outcome: str, recipient: RecipientRow) -> Cell:
+    query = {"outcome": outcome}
+    if outcome == "told":
+        query["said"] = recipient.said
+    return Cell(label, post=reverse("notifications:told", args=[recipient.number], query=query))
 
 
 @declare_page_access(verb="people.edit", post=True)
 def list_residents_to_notify(request: Request) -> HttpResponse:
     """Show the residents whom staff must notify and what to tell them; one click records each outcome."""
     viewer = request.viewer
+    pending_rows = list(queries.list_recipients_to_call_or_visit(viewer))
     listing = Listing(
         title=gettext_lazy("通知居民"),
-        rows=queries.build_recipient_rows(
-            list(queries.list_recipients_to_call_or_visit(viewer)), viewer, timezone.now()
-        ),
+        rows=queries.build_recipient_rows(pending_rows, viewer, timezone.now()),
         views=[
             ListTab(_("全部")),
             *(ListTab(CHANNEL_LABELS[way], f"?way={way}") for way in actions.MANUAL_CHANNELS),
@@ -100,16 +114,7 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("居民和通知内容"), _build_message_cell, sort="contact__door"),
-            Column(
-                _("待通知时间"),
-                lambda recipient: Cell(
-                    to_local_date(recipient.since),
-                    note=ngettext("已联系 %(n)s 次", "已联系 %(n)s 次", recipient.tries) % {"n": recipient.tries}
-                    if recipient.tries
-                    else "",
-                ),
-                sort="since",
-            ),
+            Column(_("待通知时间"), _build_waiting_since_cell, sort="since"),
             Column(_("联系"), _build_call_or_visit_cell),
             Column(_("已联系上"), partial(_build_contact_outcome_button, pgettext("notification", "已通知"), "told")),
             Column(
@@ -127,8 +132,8 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
         },
         links=[Link(_("打印上门单"), reverse("notifications:doors_pdf"), "printer")],
         export=Export(
-            lambda lines: Disclosure(
-                [recipient.contact.subject for recipient in lines], "door", gettext_noop("告诉他们进展")
+            lambda recipients: Disclosure(
+                [recipient.contact.subject for recipient in recipients], "door", gettext_noop("告诉他们进展")
             ),
             build_recipient_export_rows,
         ),
@@ -143,11 +148,8 @@ def download_visit_list(request: Request) -> HttpResponse:
     """Return a printable PDF of the homes to visit with a message, for residents without a telephone."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
-    recipients = queries.build_recipient_rows(
-        list(queries.list_recipients_to_call_or_visit(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS]),
-        viewer,
-        timezone.now(),
-    )
+    pending_rows = list(queries.list_recipients_to_call_or_visit(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS])
+    recipients = queries.build_recipient_rows(pending_rows, viewer, timezone.now())
     if not recipients:
         messages.info(request, _("暂无需要上门通知的居民，无需打印。"))
         return redirect("notifications:waiting")
@@ -208,9 +210,10 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
 def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     """Show a recipient's telephone number with the message to pass on, and log the access."""
     viewer = request.viewer
-    hers = {"first": number}
-    row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**hers).first()
-    recipient = next(iter(queries.build_recipient_rows([row] if row else [], viewer, timezone.now())), None)
+    lookup = {"first": number}
+    pending_row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**lookup).first()
+    recipients = queries.build_recipient_rows([pending_row] if pending_row else [], viewer, timezone.now())
+    recipient = next(iter(recipients), None)
     if recipient is None:
         raise Http404
 

@@ -53,8 +53,10 @@ def resolve_person_and_unit_contacts(numbers: Iterable[str]) -> dict[str, Contac
     }
     contacts |= bare_names.find_name_only_contacts(recipient_numbers)
 
-    for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in recipient_numbers) else ():
-        if (number := _format_unit_recipient_number(unit)) in recipient_numbers:
-            contacts[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
+    if any(number.startswith(UNIT) for number in recipient_numbers):
+        for unit in Group.objects.select_related("place"):
+            unit_number = _format_unit_recipient_number(unit)
+            if unit_number in recipient_numbers:
+                contacts[unit_number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
 
     return contacts

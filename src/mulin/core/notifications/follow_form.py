@@ -80,9 +80,5 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
     if is_worker or not viewer.person or not (going_on or "followed" in request.GET):
         return FollowButtonState(form, is_meeting, going_on)
 
-    return FollowButtonState(
-        form,
-        is_meeting,
-        going_on,
-        following.list_thread_subscriptions([thread.number]).filter(person__uuid=viewer.person).first(),
-    )
+    own_follow = following.list_thread_subscriptions([thread.number]).filter(person__uuid=viewer.person).first()
+    return FollowButtonState(form, is_meeting, going_on, own_follow)

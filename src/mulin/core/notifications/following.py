@@ -46,12 +46,10 @@ def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> None:
 
 def list_thread_subscriptions(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:
     """List the subscriptions to these threads and those merged into them; `gone_too` includes departed people."""
-    about = Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers)
-    return (
-        Follow.objects.filter(Q() if gone_too else RECIPIENT_NOT_DEPARTED, about)
-        .select_related("person", "thread")
-        .order_by("pk")
-    )
+    follows = Follow.objects.filter(Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers))
+    if not gone_too:
+        follows = follows.filter(RECIPIENT_NOT_DEPARTED)
+    return follows.select_related("person", "thread").order_by("pk")
 
 
 def list_thread_followers(number: str) -> list[Person]:

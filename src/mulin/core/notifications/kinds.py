@@ -72,19 +72,23 @@ def refresh_notification_wording(rows: Iterable[Notification], now: datetime) ->
     }
 
     for name in sorted({notification.kind for notification in pending_notifications}):
-        if (compose := get_notification_kind(name).reword) is None:
+        reword = get_notification_kind(name).reword
+        if reword is None:
             continue
 
-        own = {
+        notifications_by_id = {
             notification.pk: notification
             for notification in pending_notifications
             if notification.kind == name and notification.pk not in stale_ids
         }
-        for key, wording in compose(list(own.values()), now).items() if own else ():
+        if not notifications_by_id:
+            continue
+
+        for notification_id, wording in reword(list(notifications_by_id.values()), now).items():
             if wording is None:
-                stale_ids.add(key)
+                stale_ids.add(notification_id)
             else:
-                own[key].text = wording.text
-                own[key].short = wording.short.serialize_fields() if wording.short else {}
+                notifications_by_id[notification_id].text = wording.text
+                notifications_by_id[notification_id].short = wording.short.serialize_fields() if wording.short else {}
 
     return [notification for notification in rows if notification.pk not in stale_ids]

@@ -16,18 +16,14 @@ class Messenger:
 
     def tell(self, people: Sequence[Person], about: str, text: str, now: datetime) -> None:
         """Queue the same text for each of the given people."""
-        private_notices.queue_personal_notes(
-            [private_notices.PersonalNote(person, about, text) for person in people], now=now
-        )
+        notes = [private_notices.PersonalNote(person, about, text) for person in people]
+        private_notices.queue_personal_notes(notes, now=now)
 
     def withdraw(self, about: str, now: datetime) -> list[Person]:
         """Cancel the pending messages about a reference; return the people who already received one."""
         private_notices.cancel_pending_private_notices([about], now=now)
-        return list(
-            Person.with_guests.filter(
-                pk__in=delivery_records.list_delivered_notifications([about]).values("person")
-            ).order_by("pk")
-        )
+        informed_ids = delivery_records.list_delivered_notifications([about]).values("person")
+        return list(Person.with_guests.filter(pk__in=informed_ids).order_by("pk"))
 
 
 life_events.register_messenger("notifications", Messenger())

@@ -15,17 +15,18 @@ SALT = "notifications.message"
 LINK_LIFETIME = timedelta(days=30)
 
 
-def build_message_path(row: Notification) -> str:
+def build_message_path(notification: Notification) -> str:
     """Return the signed path of a notification's page, or "" if its recipient is not registered."""
-    if row.person is None:
+    if notification.person is None:
         return ""
-    token = signing.dumps([row.uuid.hex, row.person.uuid.hex], salt=SALT)
+    token = signing.dumps([notification.uuid.hex, notification.person.uuid.hex], salt=SALT)
     return reverse("notifications:message", query={"t": token})
 
 
 def build_message_url(row: Notification) -> str:
     """Return the absolute signed URL of a notification's page, or ""."""
-    return to_public_url(f"{settings.MULIN_ORIGIN}{path}") if (path := build_message_path(row)) else ""
+    path = build_message_path(row)
+    return to_public_url(f"{settings.MULIN_ORIGIN}{path}") if path else ""
 
 
 def find_message_by_token(token: str) -> Notification | None:
@@ -35,8 +36,7 @@ def find_message_by_token(token: str) -> Notification | None:
     except signing.BadSignature:
         return None
 
-    return (
-        Notification.objects.filter(RECIPIENT_NOT_DEPARTED, uuid=notification_uuid, person__uuid=person_uuid)
-        .select_related("person")
-        .first()
+    notifications = Notification.objects.filter(
+        RECIPIENT_NOT_DEPARTED, uuid=notification_uuid, person__uuid=person_uuid
     )
+    return notifications.select_related("person").first()

@@ -63,8 +63,11 @@ def _read_notification_short_version(notification: Notification) -> dict[str, st
     if notification.short:
         return dict(notification.short)
 
-    titled = TITLED.fullmatch(notification.text)
-    return {"title": titled[1], "news": titled[2]} if titled else {"news": notification.text}
+    match = TITLED.fullmatch(notification.text)
+    if match is None:
+        return {"news": notification.text}
+    title, news = match.groups()
+    return {"title": title, "news": news}
 
 
 def _merge_short_message_versions(notifications: Sequence[Notification]) -> dict[str, str]:
@@ -82,25 +85,25 @@ def _merge_short_message_versions(notifications: Sequence[Notification]) -> dict
     return {"title": title, "news": "".join(f"{part.removesuffix('。')}。" for part in parts if part)}
 
 
-def compose_gateway_message(rows: Sequence[Notification], to: str) -> Message:
+def compose_gateway_message(notifications: Sequence[Notification], to: str) -> Message:
     """Compose one gateway message from several notifications; `news` and `note` cover them all."""
-    latest_notification = rows[-1]
+    latest_notification = notifications[-1]
     community = find_community_of_path(latest_notification.place_path) or find_subdistrict()
-    short_version = _merge_short_message_versions(rows)
+    short_version = _merge_short_message_versions(notifications)
     variables = {name: short_version.get(name, "") for name in CONTENT} | {
         "community": community.name if community else "",
         "phone": get_duty_phone(community),
-        "count": str(len(rows)),
+        "count": str(len(notifications)),
         "number": latest_notification.about,
         "time": _format_time_to_minute(latest_notification.at),
     }
 
     text = "\n".join(
         f"{notification.text}（{notification.about}）" if notification.about else notification.text
-        for notification in rows
+        for notification in notifications
     )
     # The key covers exactly these rows: a gateway drops a key that it has seen, so added news needs a new key.
-    key = hashlib.sha256(b"".join(notification.uuid.bytes for notification in rows)).hexdigest()[:32]
+    key = hashlib.sha256(b"".join(notification.uuid.bytes for notification in notifications)).hexdigest()[:32]
 
     return Message(
         to,
@@ -110,7 +113,7 @@ def compose_gateway_message(rows: Sequence[Notification], to: str) -> Message:
         retry=latest_notification.tries > 1,
         form=short_version.get("form", TemplateKind.NEWS),
         link=links.build_message_url(latest_notification),
-        own_number=all(notification.about == notification.number for notification in rows),
+        own_number=all(notification.about == notification.number for notification in notifications),
     )
 
 

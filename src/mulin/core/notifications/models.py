@@ -8,9 +8,8 @@ from datetime import datetime
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-RECIPIENT_NOT_DEPARTED = models.Q(
-    person__left_on=None
-)  # who died or moved away is told nothing, until that is taken back
+# People who have died or moved away are not notified, unless that record is reverted.
+RECIPIENT_NOT_DEPARTED = models.Q(person__left_on=None)
 BY_NAME = "n"  # begins the number of somebody who is known only by name; register numbers are upper case
 DATE_KIND_PREFIX = "dates."  # begins the kind of every message of `appointments`
 

@@ -23,18 +23,13 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(wish.set_at, _("通知设置"), " · ".join(part for part in parts if part), location)
 
     for follow in Follow.objects.filter(person=person).select_related("thread").order_by("pk"):
-        yield PersonalDataRow(
-            follow.at, _("已报名参加") if follow.comes else _("已关注"), follow.thread.title, follow.thread.number
-        )
+        label = _("已报名参加") if follow.comes else _("已关注")
+        yield PersonalDataRow(follow.at, label, follow.thread.title, follow.thread.number)
 
     for notification in Notification.objects.filter(person=person).exclude(text="").order_by("pk"):
         state = str(notification.get_outcome_display()) or _("待通知")
-        yield PersonalDataRow(
-            notification.at,
-            f"{notification.get_way_display()} · {state}",
-            notification.text,
-            notification.about if notification.app == direct_recipients.APP else notification.number,
-        )
+        number = notification.about if notification.app == direct_recipients.APP else notification.number
+        yield PersonalDataRow(notification.at, f"{notification.get_way_display()} · {state}", notification.text, number)
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
@@ -44,8 +39,10 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    gone = Notification.objects.filter(person=person).delete()[0] + Wish.objects.filter(person=person).delete()[0]
-    return ErasureResult(gone + Follow.objects.filter(person=person).delete()[0])
+    notification_count, _by_model = Notification.objects.filter(person=person).delete()
+    wish_count, _by_model = Wish.objects.filter(person=person).delete()
+    follow_count, _by_model = Follow.objects.filter(person=person).delete()
+    return ErasureResult(notification_count + wish_count + follow_count)
 
 
 def register_personal_data() -> None:

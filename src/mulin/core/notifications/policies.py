@@ -27,7 +27,9 @@ def build_worker_scope_filter(viewer: Viewer) -> Q:
 
 def build_not_withheld_filter(viewer: Viewer) -> Q:
     """Return a filter that excludes the notifications which an app hides from this staff member."""
-    return Q(*(~condition(viewer) for condition in _withheld.values() if viewer.grants))
+    if not viewer.grants:
+        return Q()
+    return Q(*(~condition(viewer) for condition in _withheld.values()))
 
 
 class NotificationPolicy:

@@ -40,12 +40,17 @@ def queue_personal_notes(
     messages = []
     actor_uuids = []
     for note in notes:
-        acts = str(note.person.uuid) == by.person
-        if (gone_too or note.person.left_on is None) and (not acts or kinds.get_notification_kind(note.kind).on_told):
-            draft = direct_recipients.build_person_addressee(note.person)
-            row = actions.build_notification(direct_recipients.APP, draft, note.about, note.text, note)
-            messages.append((draft, row))
-            actor_uuids += [row.uuid] if acts else []
+        is_actor = str(note.person.uuid) == by.person
+        if note.person.left_on is not None and not gone_too:
+            continue
+        if is_actor and not kinds.get_notification_kind(note.kind).on_told:
+            continue
+
+        draft = direct_recipients.build_person_addressee(note.person)
+        notification = actions.build_notification(direct_recipients.APP, draft, note.about, note.text, note)
+        messages.append((draft, notification))
+        if is_actor:
+            actor_uuids.append(notification.uuid)
 
     actions.save_deliverable_notifications(messages, now)
     if actor_uuids:  # the actor sees the result on the page, and the app waits for the delivery
@@ -72,8 +77,10 @@ def mark_notifications_told_in_person(about: Sequence[str], *, by: Viewer, now: 
 
 def cancel_pending_private_notices(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
     """Cancel pending notifications about these references, optionally of one `kind`, except date messages."""
-    rows = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
-    delivery_records.expire_pending_notifications(rows.filter(kind=kind) if kind else rows, now)
+    notifications = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
+    if kind:
+        notifications = notifications.filter(kind=kind)
+    delivery_records.expire_pending_notifications(notifications, now)
 
 
 def delete_notifications_about(about: Sequence[str]) -> None:

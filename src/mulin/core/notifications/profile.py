@@ -38,11 +38,9 @@ OUTCOMES: dict[str, Text] = {
 
 def _list_notification_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     for notification in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
-        text = (
-            notification.text
-            if notification.app == direct_recipients.APP
-            else f"{notification.text} {notification.about}"
-        )  # only these have a reference number
+        text = notification.text
+        if notification.app != direct_recipients.APP:  # only the other apps' messages are about a register number
+            text = f"{text} {notification.about}"
         yield HistoryItem(notification.at, OUTCOMES[notification.outcome], text, str(CHANNEL_LABELS[notification.way]))
 
 

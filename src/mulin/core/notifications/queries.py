@@ -96,7 +96,8 @@ def build_recipient_rows(
     pending_messages = list(
         Notification.objects.filter(is_to_recipients, done_at=None, way__in=MANUAL_CHANNELS).order_by("pk")
     )
-    for message in kinds.refresh_notification_wording(pending_messages, now) if now else pending_messages:
+    current_messages = kinds.refresh_notification_wording(pending_messages, now) if now else pending_messages
+    for message in current_messages:
         messages_by_recipient.setdefault((str(message.person_id or message.number), message.way), []).append(message)
 
     contacts: dict[str, Contact] = {}
@@ -128,9 +129,9 @@ def has_pending_messages(viewer: Viewer, number: str) -> bool:
     return pending_messages.filter(Q(number=number) | Q(person__in=person_ids)).exists()
 
 
-def list_unread_notifications(rows: QuerySet[Notification], now: datetime) -> list[Notification]:
+def list_unread_notifications(notifications: QuerySet[Notification], now: datetime) -> list[Notification]:
     """Return the undelivered ones among the given notifications, worded as of now, oldest first."""
-    return kinds.refresh_notification_wording(rows.filter(done_at=None).order_by("pk"), now)
+    return kinds.refresh_notification_wording(notifications.filter(done_at=None).order_by("pk"), now)
 
 
 def list_person_notifications(person: Person) -> QuerySet[Notification]:

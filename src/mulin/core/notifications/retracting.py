@@ -56,20 +56,22 @@ def restore_lapsed_notifications(about: Sequence[str], at: datetime) -> None:
 
 
 def resend_to_corrected_phone(
-    rows: Sequence[Notification], addressee: Addressee, *, by_text_message: bool, now: datetime
+    notifications: Sequence[Notification], addressee: Addressee, *, by_text_message: bool, now: datetime
 ) -> list[Notification]:
     """Queue again what went, or was to go, to a wrong telephone number; return the new messages.
 
     What went there counts as never delivered, so no time to answer has started. Text messages use the number on
     the roll; where the right one is another (`by_text_message` is False), a worker calls instead.
     """
-    phone_notifications = [notification for notification in rows if notification.way in {Channel.CALL, Channel.SMS}]
+    phone_notifications = [
+        notification for notification in notifications if notification.way in {Channel.CALL, Channel.SMS}
+    ]
     misdirected_notifications = [
         notification for notification in phone_notifications if notification.outcome in {Outcome.TOLD, Outcome.SENT}
     ]
     replaced_notifications = [
         *misdirected_notifications,
-        *(notification for notification in rows if notification.done_at is None),
+        *(notification for notification in notifications if notification.done_at is None),
     ]
     Notification.objects.filter(pk__in=[notification.pk for notification in replaced_notifications]).update(
         done_at=now, outcome=Outcome.LAPSED

@@ -44,7 +44,8 @@ def compute_retry_time(now: datetime, tries: int) -> datetime:
     >>> [(compute_retry_time(noon, tries) - noon).seconds // 60 for tries in (1, 2, 3, 4)]
     [2, 10, 50, 240]
     """
-    return skip_quiet_hours(now + RETRY_DELAYS[min(tries, len(RETRY_DELAYS)) - 1])
+    delay = RETRY_DELAYS[min(tries, len(RETRY_DELAYS)) - 1]
+    return skip_quiet_hours(now + delay)
 
 
 def is_too_late_to_retry(retry_at: datetime, needed_by: datetime | None) -> bool:

@@ -12,7 +12,14 @@ from mulin.core.places.queries import get_community_title
 def build_recipient_export_rows(found: Iterable[RecipientRow]) -> Iterator[tuple[object, ...]]:
     """Yield a header and a row for each recipient, without telephones, which are shown only one at a time."""
     yield "台账号", "姓名", "社区", "门牌", "说什么", "怎么说", "等到现在", "试过几次"
-    for line in found:
-        who = line.contact.name, get_community_title(line.texts[0].place_path), line.contact.door
-        what = "\n".join(one.text for one in line.texts)
-        yield line.shown_number, *who, what, Channel(line.way).label, line.since, line.tries
+    for recipient in found:
+        yield (
+            recipient.shown_number,
+            recipient.contact.name,
+            get_community_title(recipient.texts[0].place_path),
+            recipient.contact.door,
+            "\n".join(message.text for message in recipient.texts),
+            Channel(recipient.way).label,
+            recipient.since,
+            recipient.tries,
+        )

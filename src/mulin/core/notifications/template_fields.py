@@ -58,7 +58,8 @@ def _format_time_for_template(when: datetime | date | None, ends: datetime | dat
         return f"{start:%Y-%m-%d %H:%M}"
 
     end = ends.astimezone(ZONE)
-    return f"{start:%Y-%m-%d %H:%M}~" + (f"{end:%H:%M}" if end.date() == start.date() else f"{end:%Y-%m-%d %H:%M}")
+    end_text = f"{end:%H:%M}" if end.date() == start.date() else f"{end:%Y-%m-%d %H:%M}"
+    return f"{start:%Y-%m-%d %H:%M}~{end_text}"
 
 
 def format_brief_time(when: datetime | date) -> str:

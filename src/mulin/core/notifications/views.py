@@ -42,7 +42,9 @@ def build_preference_form_context(request: Request, person: Person) -> tuple[dic
         link and preference and preference.way == Channel.WECHAT and backends.OPENID.fullmatch(preference.address)
     )
     context = {"link": link, "linked": is_linked, "qr": qr.render_qr_svg(link, _("绑定微信")) if link else ""}
-    return {**initial, "address": ""} if is_linked else initial, context
+    if is_linked:
+        initial["address"] = ""  # do not show the openid
+    return initial, context
 
 
 def _build_unread_messages_context(notifications: QuerySet[Notification]) -> dict[str, Any]:
@@ -69,13 +71,13 @@ def show_linked_message(request: Request) -> HttpResponse:
     if request.method == "POST":
         return _confirm_messages_read(request, notification.person, link_viewer)
 
-    rows = gate.filter_visible(
-        queries.list_person_notifications(notification.person).filter(about=notification.about), link_viewer, "read"
-    )
+    subject_notifications = queries.list_person_notifications(notification.person).filter(about=notification.about)
+    notifications = gate.filter_visible(subject_notifications, link_viewer, "read")
     context = {
-        "heard": rows.filter(outcome__in=DELIVERED_OUTCOMES)[:PAGE_SIZE],
+        "heard": notifications.filter(outcome__in=DELIVERED_OUTCOMES)[:PAGE_SIZE],
         "more": notification.link,
-    } | _build_unread_messages_context(rows)
+        **_build_unread_messages_context(notifications),
+    }
     return render(request, "notifications/message.html", context)
 
 

@@ -35,9 +35,8 @@ def build_wechat_link(request: Request, person: Person) -> str:
     """Return a signed URL that links a person's WeChat, or "" if the gateway needs no linking."""
     if backends.find_wechat_oauth_backend() is None:
         return ""
-    return _build_linking_url(
-        request, signing.dumps([person.uuid.hex, request.viewer.ref, _get_preference_version(person)], salt=SALT)
-    )
+    token = signing.dumps([person.uuid.hex, request.viewer.ref, _get_preference_version(person)], salt=SALT)
+    return _build_linking_url(request, token)
 
 
 def _resolve_link_token(token: str) -> tuple[Person, Viewer] | None:

@@ -35,11 +35,11 @@ def compute_wechat_signature(*parts: str) -> str:
     return hashlib.sha1("".join(sorted(parts)).encode()).hexdigest()  # noqa: S324 - WeChat prescribes it
 
 
-def parse_wechat_xml(data: bytes) -> dict[str, str]:
+def parse_wechat_xml(content: bytes) -> dict[str, str]:
     """Return the fields of a flat XML message. Nothing is expanded or loaded, and a document type is refused."""
     parser = etree.XMLParser(encoding="utf-8", resolve_entities=False, load_dtd=False, no_network=True)
     try:
-        root = etree.fromstring(_NOT_XML.sub("", data.decode(errors="replace")).encode(), parser)
+        root = etree.fromstring(_NOT_XML.sub("", content.decode(errors="replace")).encode(), parser)
     except etree.XMLSyntaxError as error:
         raise BadMessageError from error
 
@@ -69,12 +69,14 @@ class WeChatEnvelope:
         """Raise BadSignatureError unless WeChat recently signed the URL or the encrypted body."""
         timestamp = query.get("timestamp", "")
         nonce = query.get("nonce", "")
-        given = query.get("signature" if encrypted is None else "msg_signature", "")
-        fresh = re.fullmatch(r"[0-9]{1,12}", timestamp) and abs(now.timestamp() - int(timestamp)) <= CLOCK_SKEW
-        if not (
-            fresh
-            and constant_time_compare(given, compute_wechat_signature(self.token, timestamp, nonce, encrypted or ""))
-        ):
+        given_signature = query.get("signature" if encrypted is None else "msg_signature", "")
+
+        is_fresh = re.fullmatch(r"[0-9]{1,12}", timestamp) and abs(now.timestamp() - int(timestamp)) <= CLOCK_SKEW
+        if not is_fresh:
+            raise BadSignatureError
+
+        expected_signature = compute_wechat_signature(self.token, timestamp, nonce, encrypted or "")
+        if not constant_time_compare(given_signature, expected_signature):
             raise BadSignatureError
 
     def read_signed_message(self, query: Mapping[str, str], body: bytes, now: datetime) -> dict[str, str]:

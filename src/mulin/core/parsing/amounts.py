@@ -31,7 +31,8 @@ _UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, o
 def _strip_unit_from_amount(text: str, unit: str) -> str:
     """Strip the unit and trailing punctuation from a typed amount."""
     text = text.rstrip(" )）。.；;，,")
-    ending = next((one for one in ([unit] if unit else ["元整", "元", "块钱", "块", "yuan"]) if text.endswith(one)), "")
+    endings = [unit] if unit else ["元整", "元", "块钱", "块", "yuan"]
+    ending = next((candidate for candidate in endings if text.endswith(candidate)), "")
     return text.removesuffix(ending).rstrip()
 
 
@@ -48,7 +49,8 @@ def parse_amount(text: str, unit: str = "") -> int:
     3550
     """
     quantity = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
-    if not quantity.hundredths or quantity.rounded or (unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))):
+    is_ambiguous = unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))
+    if not quantity.hundredths or quantity.rounded or is_ambiguous:
         raise parsing.build_invalid_input_refusal(_("无法识别数额“%(text)s”，请按 8000 或 1.2万 的格式填写。"), text)
     return quantity.hundredths
 
@@ -59,11 +61,16 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
     >>> strip_line_numbers(["3、4号楼雨棚", "二、长凳", "坡道"]), strip_line_numbers(["1、4号楼雨棚", "二、长凳"])
     (['3、4号楼雨棚', '长凳', '坡道'], ['4号楼雨棚', '长凳'])
     """
-    found = [_NUMBERED.match(line) for line in lines]
-    return [
-        line[number.end() :] if number and (all(found) or not _TWO_NUMERALS.match(line)) else line
-        for line, number in zip(lines, found, strict=True)
-    ]
+    number_matches = [_NUMBERED.match(line) for line in lines]
+    are_all_numbered = all(number_matches)
+
+    bare_lines = []
+    for line, match in zip(lines, number_matches, strict=True):
+        if match and (are_all_numbered or not _TWO_NUMERALS.match(line)):
+            bare_lines.append(line[match.end() :])
+        else:
+            bare_lines.append(line)
+    return bare_lines
 
 
 def _parse_option_name_and_cost(line: str, bare_line: str, unit: str) -> tuple[str, int]:
@@ -95,11 +102,11 @@ def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[st
     return options
 
 
-def validate_costed_options(listed: list[tuple[str, int]], money: int, unit: str = "") -> None:
+def validate_costed_options(options: list[tuple[str, int]], money: int, unit: str = "") -> None:
     """Refuse a list with too few or too many options, a repeated name, or a cost that is zero or over budget."""
-    require(2 <= len(listed) <= MOST_OPTIONS, _("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
-    require(len({name for name, _cost in listed}) == len(listed), _("选项不能重复。"))
-    for name, cost in listed:
+    require(2 <= len(options) <= MOST_OPTIONS, _("请填写 2 至 %(n)s 个选项，每行一个。") % {"n": MOST_OPTIONS})
+    require(len({name for name, _cost in options}) == len(options), _("选项不能重复。"))
+    for name, cost in options:
         placeholders = {"name": name, "cost": format_amount(cost, unit), "money": format_amount(money, unit)}
         require(0 < cost <= money, _("“%(name)s”需要 %(cost)s，超出总额 %(money)s，无法实施。") % placeholders)
 

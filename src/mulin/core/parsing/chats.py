@@ -65,14 +65,23 @@ def _parse_chat_date(match: re.Match[str], today: date) -> date | None:
     if match["ago"]:
         return today - timedelta(days=("今天", "昨天", "前天").index(match["ago"]))
     if match["weekday"]:
-        return today - timedelta(days=(today.weekday() - min("一二三四五六日天".index(match["weekday"]), 6)) % 7 or 7)
+        weekday = min("一二三四五六日天".index(match["weekday"]), 6)  # 日 and 天 both mean Sunday
+        days_ago = (today.weekday() - weekday) % 7
+        return today - timedelta(days=days_ago or 7)
     if not match["month"]:
         return None
 
     month = int(match["month"])
     day = int(match["day"])
-    year = match["year"] or (match["late_year"] and f"20{match['late_year'][-2:]}")
-    return date(int(year or today.year - ((month, day) > (today.month, today.day))), month, day)
+    if match["year"]:
+        year = int(match["year"])
+    elif match["late_year"]:
+        year = int(f"20{match['late_year'][-2:]}")
+    elif (month, day) > (today.month, today.day):
+        year = today.year - 1
+    else:
+        year = today.year
+    return date(year, month, day)
 
 
 def _parse_chat_timestamp(match: re.Match[str], day: date | None, now: datetime) -> datetime | None:
@@ -112,20 +121,43 @@ def _match_message_header(line: str, *, any_name: bool = False) -> re.Match[str]
     if len(line) > 240 or _STAMP_ALONE.fullmatch(line):
         return None
 
-    match = next((match for head in _HEADS if (match := head.fullmatch(line))), None)
-    if match is None and any_name and (match := _ANY_NAME_HEAD.fullmatch(line)) and not _is_machine_timestamp(match):
+    match = next(filter(None, (pattern.fullmatch(line) for pattern in _HEADS)), None)
+    if match is None and any_name:
+        match = _ANY_NAME_HEAD.fullmatch(line)
+        return match if match and _is_machine_timestamp(match) else None
+
+    # A label such as 时间 before a time that somebody typed is not a speaker.
+    if match and not _is_machine_timestamp(match) and _LABEL.fullmatch(match["name"]):
         return None
-    return None if match and not _is_machine_timestamp(match) and _LABEL.fullmatch(match["name"]) else match
+    return match
 
 
 def parse_speaker_name(line: str) -> str:
     """Return the speaker's name from a message header with a full timestamp, or "" for any other line."""
     match = _match_message_header(normalize_input(line))
-    return (
-        _WECOM.sub("", match["name"])
-        if match and _is_machine_timestamp(match) and not match.groupdict().get("words")
-        else ""
-    )
+    if match is None or not _is_machine_timestamp(match) or match.groupdict().get("words"):
+        return ""
+    return _WECOM.sub("", match["name"])
+
+
+def _find_detached_timestamps(lines: list[str], follows_blank: list[bool]) -> set[int]:
+    """Return the positions of the lines that hold only the time of the speaker named on the line above."""
+    stamps: dict[int, re.Match[str]] = {}
+    for index, line in enumerate(lines):
+        match = _STAMP_ALONE.fullmatch(normalize_input(line))
+        if match:
+            stamps[index] = match
+
+    if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[index - 1])) for index in stamps):
+        return set(stamps)
+
+    positions = set()
+    for index, stamp in stamps.items():
+        if index == 0 or index - 1 in stamps:  # there is no name above it
+            continue
+        if _is_machine_timestamp(stamp) and (follows_blank[index - 1] or 1 in stamps):
+            positions.add(index)
+    return positions
 
 
 def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
@@ -133,24 +165,21 @@ def _split_chat_lines(text: str) -> tuple[list[str], set[int]]:
 
     The desktop program puts the name on one line and the time on the next; these two are joined.
     """
-    written = [line.strip() for line in text.splitlines()]
-    lines = [line for line in written if line]
-    begins = [not above for above, line in pairwise(["", *written]) if line]
-    stamps = {at: match for at, line in enumerate(lines) if (match := _STAMP_ALONE.fullmatch(normalize_input(line)))}
-    if 0 not in stamps and all(re.fullmatch(f"{_NAME}:?", normalize_input(lines[at - 1])) for at in stamps):
-        joined = set(stamps)
-    else:
-        joined = {
-            at
-            for at, match in stamps.items()
-            if at and _is_machine_timestamp(match) and (begins[at - 1] or 1 in stamps)
-        } - {at + 1 for at in stamps}
+    raw_lines = [line.strip() for line in text.splitlines()]
+    lines = [line for line in raw_lines if line]
+    follows_blank = [not line_above for line_above, line in pairwise(["", *raw_lines]) if line]
+    stamp_positions = _find_detached_timestamps(lines, follows_blank)
 
-    kept = [at for at in range(len(lines)) if at not in joined]
-    return (
-        [f"{lines[at]} {lines[at + 1]}" if at + 1 in joined else lines[at] for at in kept],
-        {position for position, at in enumerate(kept) if begins[at]},
-    )
+    joined_lines: list[str] = []
+    paragraph_starts = set()
+    for index, line in enumerate(lines):
+        if index in stamp_positions:
+            continue
+        if follows_blank[index]:
+            paragraph_starts.add(len(joined_lines))
+        joined_lines.append(f"{line} {lines[index + 1]}" if index + 1 in stamp_positions else line)
+
+    return joined_lines, paragraph_starts
 
 
 def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
@@ -163,7 +192,9 @@ def _parse_speaker_line(line: str, *, inline: bool) -> ChatMessage | None:
 
 def _get_date_layout(match: re.Match[str]) -> str:
     """Return the layout of a message header's date with its digits zeroed: 0-0 or 0月0."""
-    return re.sub(r"\d+", "0", match.string[match.start("year" if match["year"] else "month") : match.end("day")])
+    start = match.start("year" if match["year"] else "month")
+    date_text = match.string[start : match.end("day")]
+    return re.sub(r"\d+", "0", date_text)
 
 
 def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[int, re.Match[str]]:
@@ -175,10 +206,8 @@ def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[
     headers: dict[int, re.Match[str]] = {}
     last_header: re.Match[str] | None = None
     for index, line in enumerate(lines):
-        match = _match_message_header(
-            normalize_input(line),
-            any_name=index in paragraph_starts or bool(last_header and _is_machine_timestamp(last_header)),
-        )
+        any_name = index in paragraph_starts or bool(last_header and _is_machine_timestamp(last_header))
+        match = _match_message_header(normalize_input(line), any_name=any_name)
         if match is None:
             continue
 
@@ -195,10 +224,10 @@ def _find_message_headers(lines: list[str], paragraph_starts: set[int]) -> dict[
             and (last_header["year"] or (last_header["month"] and match["month"]))
         )
         has_text = match.groupdict().get("words") or index + 1 < len(lines)
-        if is_dated_alike or (
-            has_text and (_is_machine_timestamp(match) or not (follows_header or is_dated_otherwise))
-        ):
-            headers[index] = last_header = match
+        looks_like_header = _is_machine_timestamp(match) or not (follows_header or is_dated_otherwise)
+        if is_dated_alike or (has_text and looks_like_header):
+            headers[index] = match
+            last_header = match
 
     return headers
 
@@ -214,8 +243,9 @@ def _parse_chat_date_separator_line(line: str, now: datetime) -> date | None:
 
 def _append_message_text(messages: list[ChatMessage], line: str, at: datetime | None = None) -> None:
     """Append a line to the last speaker's message; a system notice becomes a message without a speaker."""
-    if messages and messages[-1].name and not (messages[-1].lines and is_system_line(line)):
-        messages[-1].lines.append(line)
+    last_message = messages[-1] if messages else None
+    if last_message and last_message.name and not (last_message.lines and is_system_line(line)):
+        last_message.lines.append(line)
     else:
         messages.append(ChatMessage(at=at, lines=[line]))
 
@@ -225,15 +255,20 @@ def _parse_timestamped_messages(
 ) -> list[ChatMessage]:
     messages: list[ChatMessage] = []
     day = None
-    for at, line in enumerate(lines):
-        if match := headers.get(at):
-            message = ChatMessage(_WECOM.sub("", match["name"]).strip(), _parse_chat_timestamp(match, day, now))
-            if match.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
-                colons = match.string.count(":", 0, match.start("words"))
-                message.lines.append(re.split("[:：]", line, maxsplit=colons)[-1].strip())
+    for index, line in enumerate(lines):
+        header = headers.get(index)
+        if header:
+            name = _WECOM.sub("", header["name"]).strip()
+            message = ChatMessage(name, _parse_chat_timestamp(header, day, now))
+            if header.groupdict().get("words"):  # taken from the line as it was written, not from its plain form
+                colon_count = header.string.count(":", 0, header.start("words"))
+                message.lines.append(re.split("[:：]", line, maxsplit=colon_count)[-1].strip())
             messages.append(message)
-        elif line[0] in "-—=" and (divider := _parse_chat_date_separator_line(line, now)):
-            day = divider
+            continue
+
+        separator_day = _parse_chat_date_separator_line(line, now) if line[0] in "-—=" else None
+        if separator_day:
+            day = separator_day
         else:
             _append_message_text(messages, line)
 
@@ -242,25 +277,34 @@ def _parse_timestamped_messages(
 
 def _parse_untimed_messages(lines: list[str], paragraph_starts: set[int], now: datetime) -> list[ChatMessage]:
     """Parse messages headed by a name alone; a line with a time applies to the messages below it."""
-    named = [at for at, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
-    inline = not named or (named[0] > 1 and any(_parse_speaker_line(line, inline=True) for line in lines[: named[0]]))
-    spaced = not inline and any(
-        at in paragraph_starts for at in named[1:]
-    )  # then a name without a gap above it is text
+    name_positions = [index for index, line in enumerate(lines) if _parse_speaker_line(line, inline=False)]
+    inline = True  # each speaker's name and words share a line
+    if name_positions:
+        opening_lines = lines[: name_positions[0]]
+        inline = len(opening_lines) > 1 and any(_parse_speaker_line(line, inline=True) for line in opening_lines)
+
+    # Where blank lines part the messages, a name without one above it is text.
+    is_spaced = not inline and any(index in paragraph_starts for index in name_positions[1:])
+
     messages: list[ChatMessage] = []
-    since = None
-    for at, line in enumerate(lines):
+    current_time = None
+    for index, line in enumerate(lines):
         if messages and not messages[-1].lines:
             messages[-1].lines.append(line)
-        elif match := _STAMP_ALONE.fullmatch(normalize_input(line)):
-            since = _parse_chat_timestamp(match, None, now)
-        elif (begun := _parse_speaker_line(line, inline=inline)) and not (
-            spaced and at != named[0] and at not in paragraph_starts and not is_timestamp_line(lines[at - 1])
-        ):
-            begun.at = since
-            messages.append(begun)
+            continue
+
+        stamp = _STAMP_ALONE.fullmatch(normalize_input(line))
+        if stamp:
+            current_time = _parse_chat_timestamp(stamp, None, now)
+            continue
+
+        new_message = _parse_speaker_line(line, inline=inline)
+        lacks_gap = is_spaced and index != name_positions[0] and index not in paragraph_starts
+        if new_message and (not lacks_gap or is_timestamp_line(lines[index - 1])):
+            new_message.at = current_time
+            messages.append(new_message)
         else:
-            _append_message_text(messages, line, since)
+            _append_message_text(messages, line, current_time)
 
     return messages
 

@@ -59,10 +59,12 @@ _NO_DAY = (
 
 def _normalize_english_date(text: str) -> str:
     """Rewrite a date with an English month name as 2026-11-03, leaving other text unchanged."""
-    found = next((found for form in _ENGLISH_DAYS if (found := form.fullmatch(text))), None)
-    if found is None:
+    match = next(filter(None, (pattern.fullmatch(text) for pattern in _ENGLISH_DAYS)), None)
+    if match is None:
         return text
-    return f"{found['year']}-{_MONTHS.index(found['month']) + 1}-{found['day']}{found['time'] or ''}"
+
+    month = _MONTHS.index(match["month"]) + 1
+    return f"{match['year']}-{month}-{match['day']}{match['time'] or ''}"
 
 
 def _parse_leading_date(text: str) -> tuple[date, str]:
@@ -72,16 +74,17 @@ def _parse_leading_date(text: str) -> tuple[date, str]:
         raise Refusal(_("请填写此项"))
 
     weekday_match = _WEEKDAY.search(normalized_text)
-    spelled = _AROUND.sub("", _NOUGHT.sub("〇", _WEEKDAY.sub(" ", normalized_text).strip())).replace("年元月", "年1月")
-    normalized_text = (
-        "" if _ROUGHLY.search(spelled) or ROUGH_TIME.search(spelled) else convert_chinese_numerals(spelled).strip()
-    )
-    match = next((match for form in _DAYS if (match := form.match(normalized_text))), None)
+    bare_text = _WEEKDAY.sub(" ", normalized_text).strip()
+    bare_text = _NOUGHT.sub("〇", bare_text)
+    bare_text = _AROUND.sub("", bare_text).replace("年元月", "年1月")
+    is_rough = _ROUGHLY.search(bare_text) or ROUGH_TIME.search(bare_text)
+    normalized_text = "" if is_rough else convert_chinese_numerals(bare_text).strip()
+
+    match = next(filter(None, (pattern.match(normalized_text) for pattern in _DAYS)), None)
     if match is None:
-        other = _("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。")
-        raise build_invalid_input_refusal(
-            next((why for form, why in _NO_DAY if form.fullmatch(normalized_text)), other), text
-        )
+        general_message = _("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。")
+        specific_messages = (message for pattern, message in _NO_DAY if pattern.fullmatch(normalized_text))
+        raise build_invalid_input_refusal(next(specific_messages, general_message), text)
     if match["day"] is None:
         raise build_invalid_input_refusal(_("“%(text)s”缺少具体日期，请按 2026-11-03 的格式填写。"), text)
 
@@ -114,7 +117,9 @@ def _parse_time_and_zone(text: str) -> tuple[ParsedTime, tzinfo] | None:
         return None
 
     offset = timedelta(hours=int(zone[1:3]), minutes=int(zone[-2:]))
-    return (parsed_time, timezone(-offset if zone[0] == "-" else offset)) if offset < timedelta(days=1) else None
+    if offset >= timedelta(days=1):
+        return None
+    return parsed_time, timezone(-offset if zone[0] == "-" else offset)
 
 
 def parse_typed_datetime(text: str, *, twenty_four: bool = False) -> datetime:
@@ -157,7 +162,11 @@ def parse_typed_date(text: str) -> date:
     time_and_zone = _parse_time_and_zone(rest) if rest else None
     if rest and time_and_zone is None and not re.fullmatch(DAY_PART_PATTERN, rest):
         raise build_invalid_input_refusal(_("无法识别日期“%(text)s”，请按 2026-11-03 的格式填写。"), text)
-    return day if time_and_zone is None or time_and_zone[1] is ZONE else parse_typed_datetime(text).date()
+    if time_and_zone is None:
+        return day
+
+    _parsed_time, zone = time_and_zone
+    return day if zone is ZONE else parse_typed_datetime(text).date()
 
 
 @lru_cache(maxsize=1000)  # a sub-district's roll holds only a few hundred different values
@@ -169,9 +178,12 @@ def parse_birth_year(text: str) -> int:
     >>> [parse_birth_year(text) for text in ("1944", "1944.3", "1944年3月生", "19440305", "一九四四年", "1,944.00")]
     [1944, 1944, 1944, 1944, 1944, 1944]
     """
-    normalized_text = re.sub(r" ?(?:出生|生人|生)$", "", convert_chinese_numerals(normalize_for_parsing(text)))
-    if republic := _REPUBLIC.fullmatch(normalized_text):
-        return 1911 + int(republic[1])
+    normalized_text = convert_chinese_numerals(normalize_for_parsing(text))
+    normalized_text = re.sub(r" ?(?:出生|生人|生)$", "", normalized_text)
+
+    republic_match = _REPUBLIC.fullmatch(normalized_text)
+    if republic_match:
+        return 1911 + int(republic_match[1])
 
     normalized_text = _LUNAR.sub(r"\1", normalized_text)
     if _COUNTED_YEAR.fullmatch(normalized_text):  # a spreadsheet took it for an amount: 1,944 or 1944.00
@@ -197,19 +209,16 @@ def parse_date_range(text: str) -> tuple[date, date]:
 
     Examples
     --------
-    >>> [parse_typed_date.isoformat() for parse_typed_date in parse_date_range("2024.1.1-2028.12.31")]
+    >>> [day.isoformat() for day in parse_date_range("2024.1.1-2028.12.31")]
     ['2024-01-01', '2028-12-31']
     """
     normalized_text = normalize_for_parsing(text)
     readings = set()
     for separator in _UNTIL.finditer(normalized_text):  # a dash also stands inside a day, so every one is tried
         with suppress(Refusal):
-            readings.add(
-                (
-                    parse_typed_date(normalized_text[: separator.start()]),
-                    parse_typed_date(normalized_text[separator.end() :]),
-                )
-            )
+            start_text = normalized_text[: separator.start()]
+            end_text = normalized_text[separator.end() :]
+            readings.add((parse_typed_date(start_text), parse_typed_date(end_text)))
 
     if len(readings) != 1:
         raise build_invalid_input_refusal(

@@ -23,10 +23,11 @@ _FIRST_YEAR = 1880
 
 def normalise_identity_number(text: str) -> str:
     """Strip spaces and spreadsheet text markers from an identity number, with ASCII digits and a capital X."""
-    return _NOISE.sub("", unicodedata.normalize("NFKC", text).strip()).upper().replace("×", "X").replace("Х", "X")
+    number = _NOISE.sub("", unicodedata.normalize("NFKC", text).strip()).upper()
+    return number.replace("×", "X").replace("Х", "X")  # the multiplication sign and the Cyrillic letter
 
 
-def compute_identity_check_digit(first: str) -> str:
+def compute_identity_check_digit(digits: str) -> str:
     """Return the check character of an identity number that begins with these 17 digits.
 
     Examples
@@ -34,7 +35,8 @@ def compute_identity_check_digit(first: str) -> str:
     >>> compute_identity_check_digit("99010119350308012")
     '4'
     """
-    return _CHECKS[sum(int(digit) * weight for digit, weight in zip(first, _WEIGHTS, strict=True)) % 11]
+    weighted_sum = sum(int(digit) * weight for digit, weight in zip(digits, _WEIGHTS, strict=True))
+    return _CHECKS[weighted_sum % 11]
 
 
 def is_masked_identity_number(text: str) -> bool:

@@ -19,9 +19,8 @@ _AS_DIGITS = str.maketrans(_SPOKEN, "0001234567892")
 _UNITS = {"亿": 10**8, "万": 10**4, "千": 1000, "百": 100, "十": 10}
 _FIGURE = re.compile(r"(?:[1-9][0-9]{0,2}(?:,[0-9]{3})+|[0-9]+)(?:\.[0-9]+)?|\.[0-9]+")
 _DIGIT = re.compile("[1-9一二三四五六七八九]")
-_DIGIT_BY_DIGIT = re.compile(
-    "[一二三四五六七八九]+[零〇○][零〇○一二三四五六七八九]*"
-)  # without a nought: 七八, a guess
+# Without a zero, two digits such as 七八 are an estimate.
+_DIGIT_BY_DIGIT = re.compile("[一二三四五六七八九]+[零〇○][零〇○一二三四五六七八九]*")
 _DECIMALS = re.compile("[0-9]+|[零〇○一二三四五六七八九]+")
 _NOT_A_COUNT = re.compile(r"^[1-9]\d{0,2}\.000$|\d[万亿]")  # 3.000 may be 3,000; 10万 is a sum in the wrong field
 _IN_TEXT = re.compile(rf"(?<![\d{_SPOKEN}十百千])[{_SPOKEN}十百千][0{_SPOKEN}十百千万]*+(?!\d)")
@@ -41,7 +40,8 @@ def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
     if _DIGIT_BY_DIGIT.fullmatch(spoken_form):
         return Fraction(spoken_form.translate(_AS_DIGITS))
 
-    return _parse_chinese_numeral_by_magnitude(spoken_form.translate(_TENS), clipped=clipped and spoken_form == written)
+    is_receipt_form = spoken_form != written
+    return _parse_chinese_numeral_by_magnitude(spoken_form.translate(_TENS), clipped=clipped and not is_receipt_form)
 
 
 def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fraction | None:
@@ -57,44 +57,41 @@ def _parse_chinese_numeral_by_magnitude(numeral: str, *, clipped: bool) -> Fract
 
     multiplier_text, _sign, remainder_text = numeral.partition(sign)
     unit = _UNITS[sign]
-    count = _parse_chinese_numeral_by_magnitude(multiplier_text or ("一" if sign == "十" else ""), clipped=False)
-    if not count or (
-        unit < 10**4 and not _is_valid_numeral_multiplier(multiplier_text, sign, alone=not remainder_text)
-    ):
+    implied_multiplier = "一" if sign == "十" else ""  # 十二 is 一十二
+    multiplier = _parse_chinese_numeral_by_magnitude(multiplier_text or implied_multiplier, clipped=False)
+    fits_unit = unit >= 10**4 or _is_valid_numeral_multiplier(multiplier_text, sign, alone=not remainder_text)
+    if not multiplier or not fits_unit:
         return None
     if not remainder_text:
-        return count * unit
+        return multiplier * unit
 
-    rest = _parse_numeral_after_magnitude(remainder_text, unit, clipped=clipped)
-    return count * unit + rest if rest and rest < unit and count.denominator == 1 else None
+    remainder = _parse_numeral_after_magnitude(remainder_text, unit, clipped=clipped)
+    is_whole = multiplier.denominator == 1
+    return multiplier * unit + remainder if is_whole and remainder and remainder < unit else None
 
 
 def _is_valid_numeral_multiplier(multiplier_text: str, sign: str, *, alone: bool) -> bool:
     """Return whether text may multiply 十, 百 or 千: one digit, or any figure before a final 千 (1.5千)."""
     if sign == "十":
         return not multiplier_text or _DIGIT.fullmatch(multiplier_text) is not None
-    return bool(
-        multiplier_text == "两"
-        or _DIGIT.fullmatch(multiplier_text)
-        or (alone and sign == "千" and _FIGURE.fullmatch(multiplier_text))
-    )
+    if multiplier_text == "两" or _DIGIT.fullmatch(multiplier_text):
+        return True
+    return alone and sign == "千" and _FIGURE.fullmatch(multiplier_text) is not None
 
 
 def _parse_numeral_after_magnitude(numeral: str, unit: int, *, clipped: bool) -> Fraction | None:
     """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千."""
     if _DIGIT.fullmatch(numeral):
-        return Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10) if clipped or unit == 10 else None
+        value = Fraction(numeral.translate(_AS_DIGITS)) * (unit // 10)  # the 二 of 一万二 counts thousands
+        return value if clipped or unit == 10 else None
     if unit == 10 or numeral.endswith("两"):
         return None
     if numeral[0] in "零〇○" or (numeral[0] == "0" and not _FIGURE.fullmatch(numeral)):
         return _parse_chinese_numeral_by_magnitude(numeral[1:], clipped=False)
 
     if _FIGURE.fullmatch(numeral):
-        return (
-            _parse_chinese_numeral_by_magnitude(numeral, clipped=False)
-            if len(numeral.partition(".")[0]) == len(str(unit)) - 1
-            else None
-        )
+        fills_all_places = len(numeral.partition(".")[0]) == len(str(unit)) - 1
+        return _parse_chinese_numeral_by_magnitude(numeral, clipped=False) if fills_all_places else None
 
     if unit == 10**8 and "万" not in numeral:
         return None

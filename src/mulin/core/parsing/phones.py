@@ -27,6 +27,21 @@ _INVENTED = "000"  # no network has such numbers, so the demo and exercises use 
 _BORN = re.compile(r"(?:19\d|20[0-2])\d(?:[ -]\d{1,2}){0,2}|19\d\d(?:0[1-9]|1[0-2])[0-3]\d")
 
 
+def _normalize_phone_text(text: str) -> str:
+    """Strip a label and a dialling prefix from a typed number, and unify its digits, separators and extension."""
+    phone = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一"))
+    phone = phone.removesuffix(".0")  # a spreadsheet took it for a number
+
+    label = _LABEL.match(phone)
+    if label and label.end() < len(phone):
+        phone = phone[label.end() :]
+    refuse_identity_number(phone)
+
+    phone = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", phone))
+    prefixed_mobile = _DIALLED.fullmatch(phone)
+    return prefixed_mobile[1] if prefixed_mobile else phone
+
+
 def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     """Validate a telephone number and return the form to store; empty or already `stored` text passes as is.
 
@@ -43,13 +58,7 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     if _MOBILE.fullmatch(text) or text in stored:
         return text  # the usual case; the library may not know a new range of mobile numbers yet
 
-    phone = convert_chinese_numerals(normalize_for_parsing(text).replace("幺", "一")).removesuffix(
-        ".0"
-    )  # a spreadsheet's number
-    phone = phone[label.end() :] if (label := _LABEL.match(phone)) and label.end() < len(phone) else phone
-    refuse_identity_number(phone)
-    phone = _EXTENSION.sub("转", re.sub(r"(?<=\d)[.·](?=\d)", "-", phone))
-    phone = dialled[1] if (dialled := _DIALLED.fullmatch(phone)) else phone
+    phone = _normalize_phone_text(text)
     if not phone:
         return ""
 
@@ -62,14 +71,10 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     if not _WRITTEN.fullmatch(phone) or len(extract_phone_digits(phone)) < 3:
         raise Refusal(_("电话号码只能填写数字，例如 13800001234 或 0571-88001234。"))
 
-    if re.match(r"1[3-9]", extract_phone_digits(main_number)) and len(extract_phone_digits(main_number)) not in {
-        *range(7),
-        11,
-    }:
-        raise Refusal(
-            _("手机号码应为 11 位，“%(text)s”有 %(n)s 位，请核对。")
-            % {**placeholders, "n": len(extract_phone_digits(main_number))}
-        )
+    digits = extract_phone_digits(main_number)
+    # Up to six digits are a service number, not a mobile one.
+    if re.match(r"1[3-9]", digits) and len(digits) > 6 and len(digits) != 11:
+        raise Refusal(_("手机号码应为 11 位，“%(text)s”有 %(n)s 位，请核对。") % {**placeholders, "n": len(digits)})
 
     if not _is_possible_phone_number(main_number):
         raise build_invalid_input_refusal(_("“%(text)s”不是有效的电话号码，请核对位数和区号。"), phone)
@@ -93,8 +98,9 @@ def _is_possible_phone_number(number: str) -> bool:
     import phonenumbers  # noqa: PLC0415 - slow to load, and most numbers are mobile ones
 
     try:
-        if city := _OF_A_CITY.fullmatch(number.lstrip("(")):
-            return phonenumbers.is_valid_short_number(phonenumbers.parse(city[1], "CN"))
+        city_service = _OF_A_CITY.fullmatch(number.lstrip("("))
+        if city_service:
+            return phonenumbers.is_valid_short_number(phonenumbers.parse(city_service[1], "CN"))
         if phonenumbers.is_valid_number(phonenumbers.parse(number, "CN")):
             return True
     except phonenumbers.NumberParseException:
@@ -135,7 +141,8 @@ def parse_phone_search(text: str) -> str:
     ('', '', '057188001234')
     """
     normalized_text = convert_chinese_numerals(normalize_input(text[: LONGEST + 1]).replace("幺", "一"))
-    main_number = re.sub(r"(?<=\d)[.·](?=\d)", "-", _EXTENSION.sub("转", normalized_text).partition("转")[0])
+    main_number = _EXTENSION.sub("转", normalized_text).partition("转")[0]
+    main_number = re.sub(r"(?<=\d)[.·](?=\d)", "-", main_number)
     if not looks_like_phone_number(main_number):
         return ""
 

@@ -93,7 +93,10 @@ def _round_quantity_to_hundredths(value: Fraction, own_unit: str, text: str) -> 
 
 
 def _find_largest_chinese_magnitude(number: str) -> str:
-    return next((same[0] for same in ("亿億", "万萬", "千仟") if any(sign in number for sign in same)), "")
+    for variants in ("亿億", "万萬", "千仟"):
+        if any(sign in number for sign in variants):
+            return variants[0]
+    return ""
 
 
 def parse_money(text: str, unit: str = "元") -> Quantity:
@@ -135,10 +138,9 @@ def _parse_yuan_jiao_fen(normalized_text: str, text: str) -> Fraction:
         raise _build_unreadable_amount_error(text)
 
     yuan = _parse_number_part(match["number"], text, clipped=False)
-    change = (
-        _parse_number_part(match["jiao"] or match["last"], text) / 10
-        + _parse_number_part(match["fen"] or match["least"], text) / 100
-    )
+    jiao = _parse_number_part(match["jiao"] or match["last"], text)
+    fen = _parse_number_part(match["fen"] or match["least"], text)
+    change = jiao / 10 + fen / 100
     if not change or yuan.denominator != 1:
         raise _build_unreadable_amount_error(text)
 
@@ -153,22 +155,21 @@ def parse_area(text: str, unit: str = "") -> Quantity:
     >>> [parse_area(text, "亩").hundredths for text in ("1,200 ㎡", "一亩半", "3")]
     [120000, 100000, 200000]
     """
-    normalized_text = re.sub(
-        "^(?:大约|约)", "", _normalize_quantity_text(text)
-    )  # every area on a list is measured only so exactly
+    # Every listed area is approximate, so "about" (约) is dropped.
+    normalized_text = re.sub("^(?:大约|约)", "", _normalize_quantity_text(text))
     match = _AREA.fullmatch(normalized_text)
     if match is None:
         return _round_quantity_to_hundredths(_parse_area_in_mu(normalized_text, text) * AREA_UNITS["亩"], "亩", text)
 
     own_unit = _AREA_WORDS.get(match["word"], "")
-    if not own_unit and (not unit or (unit.startswith("万") and _find_largest_chinese_magnitude(match["number"]))):
+    repeats_magnitude = unit.startswith("万") and _find_largest_chinese_magnitude(match["number"])  # 3万 under 万亩
+    if not own_unit and (not unit or repeats_magnitude):
         raise build_invalid_input_refusal(
             _("无法确定“%(text)s”是亩还是平方米，请注明单位，例如 3.5亩 或 120平方米。"), text
         )
 
-    return _round_quantity_to_hundredths(
-        _parse_number_part(match["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text
-    )
+    square_metres = _parse_number_part(match["number"], text) * AREA_UNITS[own_unit or unit]
+    return _round_quantity_to_hundredths(square_metres, own_unit, text)
 
 
 def _parse_area_in_mu(normalized_text: str, text: str) -> Fraction:
@@ -188,10 +189,16 @@ def find_area_unit(text: str) -> str:
     >>> [find_area_unit(text) for text in ("面积（㎡）", "1.2万亩", "面积（万亩）", "面积（亩/平方米）")]
     ['平方米', '亩', '万亩', '']
     """
-    written = normalize_input(text[:LONGEST]).lower()
-    named = {_AREA_WORDS[word] for word in _AREA_IN_TEXT.findall(written)}
-    times = _AREA_TIMES.search(written)
-    unit = (times[0][0] if times else "") + named.pop() if len(named) == 1 else ""
+    normalized_text = normalize_input(text[:LONGEST]).lower()
+    named_units = {_AREA_WORDS[word] for word in _AREA_IN_TEXT.findall(normalized_text)}
+    if len(named_units) != 1:
+        return ""
+
+    unit = named_units.pop()
+    magnitude_match = _AREA_TIMES.search(normalized_text)
+    if magnitude_match:
+        magnitude = magnitude_match[0][0]  # 万 or 千
+        unit = magnitude + unit
     return unit if unit in AREA_UNITS else ""
 
 
@@ -203,12 +210,14 @@ def parse_percent(text: str, unit: str = "") -> Quantity:
     """
     match = _PERCENT.fullmatch(_normalize_quantity_text(text))
     value = parse_number(match["number"]) if match else None
-    named = [word for word in (match["before"], match["sign"]) if word] if match else []
-    if value is None or len(named) > 1 or not (named or (unit and not 0 < value < 1)):
+    signs = [sign for sign in (match["before"], match["sign"]) if sign] if match else []
+    lacks_sign = not signs and (not unit or (value is not None and 0 < value < 1))
+    if value is None or len(signs) > 1 or lacks_sign:
         raise build_invalid_input_refusal(_("无法识别“%(text)s”，请加上百分号，例如 5%%。"), text)
-    return _round_quantity_to_hundredths(
-        value / 10 if {"千分之", "‰"} & set(named) else value, "%" if named else "", text
-    )
+
+    is_per_mille = "千分之" in signs or "‰" in signs
+    percent = value / 10 if is_per_mille else value
+    return _round_quantity_to_hundredths(percent, "%" if signs else "", text)
 
 
 def parse_counted_quantity(text: str, *units: str) -> Quantity:

@@ -113,12 +113,16 @@ class SignUpParty:
 
 def _split_off_first_regex_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
     """Return a pattern's first match, and the text without it."""
-    found = pattern.search(text)
-    return found, f"{text[: found.start()]} {text[found.end() :]}" if found else text
+    match = pattern.search(text)
+    if match is None:
+        return None, text
+    return match, f"{text[: match.start()]} {text[match.end() :]}"
 
 
 def _sum_matched_numbers(match: re.Match[str] | None) -> int:
-    return sum(int(numerals.convert_chinese_numerals(count)) for count in match.groups() if count) if match else 0
+    if match is None:
+        return 0
+    return sum(int(numerals.convert_chinese_numerals(count)) for count in match.groups() if count)
 
 
 def _extract_party_size(text: str) -> tuple[int, str]:
@@ -130,8 +134,10 @@ def _extract_party_size(text: str) -> tuple[int, str]:
     if total_match is None:
         total_match, text = _split_off_first_regex_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
 
-    companions = _sum_matched_numbers(companions_match) + bool(pair_match)
-    return _sum_matched_numbers(total_match) or (_sum_matched_numbers(family_match) or 1) + companions, text
+    stated_total = _sum_matched_numbers(total_match)
+    family_size = _sum_matched_numbers(family_match) or 1
+    companion_count = _sum_matched_numbers(companions_match) + bool(pair_match)
+    return stated_total or family_size + companion_count, text
 
 
 def looks_like_full_name(word: str) -> bool:
@@ -144,19 +150,21 @@ def starts_with_surname(word: str) -> bool:
     return _NAME.match(word) is not None
 
 
+def _list_numbers_in_text(text: str) -> list[str]:
+    return re.findall(r"\d+", numerals.convert_chinese_numerals(text))
+
+
 def _extract_door_number(text: str) -> tuple[str, str]:
     """Return the door in a text and the remaining text, also removing a repetition of it from a nickname."""
-    door, text = _split_off_first_regex_match(_DOOR, text)
-    again, rest = _split_off_first_regex_match(_DOOR, text)
-    if (
-        door
-        and again
-        and re.findall(r"\d+", numerals.convert_chinese_numerals(door[0]))
-        == re.findall(r"\d+", numerals.convert_chinese_numerals(again[0]))
-    ):
-        text = rest
+    door_match, text = _split_off_first_regex_match(_DOOR, text)
+    if door_match is None:
+        return "", text
 
-    return door[0].strip() if door else "", text
+    second_match, text_without_second = _split_off_first_regex_match(_DOOR, text)
+    if second_match and _list_numbers_in_text(door_match[0]) == _list_numbers_in_text(second_match[0]):
+        text = text_without_second
+
+    return door_match[0].strip(), text
 
 
 def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
@@ -200,36 +208,46 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     >>> party.words, party.door, party.phone, party.size
     (('王阿姨',), '5幢302', '13800001234', 2)
     """
-    line = text = _MISTYPED_DASH.sub("-", normalize_input(line.replace("➕", "+"))[:LONGEST_LINE])
-    phone, text = _split_off_first_regex_match(
-        _PHONE, _GLUED_PHONE.sub(" ", text) if re.search(r"(?<!\d)\d{14,15}(?!\d)", text) else text
-    )
-    number = phones.extract_phone_digits(phone[0]) if phone and phones.looks_like_phone_number(phone[0]) else ""
-    text = _AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text)))
-    withdrawn, text = _split_off_first_regex_match(_WITHDRAWN, text)
+    line = _MISTYPED_DASH.sub("-", normalize_input(line.replace("➕", "+"))[:LONGEST_LINE])
+
+    # Each step takes what it recognises out of `text`.
+    text = line
+    if re.search(r"(?<!\d)\d{14,15}(?!\d)", text):  # a door and a mobile number without a space between them
+        text = _GLUED_PHONE.sub(" ", text)
+
+    phone_match, text = _split_off_first_regex_match(_PHONE, text)
+    phone = ""
+    if phone_match and phones.looks_like_phone_number(phone_match[0]):
+        phone = phones.extract_phone_digits(phone_match[0])
+    for pattern in (_PHONE, _BROKEN_PHONE, _AGE):
+        text = pattern.sub(" ", text)
+
+    withdrawal_match, text = _split_off_first_regex_match(_WITHDRAWN, text)
     door, text = _extract_door_number(_MEASURE.sub(" ", text))
     if re.search(r"\d{3}", door):
         text = _BARE_AGE.sub(" ", text)
 
     size, text = _extract_party_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
-    words, listed = _split_name_words(text)
+    words, lists_several_names = _split_name_words(text)
     names = tuple(word for word in words if _NAME.fullmatch(word) or may_be_personal_name(word))
-    if listed:
+    if lists_several_names:
         size = max(size, sum(map(may_be_personal_name, names)))
 
     doubt = ""
-    if doubtful := withdrawn or _PLACEHOLDER.search(text) or _HESITANT.search(text):
-        doubt = _("内容含“%(word)s”。") % {"word": doubtful[0]}
+    doubt_match = withdrawal_match or _PLACEHOLDER.search(text) or _HESITANT.search(text)
+    if doubt_match:
+        doubt = _("内容含“%(word)s”。") % {"word": doubt_match[0]}
     elif re.search(r"(?<![A-Za-z\d])\d", text):
         doubt = _("有数字无法识别，请核对门牌和人数。")
+
     return SignUpParty(
-        words,
-        door,
-        number,
-        size,
-        bool(_FOR_ANOTHER.search(" ".join(words))),
-        doubt,
-        names if len(names) > 1 else (),
-        bool(withdrawn),
-        _find_joined_words(_FILLER.sub(" ", text), line, door),
+        words=words,
+        door=door,
+        phone=phone,
+        size=size,
+        for_another=bool(_FOR_ANOTHER.search(" ".join(words))),
+        doubt=doubt,
+        names=names if len(names) > 1 else (),
+        withdrawn=bool(withdrawal_match),
+        joined=_find_joined_words(_FILLER.sub(" ", text), line, door),
     )

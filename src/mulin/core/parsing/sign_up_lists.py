@@ -16,14 +16,15 @@ from mulin.core.refusals import require
 LONGEST = 30_000
 MOST_LINES = 300
 
+# Maps the code point of each circled number to its plain form.
 _CIRCLED = {
-    first + at: f" {value + at}、"
-    for first, value, count in (
-        *((first, 1, 20) for first in (0x2460, 0x2474, 0x2488)),  # ① ⑴ ⒈
-        *((first, 1, 10) for first in (0x2776, 0x2780, 0x278A, 0x3220)),  # ❶ ➀ ➊ ㈠
+    code_point + offset: f" {value + offset}、"
+    for code_point, value, count in (
+        *((code_point, 1, 20) for code_point in (0x2460, 0x2474, 0x2488)),  # ① ⑴ ⒈
+        *((code_point, 1, 10) for code_point in (0x2776, 0x2780, 0x278A, 0x3220)),  # ❶ ➀ ➊ ㈠
         *((0x24EB, 11, 10), (0x3251, 21, 15), (0x32B1, 36, 15), (0x1F51F, 10, 1)),  # ⓫ ㉑ ㊱ 🔟
     )
-    for at in range(count)
+    for offset in range(count)
 }
 _NUMBER = re.compile(
     r"[(\[【]?(\d{1,3})(?:\u20e3|[.、。,:)\]】]|$|\s(?![\d\s]*$|[幢栋号楼])|(?=[一-鿿])(?![幢栋号楼座组队单室月点人位]|一\d))"
@@ -88,9 +89,8 @@ class _PastedLine:
     def is_personal(self) -> bool:
         """Whether the line has a door, a telephone number, or little more than a name."""
         party = parse_sign_up_line(self.text)
-        return (
-            self.has_door or bool(party.phone) or (len(party.words) < 3 and any(map(looks_like_full_name, party.words)))
-        )
+        is_just_a_name = len(party.words) < 3 and any(map(looks_like_full_name, party.words))
+        return self.has_door or bool(party.phone) or is_just_a_name
 
     @property
     def has_door(self) -> bool:
@@ -128,7 +128,8 @@ def _split_off_line_numbers(raw_lines: list[str]) -> list[_PastedLine]:
         if match is None or number is None or (_NUMBER_OR_DOOR.match(text) and number != last_number + 1):
             lines.append(_PastedLine(raw_line, None, text))
         else:
-            lines.append(_PastedLine(raw_line, last_number := number, text[match.end() :].lstrip(" .、,")))
+            lines.append(_PastedLine(raw_line, number, text[match.end() :].lstrip(" .、,")))
+            last_number = number
 
     return lines
 
@@ -144,17 +145,17 @@ def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
     speakers = names_before_colon if 0 in names_before_colon and len(names_before_colon) > 1 else {}
 
     for index, line in unnumbered_lines.items():
-        if name := chats.parse_speaker_name(line.text):
-            speakers[index] = name
-        elif (
-            index - 1 in unnumbered_lines
-            and chats.is_timestamp_line(line.text)
-            and (name := chats.parse_speaker_name(f"{lines[index - 1].text} {line.text}"))
-        ):
-            speakers[index] = name
-            lines[index - 1].aside = True
+        name = chats.parse_speaker_name(line.text)
+        is_timestamp = chats.is_timestamp_line(line.text)
+        if not name and is_timestamp and index - 1 in unnumbered_lines:
+            # The desktop program writes the name on the line above the time.
+            name = chats.parse_speaker_name(f"{lines[index - 1].text} {line.text}")
+            if name:
+                lines[index - 1].aside = True
 
-        line.aside = index in speakers or chats.is_timestamp_line(line.text)
+        if name:
+            speakers[index] = name
+        line.aside = index in speakers or is_timestamp
 
     return speakers
 
@@ -185,7 +186,8 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
         if not runs or (line.number == 1 and (last_number > 1 or unnumbered_lines)):
             runs.append((unnumbered_lines, [line]))
         else:
-            runs[-1][1].extend([*unnumbered_lines, line])
+            _lines_above, current_run = runs[-1]
+            current_run.extend([*unnumbered_lines, line])
 
         unnumbered_lines = []
         last_number = line.number
@@ -193,7 +195,8 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
     if not runs:
         return [([], unnumbered_lines)]
 
-    runs[-1][1].extend(unnumbered_lines)
+    _lines_above, last_run = runs[-1]
+    last_run.extend(unnumbered_lines)
     return runs
 
 
@@ -222,14 +225,15 @@ def _is_list_of_event_rules(lines_above: list[_PastedLine], run: list[_PastedLin
     if any(line.is_personal and not line.is_sentence for line in numbered_lines):
         return False
 
-    return 2 * sum(line.is_sentence for line in numbered_lines) >= len(numbered_lines) or bool(
-        lines_above and _RULES.search(lines_above[-1].text)
-    )
+    if 2 * sum(line.is_sentence for line in numbered_lines) >= len(numbered_lines):
+        return True
+    return bool(lines_above and _RULES.search(lines_above[-1].text))
 
 
 def _mark_heading_lines(lines_above: list[_PastedLine], run: list[_PastedLine], *, first: bool) -> None:
     """Mark the heading of a numbered run as no sign-up; a line with a door may be a sign-up anywhere."""
-    missing_count = (run[0].number or 1) - 1 if run else 0  # whoever wrote above number 3 may be 1 and 2
+    first_number = run[0].number if run else None
+    missing_count = (first_number or 1) - 1  # whoever wrote above number 3 may be 1 and 2
     for distance, line in enumerate(reversed(lines_above)):
         line.aside |= line.is_sentence or (first and distance >= missing_count and not line.has_door)
 

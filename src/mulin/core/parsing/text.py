@@ -29,8 +29,9 @@ def normalize_input(text: str) -> str:
     >>> normalize_input("　ＫＫＶＫ－６６ＪＮ。"), normalize_input("“138 0000 0000”"), normalize_input("3—201\u200b")
     ('KKVK-66JN', '138 0000 0000', '3-201')
     """
-    kept = " ".join(unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).translate(_DASHES).split())
-    return kept.lstrip(_QUOTES).rstrip(_QUOTES + _STOPS)
+    plain_text = unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).translate(_DASHES)
+    plain_text = " ".join(plain_text.split())
+    return plain_text.lstrip(_QUOTES).rstrip(_QUOTES + _STOPS)
 
 
 def normalize_for_parsing(text: str, longest: int = LONGEST) -> str:
@@ -41,9 +42,9 @@ def normalize_for_parsing(text: str, longest: int = LONGEST) -> str:
     return normalize_input(collapsed_text).lower()
 
 
-def build_invalid_input_refusal(why: str | Promise, text: str) -> Refusal:
+def build_invalid_input_refusal(message: str | Promise, text: str) -> Refusal:
     """Build a refusal whose message quotes the start of the input as `%(text)s`."""
-    return Refusal(str(why) % {"text": " ".join(text.split())[:QUOTED]})
+    return Refusal(str(message) % {"text": " ".join(text.split())[:QUOTED]})
 
 
 def parse_uuid(text: str) -> UUID | None:

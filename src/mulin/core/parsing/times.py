@@ -63,6 +63,11 @@ class ParsedTime:
         return (datetime.min + self.after_midnight).time()  # noqa: DTZ901 - only the time is used
 
 
+def _parse_minutes(text: str) -> int:
+    """Parse minutes written in digits or as 半, 1刻 or 3刻; no text means zero."""
+    return _QUARTERS.get(text) or int(text or 0)
+
+
 def match_time_of_day(written: str) -> ParsedTime | None:
     """Parse a whole normalised, lower-case text as a time of day, or return None.
 
@@ -73,23 +78,29 @@ def match_time_of_day(written: str) -> ParsedTime | None:
     if ROUGH_TIME.search(written) or _DIGITS_APART.search(in_digits):
         return None
 
-    found = next((found for form in _FORMS if (found := form.fullmatch(in_digits.replace(" ", "")))), None)
-    if found is None:
+    compact_text = in_digits.replace(" ", "")
+    match = next(filter(None, (pattern.fullmatch(compact_text) for pattern in _FORMS)), None)
+    if match is None:
         return None
 
-    parts = {name: part for name, part in found.groupdict().items() if part}
-    minute, short = (_QUARTERS.get(parts.get(name, ""), 0) or int(parts.get(name, 0)) for name in ("minute", "short"))
+    parts = {name: part for name, part in match.groupdict().items() if part}
+    minute = _parse_minutes(parts.get("minute", ""))
+    minutes_before = _parse_minutes(parts.get("short", ""))  # as in 差五分八点
     second = int(parts.get("second", 0))
-    micro = int(parts.get("part", "").ljust(6, "0"))
+    microsecond = int(parts.get("part", "").ljust(6, "0"))
     hour = _to_24_hour(parts)
-    if hour is None or max(minute, short, second) > 59:
+    if hour is None or max(minute, minutes_before, second) > 59:
         return None
 
-    read = timedelta(hours=hour, minutes=minute - short, seconds=second, microseconds=micro)
-    certain = bool({"half", "after", "second"} & parts.keys()) or parts["hour"][0] == "0" or hour > 12
-    spoken = "spoken" in parts
-    doubtful = not certain and hour <= (LAST_DOUBTFUL_SPOKEN if spoken else LAST_DOUBTFUL_WRITTEN)
-    return ParsedTime(read, certain, doubtful, spoken) if timedelta() <= read <= WHOLE_DAY else None
+    after_midnight = timedelta(hours=hour, minutes=minute - minutes_before, seconds=second, microseconds=microsecond)
+    if not timedelta() <= after_midnight <= WHOLE_DAY:
+        return None
+
+    is_certain = bool({"half", "after", "second"} & parts.keys()) or parts["hour"][0] == "0" or hour > 12
+    is_spoken = "spoken" in parts
+    last_doubtful_hour = LAST_DOUBTFUL_SPOKEN if is_spoken else LAST_DOUBTFUL_WRITTEN
+    is_doubtful = not is_certain and hour <= last_doubtful_hour
+    return ParsedTime(after_midnight, is_certain, is_doubtful, is_spoken)
 
 
 def _to_24_hour(parts: dict[str, str]) -> int | None:
@@ -99,14 +110,18 @@ def _to_24_hour(parts: dict[str, str]) -> int | None:
     if hour == 12 and ("am" in day_parts or ("上午" in day_parts and "second" in parts)):  # programs write midnight so
         return 0
 
-    meant = (hour, hour + 12) if 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts else (hour,)
-    return next((one for one in meant if all(one in DAY_PART_HOURS[half] for half in day_parts)), None)
+    may_be_afternoon = 0 < hour <= 12 or "pm" in day_parts or "下午" in day_parts
+    candidates = (hour, hour + 12) if may_be_afternoon else (hour,)
+    for candidate in candidates:
+        if all(candidate in DAY_PART_HOURS[day_part] for day_part in day_parts):
+            return candidate
+    return None
 
 
-def build_am_pm_refusal(read: ParsedTime, text: str) -> Refusal:
+def build_am_pm_refusal(parsed_time: ParsedTime, text: str) -> Refusal:
     """Build the refusal that asks whether an ambiguous time is morning or afternoon."""
-    early_time = read.time
-    late_time = ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
+    early_time = parsed_time.time
+    late_time = ParsedTime(parsed_time.after_midnight + HALF_DAY, certain=True).time
     message = _("无法确定“%(text)s”是 %(early)s 还是 %(late)s，请按 24 小时制填写。")
     return Refusal(message % {"text": text.strip()[:40], "early": f"{early_time:%H:%M}", "late": f"{late_time:%H:%M}"})
 

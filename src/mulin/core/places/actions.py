@@ -47,7 +47,8 @@ def clean_place_code(kind: str, code: str) -> str:
     clean_code = normalize_input(code).upper()
     if kind in {Kind.BUILDING, Kind.DOOR}:
         parts = _NUMBER_AFFIXES.sub("", clean_code.replace("单元", "-")).split("-")
-        clean_code = "-".join(map(address.normalize_address_number, parts)) if all(parts) else clean_code
+        if all(parts):
+            clean_code = "-".join(map(address.normalize_address_number, parts))
 
     if kind in {Kind.STREET, *queries.COMMUNITIES}:
         if not NUMBERING_CODE.fullmatch(clean_code):
@@ -58,23 +59,25 @@ def clean_place_code(kind: str, code: str) -> str:
     return clean_code
 
 
-def validate_place_level(above: str | None, kind: str) -> None:
+def validate_place_level(parent_kind: str | None, kind: str) -> None:
     """Refuse a kind of place that cannot stand under the given kind of parent (None: no parent)."""
     if kind not in Kind.values:
         raise Refusal(_("地点类别无效。"))
 
     if kind == Kind.STREET:
-        if above is not None:
+        if parent_kind is not None:
             raise Refusal(_("街道为最高层级，不能设置上级。"))
         return
 
-    if above is None:
+    if parent_kind is None:
         raise Refusal(_("请选择上级地点。"))
-    if LEVEL[Kind(above)] >= LEVEL[Kind(kind)]:
-        raise Refusal(_("%(kind)s不能设在%(above)s之下。") % {"kind": Kind(kind).label, "above": Kind(above).label})
-    if kind == Kind.DOOR and above != Kind.BUILDING:
+    if LEVEL[Kind(parent_kind)] >= LEVEL[Kind(kind)]:
+        raise Refusal(
+            _("%(kind)s不能设在%(above)s之下。") % {"kind": Kind(kind).label, "above": Kind(parent_kind).label}
+        )
+    if kind == Kind.DOOR and parent_kind != Kind.BUILDING:
         raise Refusal(_("户的上级须为楼栋（村为组）。"))
-    if above == Kind.STREET and kind not in queries.COMMUNITIES:
+    if parent_kind == Kind.STREET and kind not in queries.COMMUNITIES:
         raise Refusal(_("街道的下级只能是社区或村。"))
 
 
@@ -124,8 +127,11 @@ def _create_place(
     if parent and kind == Kind.DOOR:
         clean_name = derive_door_name(clean_name, clean_code, parent.name, parent.code)
 
-    validate_coordinates(*point)
-    path = f"{parent.path if parent else ''}{clean_code}/"
+    lat_e7, lon_e7 = point
+    validate_coordinates(lat_e7, lon_e7)
+
+    parent_path = parent.path if parent else ""
+    path = f"{parent_path}{clean_code}/"
     if len(path) > LONGEST_PATH:
         raise Refusal(_("地点层级过多。"))
 
@@ -142,7 +148,7 @@ def _create_place(
                 raise Refusal(_("代号 %(code)s 已被其他社区使用。") % {"code": clean_code})
 
             queries.NAMES.invalidate_cache()
-            if point[0] is not None:
+            if lat_e7 is not None:
                 walking_network.invalidate_walking_map()
 
             return Place.objects.create(
@@ -154,8 +160,8 @@ def _create_place(
                 name_key=build_name_key(clean_name, LONGEST_NAME),
                 name_en=collapse_whitespace(name_en)[:120],
                 phone=collapse_whitespace(phone)[:40],
-                lat_e7=point[0],
-                lon_e7=point[1],
+                lat_e7=lat_e7,
+                lon_e7=lon_e7,
                 shape=geometry.clean_geojson_outline(shape),
             )
     except IntegrityError as error:  # a concurrent request has just created it
@@ -173,7 +179,8 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
         return building
 
     with transaction.atomic():
-        Place.objects.select_for_update(no_key=True).get(pk=building.pk)  # two counters, one new door
+        # Lock the building, so that two concurrent requests do not both create the door.
+        Place.objects.select_for_update(no_key=True).get(pk=building.pk)
         doors = queries.find_matching_doors(building, parsed_address)
         if len(doors) > 1:
             raise Refusal(
@@ -182,12 +189,8 @@ def get_or_create_door(*, community: Place, text: str, by: Viewer, now: datetime
         if doors:
             return doors[0]
 
-        return _create_place(
-            building,
-            Kind.DOOR,
-            parsed_address.code,
-            format_door_name(building.name, parsed_address.unit, parsed_address.door),
-        )
+        name = format_door_name(building.name, parsed_address.unit, parsed_address.door)
+        return _create_place(building, Kind.DOOR, parsed_address.code, name)
 
 
 def format_door_name(building: str, unit: str, number: str) -> str:
@@ -197,8 +200,11 @@ def format_door_name(building: str, unit: str, number: str) -> str:
     ('3幢2单元201', '6组1号')
     """
     if not address.has_numbered_entrances(building):
-        return f"{building}{f'{unit}-' if unit else ''}{number}号"
-    return f"{building}{f'{unit}单元' if unit else ''}{number}"
+        prefix = f"{unit}-" if unit else ""
+        return f"{building}{prefix}{number}号"
+
+    entrance = f"{unit}单元" if unit else ""
+    return f"{building}{entrance}{number}"
 
 
 def compute_place_version(place: Place) -> str:

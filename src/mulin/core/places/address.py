@@ -40,9 +40,8 @@ _WHOLE = re.compile(rf"{_COMPOUND}第?(?P<building>{_NUMBER})(?P<what>{_BUILDING
 _FLOOR = re.compile(
     rf"(?:(?<=[幢栋棟座元])|(?<=号楼))(?P<dash>-)?第?(?P<floor>{_NUMBER})[楼层](?:-?(?P<door>{_NUMBER})|$)"
 )
-_ENTRANCE_ALONE = re.compile(
-    rf"(?:(?<=[幢栋棟座])|(?<=号楼))第?{_NUMBER}(?:单元|门)$"
-)  # names no door, so the building
+# An entrance without a door stands for the building.
+_ENTRANCE_ALONE = re.compile(rf"(?:(?<=[幢栋棟座])|(?<=号楼))第?{_NUMBER}(?:单元|门)$")
 _IN_VILLAGE = ("组", "队", "社")
 _REGISTERED = re.compile(
     r"(?P<building>\d{1,5}[A-Za-z]?)(?P<what>幢|栋|号楼|组|队)(?:(?P<unit>\w{1,5})单元)?(?:(?P<door>[0-9A-Za-z-]+)[号室]?)?"
@@ -66,7 +65,9 @@ class Address:
 
     def reinterpret_as_named_building(self, building: str) -> Address:
         """Reinterpret the address with its supposed compound as a named building: 敬老楼202, 敬老楼2-202."""
-        return Address(building, self.door or self.building, self.building if self.door else "")
+        if self.door:
+            return Address(building, door=self.door, unit=self.building)
+        return Address(building, door=self.building)
 
 
 def normalize_address_number(text: str) -> str:
@@ -96,7 +97,8 @@ def parse_address(text: str) -> Address | None:
     if len(text) > LONGEST:
         return None
 
-    normalized_text = _ENTRANCE_ALONE.sub("", _strip_floor_from_address(_normalize_address_text(text)))
+    normalized_text = _strip_floor_from_address(_normalize_address_text(text))
+    normalized_text = _ENTRANCE_ALONE.sub("", normalized_text)
     match = _DOOR.fullmatch(normalized_text) or _WHOLE.fullmatch(normalized_text)
     if match is None or _NO_COMPOUND.search(match["compound"]):
         return None
@@ -106,25 +108,22 @@ def parse_address(text: str) -> Address | None:
         return None
 
     building, unit, door = (parts.get(name, "") for name in ("building", "unit", "door"))
-    if not all(
-        normalize_address_number(part).isascii() and not _ROUGHLY.fullmatch(part) for part in (building, unit, door)
-    ):
-        return None
+    for part in (building, unit, door):
+        if not normalize_address_number(part).isascii() or _ROUGHLY.fullmatch(part):
+            return None
 
     parsed_address = Address(
-        normalize_address_number(building),
-        door and normalize_address_number(door),
-        unit and normalize_address_number(unit),
-        parts["compound"].removesuffix("第"),
+        building=normalize_address_number(building),
+        door=normalize_address_number(door) if door else "",
+        unit=normalize_address_number(unit) if unit else "",
+        compound=parts["compound"].removesuffix("第"),
     )
-    is_from_english_page = (
-        "building" in text.lower()
-    )  # the English pages join whatever numbers are registered with dashes
-    return (
-        _interpret_middle_address_number(parsed_address, parts["mark"], parts["what"])
-        if unit and not is_from_english_page
-        else parsed_address
-    )
+
+    # The English pages join whatever numbers are registered with dashes.
+    is_from_english_page = "building" in text.lower()
+    if not unit or is_from_english_page:
+        return parsed_address
+    return _interpret_middle_address_number(parsed_address, parts["mark"], parts["what"])
 
 
 def _is_door_mistaken_for_building(normalized_text: str, parts: dict[str, str]) -> bool:
@@ -184,7 +183,8 @@ def matches_building_type(text: str, building: str) -> bool:
     says_block = re.search(rf"[\d{_SPOKEN}](?:[幢栋棟]|号楼|单元)|\d-\d+-\d{{3}}", text) is not None
     if says_group == says_block:
         return True
-    return not building.endswith(("幢", "栋", "号楼") if says_group else ("组", "队"))
+    other_endings = ("幢", "栋", "号楼") if says_group else ("组", "队")
+    return not building.endswith(other_endings)
 
 
 def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
@@ -213,19 +213,18 @@ def is_address_parsed_literally(text: str, *, dictated: bool = False) -> bool:
     if dictated and parsed_address.door and "百" not in normalized_text:
         return True
 
-    typed = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", normalized_text)
-    return list(map(normalize_address_number, typed)) == re.findall(
-        r"\d+", f"{parsed_address.building}-{parsed_address.code}"
-    )
+    typed_numbers = re.findall(r"\d+|[一二三四五六七八九十]+(?=[组队社幢栋单]|号楼)", normalized_text)
+    parsed_numbers = re.findall(r"\d+", f"{parsed_address.building}-{parsed_address.code}")
+    return [normalize_address_number(number) for number in typed_numbers] == parsed_numbers
 
 
-def describe_address(read: Address) -> str:
+def describe_address(parsed_address: Address) -> str:
     """Describe the parts of a parsed address in words, for the user to confirm."""
     parts = (
-        read.compound,
-        _("%(n)s 幢（组）") % {"n": read.building},
-        read.unit and _("%(n)s 单元") % {"n": read.unit},
-        _("%(n)s 号") % {"n": read.door} if read.door else _("（无门牌号）"),
+        parsed_address.compound,
+        _("%(n)s 幢（组）") % {"n": parsed_address.building},
+        parsed_address.unit and _("%(n)s 单元") % {"n": parsed_address.unit},
+        _("%(n)s 号") % {"n": parsed_address.door} if parsed_address.door else _("（无门牌号）"),
     )
     return " ".join(part for part in parts if part)
 
@@ -237,12 +236,15 @@ def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
     >>> [matches_ancestor_names(written, above) for written in ("桂花新村", "桂花北院小区", "桂花新村社区桂花南院")]
     [True, True, False]
     """
-    known = sorted({short for name in names if name for short in (name, _ANY_PLACE.sub("", name)) if short}, key=len)
-    begins = [written.index(name) for name in known if name in written]
-    rest = written[min(begins) :] if begins else written  # a city or a district may stand in front
-    for name in reversed(known):
-        rest = rest.replace(name, "")
-    return not _ANY_PLACE.sub("", rest) or any(rest in name for name in known)
+    variants = {variant for name in names if name for variant in (name, _ANY_PLACE.sub("", name)) if variant}
+    known_names = sorted(variants, key=len)
+
+    positions = [written.index(name) for name in known_names if name in written]
+    leftover = written[min(positions) :] if positions else written  # a city or a district may stand in front
+    for name in reversed(known_names):
+        leftover = leftover.replace(name, "")
+
+    return not _ANY_PLACE.sub("", leftover) or any(leftover in name for name in known_names)
 
 
 def extract_leading_address(text: str) -> str:
@@ -258,10 +260,20 @@ def extract_leading_address(text: str) -> str:
     ('', '')
     """
     note = text.lstrip()[:LONGEST]
-    first = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)[0][:30]
-    ends = (end for end in range(len(first), 2, -1) if not re.match(r"\d|[-/、]\d+[号室]", note[end:]))  # 3组1、2号
-    openings = (first[:end] for end in ends if "." not in first[:end])  # 3.5米 is no door
-    return next((one for one in openings if (found := parse_address(one)) and found.door), "")
+    first_phrase = re.split(r"[\s,，、。;；:：]", note, maxsplit=1)[0][:30]
+
+    for end in range(len(first_phrase), 2, -1):  # the longest opening first
+        opening = first_phrase[:end]
+        if re.match(r"\d|[-/、]\d+[号室]", note[end:]):  # the number goes on, as in 3组1、2号
+            continue
+        if "." in opening:  # 3.5米 is no door
+            continue
+
+        parsed_address = parse_address(opening)
+        if parsed_address and parsed_address.door:
+            return opening
+
+    return ""
 
 
 def translate_address_name(name: str) -> str:

@@ -62,14 +62,18 @@ def list_bookable_rooms(day: date) -> QuerySet[Facility]:
 
 def find_room_by_name(text: str, path: str, day: date) -> Facility | None:
     """Return the room with a typed name, preferring one at the given place; None if unknown or ambiguous."""
-    key = build_name_key(text)
-    found = [
+    name_key = build_name_key(text)
+    matching_rooms = [
         room
         for room in list_bookable_rooms(day)
-        if key and key in (build_name_key(room.name), build_name_key(room.name_en))
+        if name_key and name_key in (build_name_key(room.name), build_name_key(room.name_en))
     ]
-    found = [room for room in found if room.place_path.startswith(path)] or found
-    return min(found, key=lambda room: room.pk) if len({room.place_path for room in found}) == 1 else None
+
+    local_rooms = [room for room in matching_rooms if room.place_path.startswith(path)]
+    candidates = local_rooms or matching_rooms
+    if len({room.place_path for room in candidates}) != 1:
+        return None
+    return min(candidates, key=lambda room: room.pk)
 
 
 def group_bookings_by_room(keys: Collection[int], first: datetime, last: datetime) -> dict[int, list[Booking]]:
@@ -81,33 +85,38 @@ def group_bookings_by_room(keys: Collection[int], first: datetime, last: datetim
     return bookings_by_room
 
 
-def find_booking_conflicts(wanted: Sequence[Booking], *, instead_of: str = "") -> dict[Booking, Booking]:
+def find_booking_conflicts(new_bookings: Sequence[Booking], *, instead_of: str = "") -> dict[Booking, Booking]:
     """Return each wanted booking that conflicts, with the booking in its way; call it in the booking transaction.
 
     `instead_of` identifies an earlier booking that is being moved to another time.
     """
-    if not wanted:
+    if not new_bookings:
         return {}
 
-    room_ids = sorted({one.room for one in wanted})
-    # two who want one room in the same second wait for each other here
+    room_ids = sorted({booking.room for booking in new_bookings})
+    # Lock the rooms, so that concurrent requests for one room wait for each other.
     list(Facility.objects.select_for_update(no_key=True).filter(pk__in=room_ids).order_by("pk").values_list("pk"))
-    there = group_bookings_by_room(room_ids, min(one.starts for one in wanted), max(one.ends for one in wanted))
-    others = [one for each in there.values() for one in each if not instead_of or one.what != instead_of]
+
+    first_start = min(booking.starts for booking in new_bookings)
+    last_end = max(booking.ends for booking in new_bookings)
+    other_bookings: list[Booking] = []
+    for room_bookings in group_bookings_by_room(room_ids, first_start, last_end).values():
+        other_bookings += [booking for booking in room_bookings if not instead_of or booking.what != instead_of]
+
     conflicts = {}
-    for one in wanted:
-        obstacle = next(filter(one.overlaps, others), None)
+    for booking in new_bookings:
+        obstacle = next(filter(booking.overlaps, other_bookings), None)
         if obstacle is None:
-            others.append(one)
+            other_bookings.append(booking)
         else:
-            conflicts[one] = obstacle
+            conflicts[booking] = obstacle
 
     return conflicts
 
 
-def require_rooms_free(wanted: Sequence[Booking], *, instead_of: str = "", seats: int = 0) -> None:
+def require_rooms_free(new_bookings: Sequence[Booking], *, instead_of: str = "", seats: int = 0) -> None:
     """Refuse if a wanted booking conflicts, saying what has the room and which other rooms are free."""
-    for booking, obstacle in find_booking_conflicts(wanted, instead_of=instead_of).items():
+    for booking, obstacle in find_booking_conflicts(new_bookings, instead_of=instead_of).items():
         room = Facility.objects.get(pk=booking.room)
         free_rooms = list_free_rooms(booking.starts, booking.ends, near=room, seats=seats)[:MOST_OFFERED]
         advice = _("请更换时间或地点。")
@@ -116,10 +125,8 @@ def require_rooms_free(wanted: Sequence[Booking], *, instead_of: str = "", seats
                 "rooms": _("、").join(free_room.title for free_room in free_rooms)
             }
 
-        raise Refusal(
-            _("%(room)s %(taken)s。%(advice)s")
-            % {"room": room.title, "taken": describe_booking(obstacle), "advice": advice}
-        )
+        placeholders = {"room": room.title, "taken": describe_booking(obstacle), "advice": advice}
+        raise Refusal(_("%(room)s %(taken)s。%(advice)s") % placeholders)
 
 
 def list_free_rooms(starts: datetime, ends: datetime, *, near: Facility, seats: int = 0) -> list[Facility]:
@@ -130,16 +137,16 @@ def list_free_rooms(starts: datetime, ends: datetime, *, near: Facility, seats: 
     candidates = list(large_rooms.exclude(pk=near.pk))
 
     bookings_by_room = group_bookings_by_room([room.pk for room in candidates], starts, ends)
-    return sorted(
-        (room for room in candidates if not bookings_by_room[room.pk]),
-        key=lambda room: _build_room_distance_sort_key(room, near),
-    )
+    free_rooms = [room for room in candidates if not bookings_by_room[room.pk]]
+    return sorted(free_rooms, key=lambda room: _build_room_distance_sort_key(room, near))
 
 
 def _build_room_distance_sort_key(room: Facility, near: Facility) -> tuple[int, int]:
     """Return a sort key for a room: by distance if both are on the map, otherwise the same community first."""
     if room.point and near.point:
-        return 0, (room.point[0] - near.point[0]) ** 2 + (room.point[1] - near.point[1]) ** 2
+        lon, lat = room.point
+        near_lon, near_lat = near.point
+        return 0, (lon - near_lon) ** 2 + (lat - near_lat) ** 2
     return 1, room.place_path != near.place_path
 
 

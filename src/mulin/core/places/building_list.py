@@ -52,13 +52,12 @@ def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
     occupied_counts = Counter[int | None]()
     resident_counts = Counter[int | None]()
 
-    for pk, parent, kind, n in places.annotate(n=Count("people", filter=is_resident)).values_list(
-        "pk", "parent", "kind", "n"
-    ):
+    rows = places.annotate(n=Count("people", filter=is_resident)).values_list("pk", "parent", "kind", "n")
+    for place_id, parent_id, kind, resident_count in rows:
         is_door = kind == Kind.DOOR
-        door_counts[parent] += is_door
-        occupied_counts[parent] += is_door and n > 0
-        resident_counts[parent if is_door else pk] += n
+        door_counts[parent_id] += is_door
+        occupied_counts[parent_id] += is_door and resident_count > 0
+        resident_counts[parent_id if is_door else place_id] += resident_count
 
     return [
         BuildingRow(building, door_counts[building.pk], occupied_counts[building.pk], resident_counts[building.pk])
@@ -73,8 +72,10 @@ def _build_count_cell(template: str, count: int) -> Cell:
 
 def _search_buildings(buildings: QuerySet[Place], text: str, viewer: Viewer) -> QuerySet[Place]:
     """Filter buildings by text: an address finds its building, a compound or community all of its buildings."""
-    if (written := address.parse_address(text)) and (houses := queries.find_matching_buildings("", written)):
-        return buildings.filter(pk__in=[house.pk for house in houses])
+    parsed_address = address.parse_address(text)
+    addressed_buildings = queries.find_matching_buildings("", parsed_address) if parsed_address else []
+    if addressed_buildings:
+        return buildings.filter(pk__in=[building.pk for building in addressed_buildings])
 
     matching_ids = queries.search_places(text, viewer=viewer).exclude(kind=Kind.DOOR).values("pk")
     return buildings.filter(Q(pk__in=matching_ids) | Q(parent__in=matching_ids) | Q(parent__parent__in=matching_ids))
@@ -84,9 +85,8 @@ def _search_buildings(buildings: QuerySet[Place], text: str, viewer: Viewer) -> 
 def list_buildings(request: Request) -> HttpResponse:
     """List the buildings by compound and in numerical order."""
     viewer = request.viewer
-    buildings = gate.filter_visible(
-        Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING), viewer, "list"
-    )
+    permitted_buildings = Place.objects.filter(viewer.build_scope_filter("people.read", "path"), kind=Kind.BUILDING)
+    buildings = gate.filter_visible(permitted_buildings, viewer, "list")
     grids = GridListing(request, "people.read", "path")
     listing = Listing(
         title=gettext_lazy("楼栋房屋"),

@@ -67,12 +67,14 @@ def bulk_create_places(*, rows: Sequence[Place], by: Viewer, now: datetime) -> N
         stored_places = get_places_by_path(sorted({f"{path}/" for path in parent_paths.values() if path}))
         for _level, level_group in groupby(sorted(rows, key=_get_place_level), key=_get_place_level):
             new_places = list(level_group)
-            for row in new_places:
-                row.parent = stored_places.get(f"{parent_paths[row.path]}/")
-                _clean_new_place(row, by)
+            for place in new_places:
+                place.parent = stored_places.get(f"{parent_paths[place.path]}/")
+                _clean_new_place(place, by)
 
-            for place in get_places_by_path([place.path for place in new_places]).values():
-                raise Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": place.code})
+            duplicates = get_places_by_path([place.path for place in new_places])
+            if duplicates:
+                duplicate = next(iter(duplicates.values()))
+                raise Refusal(_("同一上级下已有代号 %(code)s，请更换。") % {"code": duplicate.code})
 
             stored_places.update(
                 {place.path: place for place in Place.objects.bulk_create(new_places, batch_size=BATCH)}

@@ -31,4 +31,5 @@ def suggest_place_code(name: str, taken: Container[str] = ()) -> str:
     """
     initials = "".join(map(_find_pinyin_initial, _ENDING.sub("", name)))[:LONGEST]
     suffixes = ("".join(letters) for length in range(4) for letters in product(ascii_uppercase, repeat=length))
-    return next(code for ending in suffixes if len(code := initials + ending) > 1 and code not in taken)
+    codes = (initials + suffix for suffix in suffixes)
+    return next(code for code in codes if len(code) > 1 and code not in taken)

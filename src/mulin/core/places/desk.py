@@ -44,10 +44,8 @@ from mulin.core.workbench import (
 from mulin.core.workbench.action_pages import get_requested_action
 
 ROWS = 25
-RESIDENT_PAGE_NAMES = {
-    Kind.BUILDING: "people:building",
-    Kind.DOOR: "people:household",
-}  # their pages show who lives there
+# The kinds of place whose page shows who lives there.
+RESIDENT_PAGE_NAMES = {Kind.BUILDING: "people:building", Kind.DOOR: "people:household"}
 
 
 def _get_editable_place_or_404(request: Request, uuid: UUID) -> Place:
@@ -129,13 +127,14 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     place = _get_editable_place_or_404(request, uuid)
     descendants = Place.objects.filter(path__startswith=place.path).exclude(pk=place.pk).order_by("path")
-    if file := build_spreadsheet_response(
+    export_response = build_spreadsheet_response(
         request,
         place.name,
         lambda: build_place_table(gate.filter_visible(descendants, viewer, "export")),
         discloses=NOBODY,
-    ):
-        return file
+    )
+    if export_response:
+        return export_response
 
     record = _build_place_detail_page(request, place)
     if place.kind in RESIDENT_PAGE_NAMES and not get_requested_action(request, record.default_post):
@@ -156,7 +155,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _build_place_form_initial(place: Place) -> dict[str, Any]:
-    return {
+    initial = {
         "name": place.name,
         "name_en": place.name_en,
         "phone": place.phone,
@@ -164,7 +163,10 @@ def _build_place_form_initial(place: Place) -> dict[str, Any]:
         "lon": geometry.format_degrees(place.lon_e7),
         "shape": place.shape,
         "based_on": actions.compute_place_version(place),
-    } | ({"estate": place.estate} if place.kind == Kind.COMPOUND else {})
+    }
+    if place.kind == Kind.COMPOUND:
+        initial["estate"] = place.estate
+    return initial
 
 
 def _save_place_form(cleaned_data: dict[str, Any], place: Place, viewer: Viewer) -> None:
@@ -206,6 +208,5 @@ def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
     is_building = parent.kind == Kind.BUILDING
     note = _("代号请填写门牌号，如 201；有单元的填写 2-201。") if is_building else _("代号保存后不能修改。")
     label = _("新增门牌") if is_building else _("新增下级")
-    return serve_action(
-        request, record, Action(label, add_place_from_form, partial(NewPlaceForm, parent=parent), note=note, success="")
-    )
+    action = Action(label, add_place_from_form, partial(NewPlaceForm, parent=parent), note=note, success="")
+    return serve_action(request, record, action)

@@ -13,8 +13,15 @@ _NUMBERS_MEET = re.compile(r"[0-9A-Za-z]{2}")
 
 def _strip_building_name(name: str, building: str) -> str | None:
     """Return a door's name after its building's name, or None if it does not begin so (101 is not 1 + 01)."""
-    rest = name.removeprefix(building)
-    return None if rest == name or _NUMBERS_MEET.fullmatch(building[-1:] + rest[:1]) else rest.lstrip("-")
+    remainder = name.removeprefix(building)
+    if remainder == name or _NUMBERS_MEET.fullmatch(building[-1:] + remainder[:1]):
+        return None
+    return remainder.lstrip("-")
+
+
+def _is_address_of_door(name: str, code: str, building_code: str) -> bool:
+    parsed_address = address.parse_address(name)
+    return parsed_address is not None and (parsed_address.building, parsed_address.code) == (building_code, code)
 
 
 def derive_door_name(name: str, code: str, building: str, building_code: str, *, former: str = "") -> str:
@@ -27,20 +34,22 @@ def derive_door_name(name: str, code: str, building: str, building_code: str, *,
     >>> derive_door_name("敬老楼门卫室", "M", "颐养楼", "J", former="敬老楼")
     '颐养楼门卫室'
     """
-    rest = _strip_building_name(name, former) if former else None
-    if rest is not None and former != building and not (former in building and name.startswith(building)):
-        own = rest
+    after_former = _strip_building_name(name, former) if former else None
+    is_already_renamed = former == building or (former in building and name.startswith(building))
+    if after_former is not None and not is_already_renamed:
+        door_part = after_former
     elif _strip_building_name(name, building) is not None or (not building.isascii() and building in name):
         return name
-    elif (read := address.parse_address(name)) and (read.building, read.code) == (building_code, code):
+    elif _is_address_of_door(name, code, building_code):
         if name.isascii():  # 7-201 names the building by its number, which never changes
             return name
-        own = re.sub(r"^.*?(?:号楼|[幢栋棟座组队#])-?", "", name)
+        door_part = re.sub(r"^.*?(?:号楼|[幢栋棟座组队#])-?", "", name)
     else:
-        own = name
+        door_part = name
 
-    if not build_name_key(own):
-        own = code
+    if not build_name_key(door_part):
+        door_part = code
 
-    joint = "-" if _NUMBERS_MEET.fullmatch(building[-1:] + own[:1]) else ""
-    return f"{building[: max(LONGEST - len(joint + own), 0)]}{joint}{own}"[:LONGEST]
+    separator = "-" if _NUMBERS_MEET.fullmatch(building[-1:] + door_part[:1]) else ""
+    room_for_building = max(LONGEST - len(separator + door_part), 0)
+    return f"{building[:room_for_building]}{separator}{door_part}"[:LONGEST]

@@ -24,9 +24,7 @@ class DoorField(ParsedTextField):
 
     def describe(self, text: str, value: str) -> str:
         """Return building, entrance and door for confirmation, or "" if they were typed as plain numbers."""
-        written = address.parse_address(value)
-        return (
-            ""
-            if written is None or address.is_address_parsed_literally(text, dictated=self.dictated)
-            else address.describe_address(written)
-        )
+        parsed_address = address.parse_address(value)
+        if parsed_address is None or address.is_address_parsed_literally(text, dictated=self.dictated):
+            return ""
+        return address.describe_address(parsed_address)

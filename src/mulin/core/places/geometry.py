@@ -90,14 +90,18 @@ def clean_geojson_outline(text: str) -> str:
     if not text.strip():
         return ""
 
-    polygons = ", ".join(
-        f"[{', '.join(_format_geojson_ring(ring) for ring in polygon)}]" for polygon in parse_geojson_outline(text)
-    )
+    polygon_texts = []
+    for polygon in parse_geojson_outline(text):
+        rings = ", ".join(_format_geojson_ring(ring) for ring in polygon)
+        polygon_texts.append(f"[{rings}]")
+
+    polygons = ", ".join(polygon_texts)
     return f'{{"type": "MultiPolygon", "coordinates": [{polygons}]}}'
 
 
 def _format_geojson_ring(ring: Ring) -> str:
-    return f"[{', '.join(f'[{_format_coordinate(lon)}, {_format_coordinate(lat)}]' for lon, lat in ring)}]"
+    points = ", ".join(f"[{_format_coordinate(lon)}, {_format_coordinate(lat)}]" for lon, lat in ring)
+    return f"[{points}]"
 
 
 def _format_coordinate(number: int) -> str:
@@ -125,11 +129,12 @@ def _is_point_in_ring(point: Point, ring: Ring) -> bool:
     return is_inside
 
 
-def is_point_in_polygons(parts: list[list[Ring]], point: Point) -> bool:
+def is_point_in_polygons(polygons: list[list[Ring]], point: Point) -> bool:
     """Return whether the point lies in one of the polygons; edges, including those of holes, count as inside."""
-    for polygon in parts:
+    for polygon in polygons:
         if any(_is_point_on_edge(point, start, end) for ring in polygon for start, end in pairwise(ring)):
             return True
-        if _is_point_in_ring(point, polygon[0]) and not any(_is_point_in_ring(point, hole) for hole in polygon[1:]):
+        outer_ring, *holes = polygon
+        if _is_point_in_ring(point, outer_ring) and not any(_is_point_in_ring(point, hole) for hole in holes):
             return True
     return False

@@ -66,18 +66,18 @@ class GridListing:
 
     def build_filter(self, *, counts: bool = True) -> ChoiceFilter:
         """Return the grid filter, with counts if only one community is shown."""
-        has_rest = self.grids or NO_GRID in self.request.GET.getlist(PARAMETER)
-        choices = [*build_grid_choices(self.grids), *([(NO_GRID, str(_("未划入网格")))] if has_rest else [])]
+        choices = build_grid_choices(self.grids)
+        if self.grids or NO_GRID in self.request.GET.getlist(PARAMETER):
+            choices.append((NO_GRID, str(_("未划入网格"))))
+
         count = self.count_rows if counts and self.is_one_community else None
         return ChoiceFilter(PARAMETER, _("网格"), choices, apply=self.filter_rows, count=count)
 
     def build_column(self, read_path: Callable[[Any], str] | None = None) -> Column:
         """Return the column of each row's grid; `read_path` gets the place path of rows that the list wraps."""
-        return Column(
-            _("网格"),
-            lambda row: self.map.get_grid_name(
-                read_path(row) if read_path else resolve_attribute_path(row, self.column)
-            ),
-            shown=self.is_one_community,
-            exported=bool(self.grids),
-        )
+
+        def get_grid_name(row: Any) -> str:
+            path = read_path(row) if read_path else resolve_attribute_path(row, self.column)
+            return self.map.get_grid_name(path)
+
+        return Column(_("网格"), get_grid_name, shown=self.is_one_community, exported=bool(self.grids))

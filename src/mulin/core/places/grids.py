@@ -46,13 +46,17 @@ def normalize_grid_name(name: str) -> str:
     '桂花'
     """
     key = convert_chinese_numerals(build_name_key(name))[:80]
-    numbered = _NUMBERED.fullmatch(key)
-    return numbered[1] if numbered else key.removesuffix("网格") or key
+    number_match = _NUMBERED.fullmatch(key)
+    if number_match:
+        return number_match[1]
+    return key.removesuffix("网格") or key
 
 
 def get_grid_title(grid: Grid) -> str:
     """Return a grid's name in the reader's language; only numbered grids have an English name."""
-    return _("第%(n)s网格") % {"n": grid.name_key} if is_english_active() and grid.name_key.isdecimal() else grid.name
+    if is_english_active() and grid.name_key.isdecimal():
+        return _("第%(n)s网格") % {"n": grid.name_key}
+    return grid.name
 
 
 def sort_grids(grids: Iterable[Grid]) -> list[Grid]:
@@ -67,14 +71,14 @@ def list_grids(viewer: Viewer, verb: str = "people.read") -> list[Grid]:
 
 def build_grid_choices(grids: Collection[Grid]) -> list[tuple[str, str]]:
     """Return each grid's uuid and name, with its community if the grids lie in several."""
-    several = len({grid.place_path for grid in grids}) > 1
-    return [
-        (
-            str(grid.uuid),
-            f"{get_community_title(grid.place_path)} {get_grid_title(grid)}" if several else get_grid_title(grid),
-        )
-        for grid in grids
-    ]
+    spans_communities = len({grid.place_path for grid in grids}) > 1
+    choices = []
+    for grid in grids:
+        label = get_grid_title(grid)
+        if spans_communities:
+            label = f"{get_community_title(grid.place_path)} {label}"
+        choices.append((str(grid.uuid), label))
+    return choices
 
 
 def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
@@ -89,7 +93,10 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
 
     for run in runs:
         names = [place.title for place in run]
-        yield from [_("%(first)s至%(last)s") % {"first": names[0], "last": names[-1]}] if len(run) > 2 else names
+        if len(run) > 2:
+            yield _("%(first)s至%(last)s") % {"first": names[0], "last": names[-1]}
+        else:
+            yield from names
 
 
 def describe_grid_area(places: Iterable[Place]) -> str:
@@ -102,13 +109,15 @@ def describe_grid_area(places: Iterable[Place]) -> str:
         if public_place == place:
             places_by_compound[compound].append(place)
         else:
-            partial_names[_("%(place)s（部分）") % {"place": f"{compound or ''} {public_place}".strip()}] = None
+            name = f"{compound or ''} {public_place}".strip()
+            partial_names[_("%(place)s（部分）") % {"place": name}] = None
 
-    named = (
-        f"{compound or ''} {_('、').join(_describe_building_ranges(some))}".strip()
-        for compound, some in places_by_compound.items()
-    )
-    return _("；").join([*named, *partial_names])
+    whole_names = []
+    for compound, compound_places in places_by_compound.items():
+        ranges = _("、").join(_describe_building_ranges(compound_places))
+        whole_names.append(f"{compound or ''} {ranges}".strip())
+
+    return _("；").join([*whole_names, *partial_names])
 
 
 def select_places_with_grid() -> QuerySet[Any]:
@@ -120,9 +129,13 @@ def select_places_with_grid() -> QuerySet[Any]:
 def build_within_grid_condition(value: str, column: str = "place_path") -> Q:
     """Return a Q for rows whose place path lies in the grid with this uuid, or in no grid for `NO_GRID`."""
     if value == NO_GRID:
-        return ~Q((f"{column}__in", select_places_with_grid().filter(in_grid__isnull=False).values("path")))
-    grid = Grid.objects.filter(uuid__in=[found] if (found := parse_uuid(value)) else []).values("pk")
-    return Q((f"{column}__in", select_places_with_grid().filter(in_grid__in=grid).values("path")))
+        assigned_paths = select_places_with_grid().filter(in_grid__isnull=False).values("path")
+        return ~Q((f"{column}__in", assigned_paths))
+
+    grid_uuid = parse_uuid(value)
+    grid_ids = Grid.objects.filter(uuid__in=[grid_uuid] if grid_uuid else []).values("pk")
+    paths_in_grid = select_places_with_grid().filter(in_grid__in=grid_ids).values("path")
+    return Q((f"{column}__in", paths_in_grid))
 
 
 class GridMap:

@@ -48,7 +48,8 @@ def _choose_places_to_assign_to_grids(grids_by_place: Mapping[Place, Grid], grid
     for building, doors in doors_by_building.items():
         building_grid = assignments.get(building) or grid_map.find_grid(building.path)
         if building not in assignments and (building_grid is None or building.pk not in partly_listed_ids):
-            building_grid = assignments[building] = Counter(doors.values()).most_common(1)[0][0]
+            building_grid, _door_count = Counter(doors.values()).most_common(1)[0]
+            assignments[building] = building_grid
         assignments |= {
             door: grid for door, grid in doors.items() if grid != building_grid or door.path in grid_map.by_path
         }
@@ -72,9 +73,11 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
     for place in Place.objects.filter(path__in=list(names)).select_related("parent").order_by("path"):
         community_path = get_community_path(place.path)
         name = names[place.path]
-        if (key := (community_path, normalize_grid_name(name))) not in grids:
+        name_key = normalize_grid_name(name)
+        key = (community_path, name_key)
+        if key not in grids:
             grids[key] = Grid.objects.create(
-                community=communities[community_path], place_path=community_path, name=name, name_key=key[1]
+                community=communities[community_path], place_path=community_path, name=name, name_key=name_key
             )
             assignment.grids.append(grids[key])
         grids_by_place[place] = grids[key]

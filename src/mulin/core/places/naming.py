@@ -24,13 +24,13 @@ def _find_estates_of_namesakes(building_paths: set[str]) -> dict[str, Place]:
     )
     counts = Counter((get_community_path(building.path), building.code) for building in buildings)
 
-    return {
-        building.path: building.parent
-        for building in buildings
-        if counts[get_community_path(building.path), building.code] > 1
-        and building.parent
-        and building.parent.path != get_community_path(building.path)
-    }
+    estates = {}
+    for building in buildings:
+        community_path = get_community_path(building.path)
+        has_namesake = counts[community_path, building.code] > 1
+        if has_namesake and building.parent and building.parent.path != community_path:
+            estates[building.path] = building.parent
+    return estates
 
 
 def name_places(places: Iterable[Place]) -> dict[str, str]:

@@ -23,7 +23,8 @@ def build_name_key(name: str, longest: int = LONGEST) -> str:
     >>> build_name_key("𠮷野𣑊") == "𠮷野𣑊"
     True
     """
-    return (name if _COMMON.fullmatch(name) else _NOISE.sub("", normal(name)))[:longest]
+    key = name if _COMMON.fullmatch(name) else _NOISE.sub("", normal(name))
+    return key[:longest]
 
 
 def clean_typed_name(text: str) -> str:

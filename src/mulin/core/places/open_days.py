@@ -78,9 +78,10 @@ class HoursHistory:
 
         An event arranged outside the hours from the start has its own key to the room.
         """
-        then = next((row.hours for row in self._former[facility.pk] if row.replaced_at >= arranged_at), None)
-        if then is None:
+        later_changes = (change for change in self._former[facility.pk] if change.replaced_at >= arranged_at)
+        first_change = next(later_changes, None)
+        if first_change is None:
             return False
-        return _is_within_opening_hours(_parse_hours(then), starts, ends) and not _is_within_opening_hours(
-            _parse_hours(facility.hours), starts, ends
-        )
+
+        was_within_hours = _is_within_opening_hours(_parse_hours(first_change.hours), starts, ends)
+        return was_within_hours and not _is_within_opening_hours(_parse_hours(facility.hours), starts, ends)

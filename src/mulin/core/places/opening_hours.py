@@ -26,30 +26,37 @@ class OpeningHours:
     @property
     def text(self) -> str:
         """Return the opening hours in the short form that is stored."""
-        parts = [
-            f"{_format_day_ranges(days)} {','.join(map(_format_time_slot, slots))}"
-            for days, slots in _group_days_by_slots(self.days)
-        ]
-        return "; ".join([*parts, *([] if self.holidays else ["PH off"])])
+        parts = []
+        for days, slots in _group_days_by_slots(self.days):
+            times = ",".join(map(_format_time_slot, slots))
+            parts.append(f"{_format_day_ranges(days)} {times}")
+        if not self.holidays:
+            parts.append("PH off")
+        return "; ".join(parts)
 
     @property
     def week(self) -> tuple[Slot, ...]:
         """Return the open intervals in minutes since Monday 00:00, merged and in order."""
-        found: list[Slot] = []
-        for number, slots in enumerate(self.days):
+        intervals: list[Slot] = []
+        for weekday, slots in enumerate(self.days):
             for start, end in slots:
-                begin = number * DAY + start
-                stop = number * DAY + end
-                found += [(begin, WEEK), (0, stop - WEEK)] if stop > WEEK else [(begin, stop)]
+                opens = weekday * DAY + start
+                closes = weekday * DAY + end
+                if closes > WEEK:  # Sunday night runs on into Monday
+                    intervals += [(opens, WEEK), (0, closes - WEEK)]
+                else:
+                    intervals.append((opens, closes))
 
-        merged: list[Slot] = []
-        for start, end in sorted(found):
-            if merged and start <= merged[-1][1]:
-                merged[-1] = (merged[-1][0], max(end, merged[-1][1]))
-            else:
-                merged.append((start, end))
+        merged_intervals: list[Slot] = []
+        for start, end in sorted(intervals):
+            if merged_intervals:
+                last_start, last_end = merged_intervals[-1]
+                if start <= last_end:
+                    merged_intervals[-1] = (last_start, max(end, last_end))
+                    continue
+            merged_intervals.append((start, end))
 
-        return tuple(merged)
+        return tuple(merged_intervals)
 
     def is_open_at(self, local: datetime, *, holiday: bool = False) -> bool:
         """Return whether the opening hours include a local datetime."""
@@ -67,11 +74,13 @@ def minute_of_week(local: datetime) -> int:
 
 
 def _format_minute_of_day(minute: int) -> str:
-    return f"{minute // 60 % 24 if minute != DAY else 24:02}:{minute % 60:02}"
+    hour = 24 if minute == DAY else minute // 60 % 24
+    return f"{hour:02}:{minute % 60:02}"
 
 
 def _format_time_slot(slot: Slot) -> str:
-    return f"{_format_minute_of_day(slot[0])}-{_format_minute_of_day(slot[1])}"
+    start, end = slot
+    return f"{_format_minute_of_day(start)}-{_format_minute_of_day(end)}"
 
 
 def _group_days_by_slots(days: tuple[tuple[Slot, ...], ...]) -> list[tuple[list[int], tuple[Slot, ...]]]:
@@ -84,13 +93,14 @@ def _group_days_by_slots(days: tuple[tuple[Slot, ...], ...]) -> list[tuple[list[
 
 
 def _group_consecutive_days(days: list[int]) -> list[tuple[int, int]]:
-    runs: list[tuple[int, int]] = []
+    """Return the first and last day of each run of consecutive days."""
+    runs: list[list[int]] = []
     for day in days:
-        if runs and runs[-1][1] == day - 1:
-            runs[-1] = (runs[-1][0], day)
+        if runs and day - 1 == runs[-1][-1]:
+            runs[-1].append(day)
         else:
-            runs.append((day, day))
-    return runs
+            runs.append([day])
+    return [(run[0], run[-1]) for run in runs]
 
 
 def _format_day_ranges(days: list[int]) -> str:
@@ -126,8 +136,8 @@ def describe_opening_hours(hours: OpeningHours | None) -> str:
             for first, last in _group_consecutive_days(days)
         ]
         days_text = _("每天") if len(days) == len(names) else _("、").join(day_ranges)
-        times = _("、").join(map(_describe_time_slot, slots))
-        parts.append(f"{days_text} {whole_day if slots == ((0, DAY),) else times}")
+        times_text = whole_day if slots == ((0, DAY),) else _("、").join(map(_describe_time_slot, slots))
+        parts.append(f"{days_text} {times_text}")
 
     if not hours.holidays:
         parts.append(_("节假日休息"))

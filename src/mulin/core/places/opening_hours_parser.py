@@ -94,21 +94,33 @@ class _HoursParser:
 
     def __init__(self, *, short_form: bool) -> None:
         self.short_form = short_form
-        self.start = ParsedTime(timedelta(), certain=True)  # of the slot that is being read
-        self.start_has_half = self.pause = False
+
+        # The result so far.
         self.week: list[set[Slot]] = [set() for _day in range(7)]
-        self.named: set[int] = set()  # days that have been spoken of
-        self.shut: set[int] = set()  # of them those on which it is closed
+        self.named: set[int] = set()  # the days that have been mentioned
+        self.shut: set[int] = set()  # those of them on which it is closed
+        self.holidays = True  # it opens on public holidays
+
+        # The rule that is being read.
         self.days: list[int] = []
-        self.times: list[int] = []
-        self.holidays = True
-        self.holiday = self.span = self.next = self.but = False
-        self.half = ""  # the half of the day that is spoken of
-        self.before = list[int]()  # the days of the last rule
-        self.afternoon = False  # the times that are waiting were said to be in the afternoon
-        self.daily = False  # the days that are waiting were called 每天
-        self.outside = 0  # so many of them stand before a bracket or 除, and the exception is not about them
-        self.bare = False  # the last rule named no days
+        self.times: list[int] = []  # minutes of the day: opening, closing, opening, …
+        self.afternoon = False  # `times` were said to be in the afternoon
+        self.daily = False  # `days` were called 每天
+        self.outside = 0  # how many of `days` precede a bracket or 除, so that the exception is not about them
+        self.pause = False  # a break, such as 午休, is to be cut out of a slot
+        self.holiday = False  # public holidays were mentioned, but not yet whether it opens on them
+        self.but = False  # 除 has begun an exception
+        self.span = False  # the last word was "to", so that the next day ends a range
+
+        # The slot that is being read.
+        self.start = ParsedTime(timedelta(), certain=True)
+        self.start_has_half = False  # the start named its part of the day
+        self.half = ""  # the part of the day named for the next time
+        self.next = False  # the next time is on the following day
+
+        # The previous rule.
+        self.before = list[int]()  # its days
+        self.bare = False  # it named no days
 
     def assign_times_to_days(self) -> None:
         """Assign the times just parsed to the days named; without any, to the previous rule's days, else to all.
@@ -121,27 +133,31 @@ class _HoursParser:
         if not self.days and len(self.shut) > MOST_EXCEPTED and not self.before:  # 工作日 节假日除外 9-17
             raise _UnparsableHours
 
-        slots = {(start, end) for start, end in zip(self.times[::2], self.times[1::2], strict=True)}
+        slots = set(zip(self.times[::2], self.times[1::2], strict=True))
         days = [day for day in self.days or self.before or range(7) if day not in self.shut]
-        known = {slot for day in days for slot in self.week[day]}
-        apart = all(end <= begin or stop <= start for begin, stop in known for start, end in slots)
-        adds = apart and (self.afternoon or self.daily or not self.days or set(days) == set(self.before))
-        if not days or (not self.days and self.before and not apart):
+        known_slots = {slot for day in days for slot in self.week[day]}
+        are_disjoint = all(
+            end <= known_start or known_end <= start for known_start, known_end in known_slots for start, end in slots
+        )
+        if not days or (not self.days and self.before and not are_disjoint):
             raise _UnparsableHours
 
+        is_for_same_days = not self.days or set(days) == set(self.before)
+        adds = are_disjoint and (self.afternoon or self.daily or is_for_same_days)
         if not self.short_form:
-            adds = adds or (apart and min(slots)[0] >= EVENING)
-            if _has_overlapping_slots(slots) or (
-                known and apart and not adds
-            ):  # 每天 8-12，周三 14-17: besides, or instead?
+            first_start, _first_end = min(slots)
+            adds = adds or (are_disjoint and first_start >= EVENING)
+            # In 每天 8-12，周三 14-17 the second hours may be meant in addition or instead.
+            is_ambiguous = known_slots and are_disjoint and not adds
+            if _has_overlapping_slots(slots) or is_ambiguous:
                 raise _UnparsableHours
 
         if self.daily and not adds:
             days = [day for day in days if day not in self.named] or days
 
-        bare = not self.days and (self.bare or not self.before)
+        names_no_days = not self.days and (self.bare or not self.before)
         self._set_time_slots_for_days(days, slots, adds=adds)
-        self.bare = bare
+        self.bare = names_no_days
 
     def _set_time_slots_for_days(self, days: Iterable[int], slots: set[Slot], *, adds: bool = False) -> None:
         if self.bare and len(set(self.days)) > MOST_EXCEPTED:  # 9-17 周一至周五，节假日休息
@@ -211,8 +227,10 @@ class _HoursParser:
 
     def _is_last_time_slot_a_break(self) -> bool:
         """Return whether the last slot lies within the one before, as in 8:30-17:00（12:00-13:30休息）."""
-        last = self.times[-4:]
-        return len(last) == 4 and not len(self.times) % 2 and last[0] < last[2] < last[3] < last[1]
+        if len(self.times) < 4 or len(self.times) % 2:
+            return False
+        opens, closes, break_start, break_end = self.times[-4:]
+        return opens < break_start < break_end < closes
 
     def _validate_slot_and_cut_break(self, word: str) -> None:
         """Reject a comma inside a time range, and cut a break (such as lunch) out of the range before it."""
@@ -269,14 +287,10 @@ class _HoursParser:
 
     def _close_half_day(self) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
-        day, *more = self.days  # of 周五下午、周六休息 only the first is a half
-        morning_slots = {slot for slot in self.week[day] if slot[0] < NOON}
-        if (
-            more
-            or self.half not in {"上午", "下午"}
-            or not self.week[day]
-            or any(end > NOON for _start, end in morning_slots)
-        ):
+        day, *other_days = self.days  # in 周五下午、周六休息 only the first is a half day
+        morning_slots = {(start, end) for start, end in self.week[day] if start < NOON}
+        runs_through_noon = any(end > NOON for _start, end in morning_slots)
+        if other_days or self.half not in {"上午", "下午"} or not self.week[day] or runs_through_noon:
             raise _UnparsableHours
 
         self.week[day] = morning_slots if self.half == "下午" else self.week[day] - morning_slots
@@ -294,16 +308,20 @@ class _HoursParser:
         elif len(text) == 1 and not self.days:  # 逢一、六 are market days of the lunar month
             raise _UnparsableHours
         else:
-            day = _DAYS[text[:2] if text[:2] in _DAYS else text[-1]]
-            last = self.days[-1] if self.span and self.days else day - 1
-            self.days += [(last + 1 + more) % 7 for more in range((day - last - 1) % 7 + 1)]
+            day_name = text[:2] if text[:2] in _DAYS else text[-1]  # "mo" of monday, 一 of 周一
+            day = _DAYS[day_name]
+            first_day = self.days[-1] + 1 if self.span and self.days else day
+            day_count = (day - first_day) % 7 + 1  # a range may run over Sunday
+            self.days += [(first_day + offset) % 7 for offset in range(day_count)]
 
     def _consume_time_token(self, text: str) -> None:
         if text in _WHOLE:
             self.times += [0, DAY]
             return
 
-        parsed_time = match_time_of_day(self.half + (f"{text}点" if text.isdigit() and len(text) < 3 else text))
+        is_bare_hour = text.isdigit() and len(text) < 3
+        time_text = f"{text}点" if is_bare_hour else text
+        parsed_time = match_time_of_day(self.half + time_text)
         if parsed_time is None:
             raise _AmbiguousTime if self.half else _UnparsableHours
 
@@ -324,9 +342,9 @@ class _HoursParser:
         if self.short_form or has_half or self.next:
             return minute
 
-        if (minute < EARLIEST and (parsed_time.doubtful or goes_back)) or (
-            goes_back and not parsed_time.certain and minute < LATE_MORNING
-        ):
+        if minute < EARLIEST and (parsed_time.doubtful or goes_back):
+            raise _AmbiguousTime
+        if goes_back and not parsed_time.certain and minute < LATE_MORNING:
             raise _AmbiguousTime
 
         return minute
@@ -359,7 +377,7 @@ def _to_minute_of_day(parsed_time: ParsedTime) -> int:
 
 
 def _has_overlapping_slots(slots: Iterable[Slot]) -> bool:
-    return any(end > start for (_begin, end), (start, _stop) in pairwise(sorted(slots)))
+    return any(end > next_start for (_start, end), (next_start, _next_end) in pairwise(sorted(slots)))
 
 
 def _numeral_to_digits(numeral: re.Match[str]) -> str:
@@ -372,16 +390,19 @@ def _tokenize_opening_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
         raise _UnparsableHours
 
-    plain = unicodedata.normalize("NFKC", text).lower().translate(_WORDS)
-    at = 0
-    plain = _NUMBERED_DAYS.sub(r"\1周", _IDIOM.sub(r"早\1点到晚\2点", plain))
-    plain = _APART.sub("", _COUNTED.sub(_numeral_to_digits, plain))
-    while at < len(plain):
-        found = _TOKEN.match(plain, at)
-        if found is None:
+    plain_text = unicodedata.normalize("NFKC", text).lower().translate(_WORDS)
+    plain_text = _IDIOM.sub(r"早\1点到晚\2点", plain_text)
+    plain_text = _NUMBERED_DAYS.sub(r"\1周", plain_text)
+    plain_text = _COUNTED.sub(_numeral_to_digits, plain_text)
+    plain_text = _APART.sub("", plain_text)
+
+    position = 0
+    while position < len(plain_text):
+        match = _TOKEN.match(plain_text, position)
+        if match is None:
             raise _UnparsableHours
-        at = found.end()
-        yield str(found.lastgroup), found[0]
+        position = match.end()
+        yield str(match.lastgroup), match[0]
 
 
 @lru_cache(maxsize=4096)

@@ -86,7 +86,9 @@ def get_community_path(path: str) -> str:
 def clean_public_place_path(text: str) -> str:
     """Return the place path requested for a public list; 404 below community level, so nobody can probe homes."""
     path = text.replace("\x00", "")[:120]
-    if len(path.strip("/").split("/")) > len(get_community_path(path).strip("/").split("/")):
+    depth = len(path.strip("/").split("/"))
+    community_depth = len(get_community_path(path).strip("/").split("/"))
+    if depth > community_depth:
         raise Http404
     return path
 
@@ -101,7 +103,8 @@ def _get_cached_communities(path: str = "") -> dict[str, tuple[str, str, str]]:
     communities: dict[str, tuple[str, str, str]] = cache.get(COMMUNITY_CACHE_KEY) or {}
     if not communities or (path and path not in communities):
         places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("kind", "path")
-        communities = {row[0]: row[1:] for row in places.values_list("path", "name", "name_en", "phone")}
+        rows = places.values_list("path", "name", "name_en", "phone")
+        communities = {place_path: (name, name_en, phone) for place_path, name, name_en, phone in rows}
         cache.set(COMMUNITY_CACHE_KEY, communities, COMMUNITY_CACHE_SECONDS)
     return communities
 
@@ -114,13 +117,15 @@ def clear_community_cache() -> None:
 def get_community_title(path: str) -> str:
     """Return the name of the community in which a path lies, cached for up to a minute."""
     community_path = get_community_path(path)
-    return choose_localized_name(*_get_cached_communities(community_path)[community_path][:2])
+    name, name_en, _phone = _get_cached_communities(community_path)[community_path]
+    return choose_localized_name(name, name_en)
 
 
 def get_community_phone(path: str) -> str:
     """Return the telephone of the community in which a path lies, or ""; cached for up to a minute."""
     community_path = get_community_path(path)
-    return _get_cached_communities(community_path)[community_path][2]
+    _name, _name_en, phone = _get_cached_communities(community_path)[community_path]
+    return phone
 
 
 class CommunitySummary(NamedTuple):
@@ -134,9 +139,9 @@ class CommunitySummary(NamedTuple):
 def list_cached_communities() -> list[CommunitySummary]:
     """Return every community, then every village, cached for up to a minute."""
     return [
-        CommunitySummary(path, path.split("/")[1], choose_localized_name(*row[:2]))
-        for path, row in _get_cached_communities().items()
-        if path.count("/") > 1
+        CommunitySummary(path, path.split("/")[1], choose_localized_name(name, name_en))
+        for path, (name, name_en, _phone) in _get_cached_communities().items()
+        if path.count("/") > 1  # leaves out the sub-district
     ]
 
 
@@ -202,23 +207,24 @@ def has_door_with_prefix(key: str) -> bool:
     return doors.filter(name_key__startswith=key).exists()
 
 
-def find_matching_buildings(within: str, written: address.Address) -> list[Place]:
+def find_matching_buildings(within: str, parsed_address: address.Address) -> list[Place]:
     """Return the buildings with an address's number below a path, narrowed by its compound if it names one."""
-    numbered_buildings = Place.objects.filter(path__startswith=within, kind=Kind.BUILDING, code=written.building)
+    numbered_buildings = Place.objects.filter(path__startswith=within, kind=Kind.BUILDING, code=parsed_address.building)
     buildings = list(numbered_buildings.select_related("parent__parent__parent").order_by("path"))
-    if written.compound:
-        buildings = [
-            building
-            for building in buildings
-            if address.matches_ancestor_names(written.compound, list_ancestor_name_keys(building))
-        ]
-        # 桂花园 also fits 桂花园二期, but means the estate of exactly that name if there is one.
-        buildings = [
-            building
-            for building in buildings
-            if building.parent and written.compound.endswith(building.parent.name_key)
-        ] or buildings
-    return buildings
+    if not parsed_address.compound:
+        return buildings
+
+    compound = parsed_address.compound
+    buildings = [
+        building
+        for building in buildings
+        if address.matches_ancestor_names(compound, list_ancestor_name_keys(building))
+    ]
+    # 桂花园 also fits 桂花园二期, but means the estate of exactly that name if there is one.
+    exact_matches = [
+        building for building in buildings if building.parent and compound.endswith(building.parent.name_key)
+    ]
+    return exact_matches or buildings
 
 
 def list_ancestor_name_keys(place: Place) -> list[str]:
@@ -231,47 +237,48 @@ def list_ancestor_name_keys(place: Place) -> list[str]:
     return names
 
 
-def find_places_matching_address(within: str, written: address.Address) -> list[Place]:
+def find_places_matching_address(within: str, parsed_address: address.Address) -> list[Place]:
     """Return every building or door that a parsed address may mean."""
-    buildings = find_matching_buildings(within, written)
-    if not written.door:
+    buildings = find_matching_buildings(within, parsed_address)
+    if not parsed_address.door:
         return buildings
-    return list(
-        Place.objects.filter(build_door_code_filter(written), parent__in=buildings, kind=Kind.DOOR).order_by("path")
-    )
+    doors = Place.objects.filter(build_door_code_filter(parsed_address), parent__in=buildings, kind=Kind.DOOR)
+    return list(doors.order_by("path"))
 
 
-def build_door_code_filter(written: address.Address) -> Q:
+def build_door_code_filter(parsed_address: address.Address) -> Q:
     """Return a Q for the flats an address may mean: with its entrance, without one, or any if it gives none."""
-    has_code = Q(code=written.code) | Q(code=written.door)
-    return has_code if written.unit else has_code | Q(code__endswith=f"-{written.door}")
+    has_code = Q(code=parsed_address.code) | Q(code=parsed_address.door)
+    return has_code if parsed_address.unit else has_code | Q(code__endswith=f"-{parsed_address.door}")
 
 
-def find_matching_doors(building: Place, written: address.Address) -> list[Place]:
+def find_matching_doors(building: Place, parsed_address: address.Address) -> list[Place]:
     """Return a building's flats that an address may mean: an exact match, else without or with any entrance."""
-    found = list(
-        Place.objects.filter(build_door_code_filter(written), parent=building, kind=Kind.DOOR).order_by("path")
-    )
-    return [row for row in found if row.code == written.code] or (
-        found if address.has_numbered_entrances(building.name) else []
-    )
+    candidates = Place.objects.filter(build_door_code_filter(parsed_address), parent=building, kind=Kind.DOOR)
+    doors = list(candidates.order_by("path"))
+    exact_matches = [door for door in doors if door.code == parsed_address.code]
+    if exact_matches:
+        return exact_matches
+    return doors if address.has_numbered_entrances(building.name) else []
 
 
 def _find_place_by_name(within: str, text: str) -> Place | None:
     """Return the one place with this name (`桂花楼201`), optionally preceded by its ancestors' names, or None."""
     key = build_name_key(normalize_input(text), address.LONGEST)
-    wanted = Q(name_key__in=[key[start:] for start in range(len(key))]) | ~Q(name_en="")
-    rows = Place.objects.filter(wanted, path__below=within).exclude(path=within)
-    found: dict[int, list[Place]] = {}
-    for row in rows.select_related("parent__parent__parent"):
-        for name in {row.name_key, build_name_key(row.name_en)} - {""}:
-            if key.endswith(name) and address.matches_ancestor_names(
-                key.removesuffix(name), list_ancestor_name_keys(row)
-            ):
-                found.setdefault(len(name), []).append(row)
+    key_endings = [key[start:] for start in range(len(key))]
+    may_match = Q(name_key__in=key_endings) | ~Q(name_en="")  # English names are compared below
+    candidates = Place.objects.filter(may_match, path__below=within).exclude(path=within)
 
-    longest = found[max(found)] if found else []
-    return longest[0] if len(longest) == 1 else None
+    matches_by_length: dict[int, list[Place]] = {}
+    for place in candidates.select_related("parent__parent__parent"):
+        for name in {place.name_key, build_name_key(place.name_en)} - {""}:
+            if not key.endswith(name):
+                continue
+            if address.matches_ancestor_names(key.removesuffix(name), list_ancestor_name_keys(place)):
+                matches_by_length.setdefault(len(name), []).append(place)
+
+    longest_matches = matches_by_length[max(matches_by_length)] if matches_by_length else []
+    return longest_matches[0] if len(longest_matches) == 1 else None
 
 
 def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], address.Address | None]:
@@ -279,9 +286,8 @@ def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], addr
     parsed_address = address.parse_address(text)
     buildings = find_matching_buildings(within, parsed_address) if parsed_address else []
     if buildings:
-        return [
-            house for house in buildings if address.matches_building_type(text, house.name)
-        ] or buildings, parsed_address
+        typed_matches = [building for building in buildings if address.matches_building_type(text, building.name)]
+        return typed_matches or buildings, parsed_address
 
     named_place = _find_place_by_name(within, text)
     if named_place and named_place.kind == Kind.BUILDING:
@@ -290,9 +296,10 @@ def _find_candidate_buildings(within: str, text: str) -> tuple[list[Place], addr
         unit, _dash, number = named_place.code.rpartition("-")
         return [named_place.parent], address.Address(named_place.parent.code, number, unit)
 
-    house = _find_place_by_name(within, parsed_address.compound) if parsed_address and parsed_address.compound else None
-    if parsed_address and house and house.kind == Kind.BUILDING:
-        return [house], parsed_address.reinterpret_as_named_building(house.code)
+    if parsed_address and parsed_address.compound:
+        named_place = _find_place_by_name(within, parsed_address.compound)
+        if named_place and named_place.kind == Kind.BUILDING:
+            return [named_place], parsed_address.reinterpret_as_named_building(named_place.code)
 
     return [], parsed_address
 
@@ -318,10 +325,10 @@ def find_place_by_address(within: str, text: str) -> Place | None:
     return doors[0] if len(doors) == 1 else None
 
 
-def describe_unknown_compound(written: address.Address) -> str:
+def describe_unknown_compound(parsed_address: address.Address) -> str:
     """Return the error message for an address whose building number exists, but not in the named compound."""
     message = _("无法识别门牌：%(n)s 幢（组）不在“%(where)s”。请核对，或去掉该名称。")
-    return message % {"n": written.building, "where": written.compound[-20:]}
+    return message % {"n": parsed_address.building, "where": parsed_address.compound[-20:]}
 
 
 def resolve_address(within: str, text: str) -> tuple[Place, address.Address]:

@@ -36,9 +36,8 @@ def delete_unused_places(
                 if place.kind != Kind.DOOR or not by.can("people.edit", place.path):
                     require_permission_at(by, "places.edit", place.path)
 
-            users_by_place_id |= find_referenced_rows(
-                level_places, but=[*but, "places.GridPlace"]
-            ) | _find_places_referenced_by_path(level_places, but)
+            users_by_place_id |= find_referenced_rows(level_places, but=[*but, "places.GridPlace"])
+            users_by_place_id |= _find_places_referenced_by_path(level_places, but)
             Place.objects.filter(
                 pk__in=[place.pk for place in level_places if place.pk not in users_by_place_id]
             ).delete()
@@ -59,8 +58,11 @@ def _find_places_referenced_by_path(places: Sequence[Place], but: Collection[str
     ids_by_path = {place.path: place.pk for place in places}
     users_by_place_id = dict[int, str]()
     for model in apps.get_models():
-        if model._meta.label not in but and any(one.name == "place_path" for one in model._meta.concrete_fields):  # noqa: SLF001 - Django's documented options
-            there = model._base_manager.filter(place_path__in=ids_by_path).values_list("place_path", flat=True)  # noqa: SLF001
-            for path in there.distinct():
-                users_by_place_id.setdefault(ids_by_path[path], model._meta.label)  # noqa: SLF001
+        options = model._meta  # noqa: SLF001 - Django's documented options
+        if options.label in but or not any(field.name == "place_path" for field in options.concrete_fields):
+            continue
+
+        used_paths = model._base_manager.filter(place_path__in=ids_by_path).values_list("place_path", flat=True)  # noqa: SLF001
+        for path in used_paths.distinct():
+            users_by_place_id.setdefault(ids_by_path[path], options.label)
     return users_by_place_id

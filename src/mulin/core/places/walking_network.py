@@ -49,9 +49,9 @@ def serialize_walking_network(raw: reach.RawWays) -> bytes:
     return buffer.getvalue()
 
 
-def deserialize_walking_network(data: bytes) -> reach.RawWays:
+def deserialize_walking_network(content: bytes) -> reach.RawWays:
     """Load a walking network's arrays from the bytes of a `Survey`."""
-    with np.load(io.BytesIO(data), allow_pickle=False) as arrays:
+    with np.load(io.BytesIO(content), allow_pickle=False) as arrays:
         arrays_by_name: dict[str, Any] = {name: arrays[name] for name in arrays.files}
     texts = json.loads(arrays_by_name.pop("texts").tobytes())
     hours = {int(point): tuple(map(tuple, slots)) for point, slots in texts[HOURS].items()}
@@ -63,16 +63,16 @@ def build_in_force_filter(day: date) -> Q:
     return Q(starts_on__lte=day) & (Q(ends_on=None) | Q(ends_on__gte=day))
 
 
-def convert_map_edit_for_engine(row: WayEdit) -> reach.Edit:
+def convert_map_edit_for_engine(edit: WayEdit) -> reach.Edit:
     """Convert a stored correction of the walking network to the engine's type."""
-    points = tuple((lon, lat) for lon, lat in json.loads(row.points))
-    if row.kind == EditKind.PATH:
-        flags = reach.Way.FOOTPATH | (reach.Way.STEPS if row.steps else 0)
-        return reach.Path(points, int(flags), row.name)
-    if row.kind == EditKind.GATE:
-        hours = parse_opening_hours(row.hours)
+    points = tuple((lon, lat) for lon, lat in json.loads(edit.points))
+    if edit.kind == EditKind.PATH:
+        flags = reach.Way.FOOTPATH | (reach.Way.STEPS if edit.steps else 0)
+        return reach.Path(points, int(flags), edit.name)
+    if edit.kind == EditKind.GATE:
+        hours = parse_opening_hours(edit.hours)
         return reach.Gate(points[0], hours.week if hours else ())
-    return reach.Ramp(points[0]) if row.kind == EditKind.RAMP else reach.Closed(points[0])
+    return reach.Ramp(points[0]) if edit.kind == EditKind.RAMP else reach.Closed(points[0])
 
 
 @dataclass(frozen=True)
@@ -139,7 +139,8 @@ class WalkingMap:
 
     def list_unmapped_facilities(self, path: str) -> list[Facility]:
         """Return the facilities of a place's community that lack coordinates; any of them may be the nearest."""
-        return [row for row in self.unplaced if row.place_path.startswith(get_community_path(path))]
+        community_path = get_community_path(path)
+        return [facility for facility in self.unplaced if facility.place_path.startswith(community_path)]
 
     def is_connected(self, path: str) -> bool:
         """Return whether walks from a building can be measured: it is on the map, and a way passes near it."""
@@ -173,24 +174,28 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
         return _cached_maps[key]
 
 
-def preview_walking_map_edit(known: WalkingMap, edit: reach.Edit) -> WalkingMap:
+def preview_walking_map_edit(walking_map: WalkingMap, edit: reach.Edit) -> WalkingMap:
     """Return the walking map as it would be with one more correction, reporting only that correction's outcome."""
-    net = reach.build(known.net.raw, [edit])
-    doors, places = (reach.snap(net, points.lon7, points.lat7) for points in (known.doors, known.places))
-    return replace(known, edits=(), ways=WalkingNetwork(net, known.buildings, doors), places=places, _made={})
+    net = reach.build(walking_map.net.raw, [edit])
+    doors = reach.snap(net, walking_map.doors.lon7, walking_map.doors.lat7)
+    places = reach.snap(net, walking_map.places.lon7, walking_map.places.lat7)
+    return replace(
+        walking_map, edits=(), ways=WalkingNetwork(net, walking_map.buildings, doors), places=places, _made={}
+    )
 
 
-def store_in_bounded_cache(known: dict[K, T], key: K, found: T, most: int) -> T:
+def store_in_bounded_cache(entries: dict[K, T], key: K, value: T, max_size: int) -> T:
     """Store a value in a dict cache of at most `most` items, evicting the oldest, and return the value."""
-    while len(known) >= most:
-        known.pop(next(iter(known)))
-    known[key] = found
-    return found
+    while len(entries) >= max_size:
+        entries.pop(next(iter(entries)))
+    entries[key] = value
+    return value
 
 
 def _snap_rows_to_walking_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
     located_rows = list(rows)
-    lon7, lat7 = (np.array([getattr(row, axis) for row in located_rows], np.int64) for axis in ("lon_e7", "lat_e7"))
+    lon7 = np.array([row.lon_e7 for row in located_rows], np.int64)
+    lat7 = np.array([row.lat_e7 for row in located_rows], np.int64)
     return located_rows, reach.snap(net, lon7, lat7)
 
 
@@ -200,15 +205,15 @@ def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[Way
     if key in _cached_networks:
         return _cached_networks[key]
 
-    raw = deserialize_walking_network(bytes(Survey.objects.values_list("data", flat=True).get(pk=survey_id)))
+    survey_data = Survey.objects.values_list("data", flat=True).get(pk=survey_id)
+    raw = deserialize_walking_network(bytes(survey_data))
     net = reach.build(raw, [convert_map_edit_for_engine(edit) for edit in edits])
 
     mapped_buildings = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
     buildings, doors = _snap_rows_to_walking_network(net, mapped_buildings.only("path", "lon_e7", "lat_e7"))
 
-    return store_in_bounded_cache(
-        _cached_networks, key, WalkingNetwork(net, tuple(row.path for row in buildings), doors), MAX_CACHED_DAYS
-    )
+    network = WalkingNetwork(net, tuple(building.path for building in buildings), doors)
+    return store_in_bounded_cache(_cached_networks, key, network, MAX_CACHED_DAYS)
 
 
 def _build_walking_map(version: str, day: date) -> WalkingMap | None:

@@ -22,12 +22,10 @@ VERB = "places.edit"
 
 def list_features_switched_together(practice: Practice, *, on: bool) -> list[Practice]:
     """Return a feature with the one it requires or, when switching off, with those that require it."""
-    others = (
-        one
-        for one in list_switchable_features()
-        if (practice.requires == one.code if on else one.requires == practice.code)
-    )
-    return [practice, *others]
+    features = list_switchable_features()
+    if on:
+        return [practice, *(feature for feature in features if feature.code == practice.requires)]
+    return [practice, *(feature for feature in features if feature.requires == practice.code)]
 
 
 def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: datetime) -> None:
@@ -39,14 +37,12 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
 
     switches = state.load_feature_switches()
     is_on = switches.is_on if on else switches.is_on_within
-    codes = [
-        one.code
-        for one in list_features_switched_together(practice, on=on)
-        if is_on(one.code, place.path) != on
-        or any(
-            set_to != on and path.startswith(place.path) for path, set_to in switches.settings.get(one.code, {}).items()
-        )
-    ]
+    codes = []
+    for feature in list_features_switched_together(practice, on=on):
+        settings_by_path = switches.settings.get(feature.code, {})
+        differs_below = any(value != on and path.startswith(place.path) for path, value in settings_by_path.items())
+        if is_on(feature.code, place.path) != on or differs_below:
+            codes.append(feature.code)
 
     if codes:
         _record_feature_switch(codes, place, on=on, by=by, now=now)
@@ -59,10 +55,9 @@ def disable_optional_features(*, street: Place, now: datetime) -> None:
 
 
 def _record_feature_switch(codes: list[str], place: Place, *, on: bool, by: Viewer, now: datetime) -> None:
-    with write_place_register_entries(
-        place.path.partition("/")[0] + "/", kind=KIND, title="功能开关", by=by, now=now
-    ) as acts:
-        acts.add_entry(state.ON if on else state.OFF, practices=[*codes], place=place.path)
+    street_path = place.path.partition("/")[0] + "/"
+    with write_place_register_entries(street_path, kind=KIND, title="功能开关", by=by, now=now) as writer:
+        writer.add_entry(state.ON if on else state.OFF, practices=[*codes], place=place.path)
         state.broadcast_feature_switch_change()
 
 

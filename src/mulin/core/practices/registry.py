@@ -64,5 +64,11 @@ def find_feature(code: str) -> Practice | None:
 @cache
 def find_owning_feature(name: str) -> Practice | None:
     """Return the feature to which a URL name, a task type or a search section belongs, or None."""
-    claims = [(len(start), one) for one in _PRACTICES.values() for start in one.names if name.startswith(start)]
-    return max(claims, key=lambda claim: claim[0])[1] if claims else None
+    claims = [
+        (prefix, practice) for practice in _PRACTICES.values() for prefix in practice.names if name.startswith(prefix)
+    ]
+    if not claims:
+        return None
+
+    _longest_prefix, owner = max(claims, key=lambda claim: len(claim[0]))
+    return owner

@@ -42,13 +42,15 @@ class FeatureSwitches:
 
     def is_on(self, code: str, path: str) -> bool:
         """Return whether a feature is on at a place: by its community's setting, else the sub-district's, else on."""
-        above = [(len(place), on) for place, on in self.settings.get(code, {}).items() if path.startswith(place)]
-        return max(above)[1] if above else True
+        settings = self.settings.get(code, {})
+        enclosing_paths = [place_path for place_path in settings if path.startswith(place_path)]
+        return settings[max(enclosing_paths, key=len)] if enclosing_paths else True
 
     def get_enabled_since(self, code: str, path: str) -> date:
         """Return the day since which a feature is on at a place; `date.min` if it was never off."""
-        above = [(len(place), day) for place, day in self.begun.get(code, {}).items() if path.startswith(place)]
-        return max(above)[1] if above else date.min
+        start_days = self.begun.get(code, {})
+        enclosing_paths = [place_path for place_path in start_days if path.startswith(place_path)]
+        return start_days[max(enclosing_paths, key=len)] if enclosing_paths else date.min
 
     def is_on_within(self, code: str, path: str) -> bool:
         """Return whether a feature is on at a place or anywhere below; "" means the whole sub-district."""
@@ -61,8 +63,11 @@ class FeatureSwitches:
         owner = find_owning_feature(name) if self.settings else None
         if owner is None:
             return True
-        paths = {path} if path else {grant.path for grant in viewer.grants} or {viewer.home}
-        return any(self.is_on_within(owner.code, one) for one in paths)
+        if path:
+            return self.is_on_within(owner.code, path)
+
+        viewer_paths = {grant.path for grant in viewer.grants} or {viewer.home}
+        return any(self.is_on_within(owner.code, viewer_path) for viewer_path in viewer_paths)
 
     def is_url_enabled(self, href: str, viewer: Viewer, path: str = "") -> bool:
         """Return whether the page at a URL is switched on; a register number or place code in it gives the place."""
@@ -83,9 +88,9 @@ class FeatureSwitches:
     def should_show_link(self, href: str, request: HttpRequest | None, path: str = "") -> bool:
         """Return whether to show a link on the requested page; switched-off pages still link to each other."""
         viewer = getattr(request, "viewer", ANONYMOUS)
-        return self.is_url_enabled(href, viewer, path) or bool(
-            request and not self.is_url_enabled(request.path, viewer)
-        )
+        if self.is_url_enabled(href, viewer, path):
+            return True
+        return bool(request and not self.is_url_enabled(request.path, viewer))
 
     @property
     def street(self) -> str:
@@ -123,10 +128,8 @@ def load_feature_switches() -> FeatureSwitches:
         for code in payload["practices"]:
             old_settings = switches.settings.get(code, {})
             if verb == ON:
-                affected_paths = {
-                    place_path,
-                    *(path for path in (*old_settings, *switches.begun.get(code, ())) if path.startswith(place_path)),
-                }
+                known_paths = (*old_settings, *switches.begun.get(code, ()))
+                affected_paths = {place_path, *(path for path in known_paths if path.startswith(place_path))}
                 start_days = {
                     path: switches.get_enabled_since(code, path) if switches.is_on(code, path) else to_local_date(at)
                     for path in affected_paths

@@ -121,11 +121,11 @@ def _append_matter_statuses_to_story(story: Story, states: dict[str, str]) -> St
     story_text = " ".join((*story.text, *story.about))
     mentioned_numbers = [number for number in states if number in story_text]
 
-    told = (
-        f"付印时，{number if len(mentioned_numbers) > 1 else '这件事'}的情况是：{states[number]}。"
-        for number in mentioned_numbers
-    )
-    return replace(story, text=(*story.text, *told))
+    status_lines = []
+    for number in mentioned_numbers:
+        subject = number if len(mentioned_numbers) > 1 else "这件事"
+        status_lines.append(f"付印时，{subject}的情况是：{states[number]}。")
+    return replace(story, text=(*story.text, *status_lines))
 
 
 def choose_wording(key: str, *wordings: Wording) -> Wording:
@@ -162,11 +162,17 @@ def format_chinese_datetime(at: datetime) -> str:
     >>> format_chinese_datetime(datetime(2026, 10, 9, 19, 30)), format_chinese_datetime(datetime(2026, 10, 10, 9, 0))
     ('10月9日（星期五）晚上7点半', '10月10日（星期六）上午9点')
     """
-    part = "上午" if at.hour < 12 else "下午" if at.hour < 18 else "晚上"
+    if at.hour < 12:
+        part_of_day = "上午"
+    elif at.hour < 18:
+        part_of_day = "下午"
+    else:
+        part_of_day = "晚上"
+
+    weekday = "一二三四五六日"[at.weekday()]
+    hour = at.hour % 12 or 12
     minutes = {0: "", 30: "半"}.get(at.minute, f"{at.minute:02}分")
-    return (
-        f"{format_chinese_date(at.date())}（星期{'一二三四五六日'[at.weekday()]}）{part}{at.hour % 12 or 12}点{minutes}"
-    )
+    return f"{format_chinese_date(at.date())}（星期{weekday}）{part_of_day}{hour}点{minutes}"
 
 
 def ensure_full_stop(text: str) -> str:
@@ -176,11 +182,9 @@ def ensure_full_stop(text: str) -> str:
     ('修好了。', '修好了。', '“修好了。”')
     """
     text = text.strip()
-    return (
-        text
-        if not text or text.endswith(("。", "！", "？", "…", "。”", "！”", "？”", "）"))
-        else text.rstrip("，；、") + "。"
-    )
+    if not text or text.endswith(("。", "！", "？", "…", "。”", "！”", "？”", "）")):
+        return text
+    return text.rstrip("，；、") + "。"
 
 
 def translate_section_title(name: str) -> str:

@@ -42,7 +42,9 @@ class BudgetOptionRow:
     @property
     def tone(self) -> str:
         """Return the colour style of the option's tag."""
-        return "done" if self.state == State.CHOSEN else "closed" if self.state == State.OUT else "soon"
+        if self.state == State.CHOSEN:
+            return "done"
+        return "closed" if self.state == State.OUT else "soon"
 
     @property
     def ticked(self) -> str:
@@ -86,8 +88,8 @@ def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
         parts.append(message % {"n": line.ticks_missing})
 
     if line.shares_missing > 0:
-        short = format_amount(-(-line.shares_missing // 100) * 100, unit)
-        parts.append(_("支持者的剩余份额合计还差 %(amount)s。") % {"amount": short})
+        rounded_up = -(-line.shares_missing // 100) * 100  # to a whole unit
+        parts.append(_("支持者的剩余份额合计还差 %(amount)s。") % {"amount": format_amount(rounded_up, unit)})
     elif line.shares_missing == HIDDEN:
         parts.append(_("支持者的剩余份额合计不足。"))
 
@@ -103,7 +105,8 @@ def _describe_budget_outcome(outcome: Outcome, names: Sequence[str], unit: str) 
     sums = {name: format_amount(getattr(outcome, name), unit) for name in ("money", "spent", "left")}
     notes = [_("总额 %(money)s，入选项目共需 %(spent)s，结余 %(left)s。") % sums]
     for tie in outcome.ties:
-        placeholders = {"names": _("、").join(_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie)}
+        tied_names = [_("“%(option)s”") % {"option": names[int(key) - 1]} for key in tie]
+        placeholders = {"names": _("、").join(tied_names)}
         if any(key in outcome.chosen for key in tie):
             notes.append(_("%(names)s并列，按事先公布的规则，排序在前的优先。") % placeholders)
         else:
@@ -121,12 +124,12 @@ def build_budget_result(title: str, names: Sequence[str], outcome: Outcome, unit
     """Put a budget outcome into words; its keys index `names` from 1, and its amounts are in hundredths."""
     rows = [
         BudgetOptionRow(
-            int(line.key),
-            names[int(line.key) - 1],
-            format_amount(line.cost, unit),
-            None if line.ticks == HIDDEN else line.ticks,
-            line.state,
-            _describe_budget_option_shortfall(line, unit),
+            number=int(line.key),
+            name=names[int(line.key) - 1],
+            cost=format_amount(line.cost, unit),
+            ticks=None if line.ticks == HIDDEN else line.ticks,
+            state=line.state,
+            why=_describe_budget_option_shortfall(line, unit),
         )
         for line in outcome.lines
     ]

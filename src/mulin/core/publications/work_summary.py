@@ -28,7 +28,7 @@ class SummaryTopic(Enum):
 class SummaryScope:
     """Whose work, in which days, a summary covers.
 
-    `path` is a community's or the street's; with `own_work` only what the viewer recorded herself counts. `last_day`
+    `path` is a community's or the street's; with `own_work` only the viewer's own records count. `last_day`
     is today at the latest. `period_word` is 本月, 本周 and so on; `earlier` gives the days to compare with.
     """
 
@@ -43,8 +43,9 @@ class SummaryScope:
 
     def build_filter(self, *, at: str, path: str, actor: Q) -> Q:
         """Return the conditions on a row's time and place; `actor` says that the viewer recorded it."""
-        days = Q((f"{at}__gte", start_of_day(self.first_day)), (f"{at}__lt", end_of_day(self.last_day)))
-        return days & Q((f"{path}__startswith", self.path)) & (actor if self.own_work else Q())
+        is_in_period = Q((f"{at}__gte", start_of_day(self.first_day)), (f"{at}__lt", end_of_day(self.last_day)))
+        condition = is_in_period & Q((f"{path}__startswith", self.path))
+        return condition & actor if self.own_work else condition
 
 
 @dataclass(frozen=True)

@@ -22,9 +22,8 @@ _COMBINING_MARKS = re.compile("[\u0300-\u036f]")
 _WIDTH = re.compile(r"#{4,}")
 _SCIENTIFIC = re.compile(r"([1-9])(?:\.(\d+))?E\+(\d{2,3})")
 _QUOTED = re.compile(r'="([^"]*)"')  # how exports keep a spreadsheet from reading a number
-_MARKED = re.compile(
-    r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL
-)  # what this product and others put before what begins a formula
+# An apostrophe, which Mulin and other programs put before a text that would begin a formula.
+_MARKED = re.compile(r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL)
 _MONTH_DAY = re.compile(r"(\d{1,2})月(\d{1,2})日")
 _LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
 _UNIT_OR_SCALE = re.compile(r'[元万千亿亩㎡]|平[方米]|公顷|m[2²]|[!\\"]\.|0,(?![#0])')
@@ -44,14 +43,14 @@ CHINESE_FORMATS = (
 LONGEST_NUMBER = 10**15  # spreadsheets keep 15 digits
 
 
-def resolve_number_format(number: int, own: str = "") -> str:
+def resolve_number_format(number: int, custom_format: str = "") -> str:
     """Return a cell's custom number format, or else the built-in one with that id."""
     from openpyxl.styles.numbers import BUILTIN_FORMATS  # noqa: PLC0415 - slow to load
 
-    if own.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
-        number = int(own[11:] or "0", 16)
-        own = ""
-    return own or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
+    if custom_format.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
+        number = int(custom_format[11:] or "0", 16)
+        custom_format = ""
+    return custom_format or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
 
 
 def build_text_cell(text: str) -> SheetCell:
@@ -70,8 +69,10 @@ def build_text_cell(text: str) -> SheetCell:
     if first_character == "'" and _MARKED.fullmatch(text):
         return SheetCell(text[1:])
 
-    if "E+" in text and (found := _SCIENTIFIC.fullmatch(text)):
-        return _expand_exponent_notation(text, found[1], found[2] or "", int(found[3]))
+    match = _SCIENTIFIC.fullmatch(text) if "E+" in text else None
+    if match:
+        first_digit, decimals, exponent = match.groups(default="")
+        return _expand_exponent_notation(text, first_digit, decimals, int(exponent))
 
     return SheetCell(text)
 
@@ -79,8 +80,10 @@ def build_text_cell(text: str) -> SheetCell:
 def build_displayed_text_cell(text: str) -> SheetCell:
     """Build a cell from a format such as CSV that stores only displayed text, recognising 3月12日 as a date."""
     cell = build_text_cell(text)
-    if cell.text.endswith("日") and (day := _MONTH_DAY.fullmatch(cell.text)):
-        return SheetCell(cell.text, date=True, typed=f"{int(day[1])}-{int(day[2])}")
+    match = _MONTH_DAY.fullmatch(cell.text) if cell.text.endswith("日") else None
+    if match:
+        month, day = match.groups()
+        return SheetCell(cell.text, date=True, typed=f"{int(month)}-{int(day)}")
     return cell
 
 
@@ -133,16 +136,13 @@ def _classify_number_format(number_format: str) -> str:
     if is_timedelta_format(number_format):
         return "duration"
     if not is_date_format(number_format):
-        return (
-            "percent"
-            if "%" in _LITERAL.sub("", number_format)
-            else "unit"
-            if _UNIT_OR_SCALE.search(number_format)
-            else ""
-        )
+        if "%" in _LITERAL.sub("", number_format):
+            return "percent"
+        return "unit" if _UNIT_OR_SCALE.search(number_format) else ""
 
     placeholders = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", number_format.lower())
-    return "short" if "m" in placeholders and "d" in placeholders and not set(placeholders) & set("yhse") else "date"
+    lacks_year = "m" in placeholders and "d" in placeholders and not set(placeholders) & set("yhse")
+    return "short" if lacks_year else "date"
 
 
 def build_number_cell(value: float, form: str, epoch: datetime) -> SheetCell:

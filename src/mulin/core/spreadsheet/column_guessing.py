@@ -25,27 +25,29 @@ class SheetHeadings:
         self.keys = keys
         self.people = NameColumns(names, keys)
 
-    def find_columns_named(self, field: ImportField, wanted: Collection[str]) -> list[int]:
+    def find_columns_named(self, field: ImportField, headings: Collection[str]) -> list[int]:
         """Return the columns with one of the wanted headings, except those marked as somebody else's."""
-        columns = (index for index, key in enumerate(self.keys) if key in wanted)
+        columns = (index for index, key in enumerate(self.keys) if key in headings)
         return [index for index in columns if not is_other_persons_column(self.names, index, field.others)]
 
     def find_column_owners(self, field: ImportField, subject: int) -> dict[int, ColumnOwner]:
         """Map each column that may hold a personal field to whom it seems to describe, likeliest first."""
         owners = {}
         for column in range(len(self.keys)):
-            if (role := self.people.find_column_role(column, field.keys)) is not None:
-                owner = self.people.classify_column_owner(
-                    column, role, subject=subject, telephone=field.code == "phone"
-                )
-                # The rows may be about the relative, if the relative's name column was chosen.
-                hers = self.people.find_preceding_name_column(column) == subject and not BRACKETED_TEXT.search(
-                    self.names[column]
-                )
-                anothers = not role and not hers and is_other_persons_column(self.names, column, field.others)
-                owners[column] = ColumnOwner.OTHER if anothers else owner
+            role = self.people.find_column_role(column, field.keys)
+            if role is None:
+                continue
 
-        return dict(sorted(owners.items(), key=lambda item: self._rank_column_for_field(field, *item)))
+            owner = self.people.classify_column_owner(column, role, subject=subject, telephone=field.code == "phone")
+            # The rows may be about the relative, if the relative's name column was chosen.
+            follows_subject = self.people.find_preceding_name_column(column) == subject
+            is_subjects_own = follows_subject and not BRACKETED_TEXT.search(self.names[column])
+            if not role and not is_subjects_own and is_other_persons_column(self.names, column, field.others):
+                owner = ColumnOwner.OTHER
+            owners[column] = owner
+
+        ranked_columns = sorted(owners, key=lambda column: self._rank_column_for_field(field, column, owners[column]))
+        return {column: owners[column] for column in ranked_columns}
 
     def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
         key = self.keys[column]
@@ -74,8 +76,10 @@ class SheetHeadings:
     def _find_columns_by_heading(
         self, field: ImportField, names: Sequence[str], taken_columns: Collection[int]
     ) -> list[int]:
-        for wanted in [names] if field.alone else [(name,) for name in names]:
-            if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken_columns]:
+        heading_groups = [names] if field.alone else [(name,) for name in names]
+        for headings in heading_groups:
+            columns = [index for index in self.find_columns_named(field, headings) if index not in taken_columns]
+            if columns:
                 return self._prefer_heading_without_brackets(columns)
         return []
 
@@ -84,11 +88,8 @@ class SheetHeadings:
         roles = self.people.roles
         subject_columns = [column for column, role in roles.items() if is_main_person_role(role)]
         if columns:
-            return (
-                [*columns, *subject_columns]
-                if all(self.keys[column].startswith(HOUSEHOLD_HEAD) for column in columns)
-                else columns
-            )
+            are_household_heads = all(self.keys[column].startswith(HOUSEHOLD_HEAD) for column in columns)
+            return [*columns, *subject_columns] if are_household_heads else columns
 
         unknown_role_columns = [
             column for column, role in roles.items() if role and not is_family_role(role) and not is_contact_role(role)
@@ -100,22 +101,24 @@ class SheetHeadings:
         columns_by_code: dict[str, list[int]] = {}
         taken_columns: set[int] = set()
         for field in fields:
-            if field.personal and len(columns_by_code.get("name", ())) == 1:
-                columns = [
-                    column
-                    for column in self.find_personal_columns(field, columns_by_code["name"][0])
-                    if column not in taken_columns
-                ]
+            name_columns = columns_by_code.get("name", [])
+            if field.personal and len(name_columns) == 1:
+                personal_columns = self.find_personal_columns(field, name_columns[0])
+                columns = [column for column in personal_columns if column not in taken_columns]
             else:
                 columns = self._find_columns_by_heading(field, field.keys, taken_columns)
 
-            if columns := self._find_main_person_name_columns(columns) if field.person else columns:
+            if field.person:
+                columns = self._find_main_person_name_columns(columns)
+            if columns:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)
 
         for field in fields:
-            absent = field.code not in columns_by_code and field.instead not in columns_by_code
-            if absent and (columns := self._find_columns_by_heading(field, field.last_resort, taken_columns)):
+            if field.code in columns_by_code or field.instead in columns_by_code:
+                continue
+            columns = self._find_columns_by_heading(field, field.last_resort, taken_columns)
+            if columns:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)
 

@@ -119,10 +119,10 @@ class NameColumns:
         self._keys = keys
         self.roles: dict[int, str] = {}
         for column, key in enumerate(keys):
-            if named := _NAME.fullmatch(key):
-                self.roles[column] = _normalize_role_in_heading(named[1] + named[2]) or _find_role_in_brackets(
-                    heads[column]
-                )
+            name_match = _NAME.fullmatch(key)
+            if name_match:
+                role, number = name_match.groups()  # 子女 and 2 in 子女姓名2
+                self.roles[column] = _normalize_role_in_heading(role + number) or _find_role_in_brackets(heads[column])
             elif _ROLE.fullmatch(key) and not _HEADS_TICKS.fullmatch(key):
                 self.roles[column] = _normalize_role_in_heading(key)
 
@@ -159,11 +159,10 @@ class NameColumns:
             return ColumnOwner.OWN if is_contact_role(self.roles[nearest_column]) else ColumnOwner.EARLIER
 
         nearest_role = self.roles[nearest_column]
+        # Its own columns are labelled if a later heading repeats the role: 配偶, 配偶电话.
         has_labelled_columns = nearest_role and any(
             key.startswith(nearest_role) for key in self._keys[nearest_column + 1 :]
-        )  # 配偶, 配偶电话
-        return (
-            ColumnOwner.LIKELY
-            if nearest_role == HOUSEHOLD_HEAD or is_contact_role(nearest_role) or has_labelled_columns
-            else ColumnOwner.UNSURE
         )
+        if nearest_role == HOUSEHOLD_HEAD or is_contact_role(nearest_role) or has_labelled_columns:
+            return ColumnOwner.LIKELY
+        return ColumnOwner.UNSURE

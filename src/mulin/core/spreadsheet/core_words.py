@@ -81,8 +81,9 @@ def list_heading_spellings(heading: str) -> tuple[str, ...]:
     (('楼栋名称', '楼栋'), ('是否享受低保待遇', '是否低保'))
     """
     key = normalize_heading(heading)
-    if question := _YES_OR_NO.fullmatch(key):
-        return key, f"是否{question['name']}"
+    question_match = _YES_OR_NO.fullmatch(key)
+    if question_match:
+        return key, f"是否{question_match['name']}"
 
     core = find_core_heading(heading)
     return (key, core.word) if core and not core.owner else (key,)

@@ -56,54 +56,68 @@ def extract_data_rows(
     BadTable
         Another list with other columns begins further down.
     """
-    width = max(len(line.cells) for line in grid.lines[heads])
-    names = [[cell.text for cell in line.cells] for line in grid.lines[heads]]
-    merged, wide = _index_merged_cells(grid)
-    unfilled = UnfilledRowDetector(grid.lines[heads])
-    above: dict[
-        int, tuple[int, SheetCell]
-    ] = {}  # by column, the last row and the value of the merged cell that reaches here
-    found: list[SheetRow] = []
+    heading_lines = grid.lines[heads]
+    width = max(len(line.cells) for line in heading_lines)
+    merges_by_row, merge_widths = _index_merged_cells(grid)
+    detector = UnfilledRowDetector(heading_lines)
+    # By column, the last row and the value of the merged cell that reaches down to the current row.
+    open_merges: dict[int, tuple[int, SheetCell]] = {}
+
+    data_rows: list[SheetRow] = []
     totals: list[SheetRow] = []
     notes: list[str] = []
-    out: dict[str, list[str]] = defaultdict(list)
+    skipped_by_reason: dict[str, list[str]] = defaultdict(list)
     for line in grid.lines[heads.stop :]:
-        for left, bottom in merged.get(line.number, ()):
-            above[left] = bottom, line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
+        for left, bottom in merges_by_row.get(line.number, ()):
+            merged_cell = line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
+            open_merges[left] = bottom, merged_cell
 
-        here = list_filled_columns(line)
-        why = (
-            "hidden"
-            if line.number in grid.hidden
-            else _classify_non_data_row(line, here, width, wide.get(line.number, 0), found)
-        )
-        if why != "hidden" and not _continues_merged_row(line, above, unfilled):
-            why = "unfilled" if unfilled.is_unfilled_row(line, here, found[-1] if found else None) else why
-        if not why and is_column_legend_row(line):
-            why = "columns"
+        filled_columns = list_filled_columns(line)
+        if line.number in grid.hidden:
+            reason = "hidden"
+        else:
+            reason = _classify_non_data_row(line, filled_columns, width, merge_widths.get(line.number, 0), data_rows)
+            last_row = data_rows[-1] if data_rows else None
+            continues_row = _continues_merged_row(line, open_merges, detector)
+            if not continues_row and detector.is_unfilled_row(line, filled_columns, last_row):
+                reason = "unfilled"
 
-        if not why and line.cells[here[0]].text in known and 2 * count_known_headings(line, known) >= max(len(here), 4):
-            if [cell.text for cell in line.cells] not in names:
-                raise BadTable(
-                    _(
-                        "第 %(line)s 行再次出现列名，其下为另一份名单。每个工作表只能有一份名单，"
-                        "请将其移至其他工作表或文件。"
-                    )
-                    % {"line": line.number}
-                )
-
-            why = "heads"
-
-        if why:
-            said = _("第 %(line)s 行") if why in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
-            out[why].append(said % {"line": line.number, "text": line.cells[here[0]].text[:20]})
-            totals += [line] if why == "total" else []
-            notes += [" ".join(line.cells[column].text for column in here)] if why in {"note", "part"} else []
+        if not reason:
+            reason = _classify_heading_like_row(line, filled_columns, heading_lines, known)
+        if not reason:
+            data_rows.append(_fill_merged_cells(line, open_merges) if open_merges else line)
             continue
 
-        found.append(_fill_merged_cells(line, above) if above else line)
+        template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
+        first_text = line.cells[filled_columns[0]].text
+        skipped_by_reason[reason].append(template % {"line": line.number, "text": first_text[:20]})
+        if reason == "total":
+            totals.append(line)
+        elif reason in {"note", "part"}:
+            notes.append(" ".join(line.cells[column].text for column in filled_columns))
 
-    return found, {why: _describe_skipped_rows(why, lines) for why, lines in out.items()}, totals, notes
+    messages = {reason: _describe_skipped_rows(reason, lines) for reason, lines in skipped_by_reason.items()}
+    return data_rows, messages, totals, notes
+
+
+def _classify_heading_like_row(
+    line: SheetRow, filled_columns: Sequence[int], heading_lines: Sequence[SheetRow], known: Collection[str]
+) -> str:
+    """Classify a row as a column legend or repeated headings, else ""; refuse the headings of another list."""
+    if is_column_legend_row(line):
+        return "columns"
+    if line.cells[filled_columns[0]].text not in known:
+        return ""
+    if 2 * count_known_headings(line, known) < max(len(filled_columns), 4):
+        return ""
+
+    heading_texts = [[cell.text for cell in heading_line.cells] for heading_line in heading_lines]
+    if [cell.text for cell in line.cells] not in heading_texts:
+        message = _(
+            "第 %(line)s 行再次出现列名，其下为另一份名单。每个工作表只能有一份名单，请将其移至其他工作表或文件。"
+        )
+        raise BadTable(message % {"line": line.number})
+    return "heads"
 
 
 def is_labelled_total(line: SheetRow) -> bool:
@@ -179,9 +193,8 @@ def _classify_non_data_row(
         if has_few_cells or all(_NOTE.match(text) or _DAY.match(text) for _column, text in other_cells):
             return "note"
 
-    if not other_cells and (
-        merge_width > 2 or (merge_width and merge_width == width) or (width > 2 and _PART.fullmatch(first_text))
-    ):
+    spans_row = merge_width > 2 or (merge_width and merge_width == width)
+    if not other_cells and (spans_row or (width > 2 and _PART.fullmatch(first_text))):
         return "part"
 
     return ""
@@ -190,7 +203,10 @@ def _classify_non_data_row(
 def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_rows: Sequence[SheetRow]) -> bool:
     """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
     if not _TOTAL.fullmatch("".join(first_text.split())):
-        if len(other_cells) < 2 or not _PLAIN_TOTAL.fullmatch(other_cells[0][1]):
+        if len(other_cells) < 2:
+            return False
+        _second_column, second_text = other_cells[0]
+        if not _PLAIN_TOTAL.fullmatch(second_text):
             return False
         other_cells = other_cells[1:]
 

@@ -47,8 +47,11 @@ def convert_document_to_workbook(data: bytes) -> bytes:
 
 
 def _is_old_word_file(data: bytes) -> bool:
-    return data.startswith(_OLD_WORD[1]) or (
-        data.startswith(_OLD_WORD[0])
+    ole_signature, rtf_signature = _OLD_WORD
+    if data.startswith(rtf_signature):
+        return True
+    return (
+        data.startswith(ole_signature)
         and "WordDocument".encode("utf-16-le") in data
         and "Workbook".encode("utf-16-le") not in data
     )
@@ -98,7 +101,8 @@ def _build_workbook(blocks: Sequence[Block]) -> bytes:
 
     for block in blocks:
         if isinstance(block, str):
-            pending_lines += [block] if block.strip() else []
+            if block.strip():
+                pending_lines.append(block)
             continue
 
         if block.width != width:

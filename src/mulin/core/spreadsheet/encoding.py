@@ -8,9 +8,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.spreadsheet.table import BadTable
 
-REPLACEMENT_CHARACTER = (
-    "\ufffd"  # stands for what no encoding knows: half a character, cut off by the program that wrote the file
-)
+# Stands for half a character, cut off by the program that wrote the file.
+REPLACEMENT_CHARACTER = "\ufffd"
 MIN_CHARACTERS_PER_ERROR = 200  # characters for each broken one: with more of them it is another encoding, or no text
 ENCODINGS = ("utf-8", "gb18030")
 _UTF16_BOMS = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
@@ -20,7 +19,7 @@ _SEPARATOR_BYTES = b"\n\r,;\t"  # between cells and rows
 def decode_unknown_encoding(data: bytes) -> str:
     """Decode bytes as UTF-8 or UTF-16, with or without a byte order mark, or else as GB 18030.
 
-    A few NULs, as some programs strew them in, are dropped; a text full of them is none, which its reader says. A few
+    Stray NULs are dropped; a file full of them is left for its reader to refuse as no text. A few
     broken characters become `REPLACEMENT_CHARACTER`, for the reader to send their rows back.
 
     Raises
@@ -28,8 +27,9 @@ def decode_unknown_encoding(data: bytes) -> str:
     BadTable
         It is none of them.
     """
-    if wide := _UTF16_BOMS.get(data[:2]) or _detect_utf16_without_bom(data):
-        text = data.decode(wide, "replace")
+    utf16_encoding = _UTF16_BOMS.get(data[:2]) or _detect_utf16_without_bom(data)
+    if utf16_encoding:
+        text = data.decode(utf16_encoding, "replace")
         if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR <= len(text):
             return _strip_bom_and_nuls(text)
 
@@ -39,9 +39,8 @@ def decode_unknown_encoding(data: bytes) -> str:
         except UnicodeDecodeError:
             continue
 
-    text = min(
-        (data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(REPLACEMENT_CHARACTER)
-    )
+    candidates = (data.decode(encoding, "replace") for encoding in ENCODINGS)
+    text = min(candidates, key=lambda candidate: candidate.count(REPLACEMENT_CHARACTER))
     if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
         raise BadTable(_("无法识别文件的文字编码。请在 Excel 中另存为“CSV UTF-8”后重新上传。"))
 

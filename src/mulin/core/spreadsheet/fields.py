@@ -64,11 +64,8 @@ def _get_meaning(core: CoreHeading) -> CoreHeading:
 
 def guess_column_mapping(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:
     """Map fields to columns by heading synonyms; each column is used once, and ambiguous fields are left out."""
-    return {
-        code: columns[0]
-        for code, columns in analyze_headings(head).match_fields_to_columns(fields).items()
-        if len(columns) == 1
-    }
+    columns_by_code = analyze_headings(head).match_fields_to_columns(fields)
+    return {code: columns[0] for code, columns in columns_by_code.items() if len(columns) == 1}
 
 
 def find_ambiguous_fields(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, tuple[str, ...]]:

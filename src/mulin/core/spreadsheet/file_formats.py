@@ -35,8 +35,11 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
     BadTable
         It is no table, or broken, or has a password. The message says what to do.
     """
-    if other := _detect_non_spreadsheet(data):
-        raise BadTable(_("该文件是%(kind)s，不是表格。仅支持 Excel、CSV，以及含表格的 Word、PDF。") % {"kind": other})
+    other_kind = _detect_non_spreadsheet(data)
+    if other_kind:
+        raise BadTable(
+            _("该文件是%(kind)s，不是表格。仅支持 Excel、CSV，以及含表格的 Word、PDF。") % {"kind": other_kind}
+        )
 
     try:
         if data.startswith(b"PK"):
@@ -44,7 +47,8 @@ def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
         if data.startswith((_OLD_EXCEL, _BARE_EXCEL)):
             return _open_legacy_workbook(data)
 
-        start = data[:3000].decode("utf-16" if data[:2] in {b"\xff\xfe", b"\xfe\xff"} else "latin-1", "replace")
+        encoding = "utf-16" if data[:2] in {b"\xff\xfe", b"\xfe\xff"} else "latin-1"
+        start = data[:3000].decode(encoding, "replace")
         start = start.removeprefix("ï»¿")  # the mark of UTF-8
         if markup.is_excel_2003_xml(start):
             return markup.open_excel_2003_xml(data)
@@ -79,14 +83,9 @@ def _detect_non_spreadsheet(data: bytes) -> str:
         b"7z\xbc\xaf": _("压缩包"),
         b"\x1f\x8b": _("压缩包"),
     }
-    return next(
-        (
-            kind
-            for start, kind in kinds_by_signature.items()
-            if data.startswith(start) and not _is_text_starting_with_bm(data)
-        ),
-        "",
-    )
+    if _is_text_starting_with_bm(data):
+        return ""
+    return next((kind for signature, kind in kinds_by_signature.items() if data.startswith(signature)), "")
 
 
 def _is_text_starting_with_bm(data: bytes) -> bool:

@@ -30,8 +30,9 @@ def is_column_legend_row(line: SheetRow) -> bool:
     instruction_count = 0
     for raw_text in texts:
         text = "".join(unicodedata.normalize("NFKC", raw_text).split())
-        if found := _COLUMN_NUMBER.fullmatch(text):
-            numbers.append(int(found[1]))
+        match = _COLUMN_NUMBER.fullmatch(text)
+        if match:
+            numbers.append(int(match[1]))
             are_bare_numbers = are_bare_numbers and raw_text.isdecimal()
         elif _INSTRUCTION.fullmatch(text):
             instruction_count += 1
@@ -41,9 +42,8 @@ def is_column_legend_row(line: SheetRow) -> bool:
     if instruction_count:
         return instruction_count == len(texts)
 
-    return len(numbers) >= (3 if are_bare_numbers else 2) and numbers == list(
-        range(numbers[0], numbers[0] + len(numbers))
-    )
+    required_count = 3 if are_bare_numbers else 2
+    return len(numbers) >= required_count and numbers == list(range(numbers[0], numbers[0] + len(numbers)))
 
 
 class UnfilledRowDetector:
@@ -61,11 +61,14 @@ class UnfilledRowDetector:
 
     def is_unfilled_row(self, line: SheetRow, filled: Sequence[int], last_entry: SheetRow | None) -> bool:
         """Return whether a row, whose non-empty columns are `filled`, is a numbered but unfilled row."""
-        if filled[0] not in self._numbers:
+        first_column, *other_columns = filled
+        if first_column not in self._numbers or not _ROW_NUMBER.fullmatch(line.cells[first_column].text):
             return False
-        above = {column: cell.text for column, cell in enumerate(last_entry.cells)} if last_entry else {}
-        return _ROW_NUMBER.fullmatch(line.cells[filled[0]].text) is not None and all(
-            _COMPUTED.fullmatch(line.cells[column].text)
-            or (column in self._places and line.cells[column].text == above.get(column))
-            for column in filled[1:]
-        )
+
+        texts_above = {column: cell.text for column, cell in enumerate(last_entry.cells)} if last_entry else {}
+        for column in other_columns:
+            text = line.cells[column].text
+            is_copied_place = column in self._places and text == texts_above.get(column)
+            if not _COMPUTED.fullmatch(text) and not is_copied_place:
+                return False
+        return True

@@ -21,8 +21,9 @@ _UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?
 
 def count_known_headings(line: SheetRow, known: Collection[str]) -> int:
     """Count the distinct known column headings in a row."""
-    words = (cell.text for cell in line.cells if 0 < len(strip_heading_hint(cell.text)) < LONGEST_HEAD)
-    return len({key for text in words if (key := normalize_heading(text)) in known})
+    texts = (cell.text for cell in line.cells if 0 < len(strip_heading_hint(cell.text)) < LONGEST_HEAD)
+    keys = {normalize_heading(text) for text in texts}
+    return sum(key in known for key in keys)
 
 
 def list_filled_columns(line: SheetRow) -> list[int]:
@@ -146,8 +147,9 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
 
 def _pick_column_heading(texts: Sequence[str]) -> str:
     """Return a column's lowest heading; if that is only a unit, append it to the heading above."""
-    if len(texts) > 1 and (unit := _UNIT.fullmatch(texts[-1])):
-        return f"{texts[-2]}（{unit[1]}）"
+    unit_match = _UNIT.fullmatch(texts[-1]) if len(texts) > 1 else None
+    if unit_match:
+        return f"{texts[-2]}（{unit_match[1]}）"
     return texts[-1] if texts else ""
 
 

@@ -26,18 +26,22 @@ def classify_agenda_item(
 ) -> None:
     """Record an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
     with meeting_transaction(number, by=by, now=now, key=key) as locked:
-        if not locked.is_replay:
-            fact = {
-                "order": order,
-                "subject": subject,
-                "party_on": party_on.isoformat() if party_on else "",
-                "party_record": clean_required_line(party_record, 120, _("请填写党组织研究记录的出处。"))
-                if party_on
-                else "",
-                "mandate": mandate,
-                "mandate_until": mandate_until.isoformat() if mandate_until else "",
-            }
-            locked.apply_entry("item_classified", fact)
+        if locked.is_replay:
+            return
+
+        record_source = ""
+        if party_on:
+            record_source = clean_required_line(party_record, 120, _("请填写党组织研究记录的出处。"))
+
+        payload = {
+            "order": order,
+            "subject": subject,
+            "party_on": party_on.isoformat() if party_on else "",
+            "party_record": record_source,
+            "mandate": mandate,
+            "mandate_until": mandate_until.isoformat() if mandate_until else "",
+        }
+        locked.apply_entry("item_classified", payload)
 
 
 def record_mediation_consent(*, number: str, given: bool, by: Viewer, now: datetime) -> None:

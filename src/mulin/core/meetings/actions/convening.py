@@ -30,14 +30,14 @@ class CallDetails:
     area: int = 0
 
 
-def build_convening_details_payload(given: CallDetails | None, state: MeetingState) -> dict[str, Any]:
+def build_convening_details_payload(details: CallDetails | None, state: MeetingState) -> dict[str, Any]:
     """Return a meeting announcement's details as an entry payload; if none are given, keep the last ones."""
     payload = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
-    if given is not None:
-        payload = {"urgent": collapse_whitespace(given.urgent), "women": given.women, "area": given.area}
-        if given.part is not None:
-            require(given.part.path.startswith(state.place), _("该地点不存在。"))
-            payload |= {"part": given.part.path, "part_name": given.part.name}
+    if details is not None:
+        payload = {"urgent": collapse_whitespace(details.urgent), "women": details.women, "area": details.area}
+        if details.part is not None:
+            require(details.part.path.startswith(state.place), _("该地点不存在。"))
+            payload |= {"part": details.part.path, "part_name": details.part.name}
     return {name: value for name, value in payload.items() if value}
 
 
@@ -64,12 +64,13 @@ def require_valid_place_and_convenor(procedure: Procedure | None, convenor: Grou
         raise Refusal(_("按“%(title)s”的规程，应由%(hosts)s召集。") % placeholders)
 
 
-def invite_residents_committee(held: MeetingTransaction) -> None:
+def invite_residents_committee(locked: MeetingTransaction) -> None:
     """Invite the residents' committee to an owners' meeting (Property Management Regulations, article 14)."""
-    if held.state.kind != "owners":
+    if locked.state.kind != "owners":
         return
 
-    committees = Group.objects.filter(kind=GroupKind.COMMITTEE, place_path=held.state.place, ended_on=None)
-    for unit in committees.exclude(uuid__in=[invitee.unit for invitee in held.state.invited.values() if invitee.unit]):
-        invitation = Invitation.objects.create(meeting=held.meeting, unit=unit)
-        held.apply_entry("invited", {"invited": str(invitation.uuid), "office": "", "unit": str(unit.uuid)})
+    committees = Group.objects.filter(kind=GroupKind.COMMITTEE, place_path=locked.state.place, ended_on=None)
+    invited_unit_uuids = [invitee.unit for invitee in locked.state.invited.values() if invitee.unit]
+    for unit in committees.exclude(uuid__in=invited_unit_uuids):
+        invitation = Invitation.objects.create(meeting=locked.meeting, unit=unit)
+        locked.apply_entry("invited", {"invited": str(invitation.uuid), "office": "", "unit": str(unit.uuid)})

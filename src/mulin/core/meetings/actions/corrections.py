@@ -34,10 +34,14 @@ def _get_editable_agenda_item(locked: MeetingTransaction, order: int, *, droppin
     require(not is_taken_up, _("该议题已开始审议，不能修改。请在议题结果中说明。"))
 
     if dropping:
-        added = next(entry for entry in entries if entry.verb == "item_added" and entry.payload["order"] == order)
-        waits = Thread.objects.filter(number=item.about, state="meeting")
-        owed = item.earlier or (item.about and (added.at == entries[0].at or waits.exists()))
-        require(not owed, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
+        adding_entry = next(
+            entry for entry in entries if entry.verb == "item_added" and entry.payload["order"] == order
+        )
+        waiting_threads = Thread.objects.filter(number=item.about, state="meeting")
+        # An item added together with the meeting's first entry is the reason why the meeting was requested.
+        was_added_first = adding_entry.at == entries[0].at
+        is_mandatory = item.earlier or (item.about and (was_added_first or waiting_threads.exists()))
+        require(not is_mandatory, _("该事项必须上会，不能删除或更换编号。本次无法审议的，请在会上登记为“留待下次”。"))
 
     return item
 
@@ -52,13 +56,16 @@ def correct_agenda_item(
 
         about = clean_register_number(about)
         title = clean_required_line(title, LONGEST_TITLE, _("请填写议题。"))
-        kind = locked.state.kind
-        item = _get_editable_agenda_item(locked, order, dropping=about != get_agenda_item(locked.state, order).about)
-        named = infer_agenda_item_category(title, about, kind)
+        changes_number = about != get_agenda_item(locked.state, order).about
+        item = _get_editable_agenda_item(locked, order, dropping=changes_number)
+
         # Keep the stored subject, which may have been set by hand, unless the correction implies another.
-        subject = item.subject if named == infer_agenda_item_category(item.title, item.about, kind) else named
-        fact = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
-        locked.apply_entry("item_corrected", {**fact, "purpose": purpose or item.purpose})
+        new_category = infer_agenda_item_category(title, about, locked.state.kind)
+        old_category = infer_agenda_item_category(item.title, item.about, locked.state.kind)
+        subject = item.subject if new_category == old_category else new_category
+
+        payload = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
+        locked.apply_entry("item_corrected", {**payload, "purpose": purpose or item.purpose})
 
 
 def remove_agenda_item(*, number: str, order: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:

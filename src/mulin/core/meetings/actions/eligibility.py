@@ -52,7 +52,14 @@ class AgeUnclear(Refusal):
 
 
 def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of_age: bool = False) -> None:
-    """Refuse a voter who lives elsewhere (`NoVote`), is too young (`NoVote`) or may be too young (`AgeUnclear`)."""
+    """Refuse a voter who lives elsewhere or is too young; `of_age` means that the birthday was checked.
+
+    Raises
+    ------
+    NoVote, AgeUnclear
+        The person has no vote, or the birthday has to be checked first.
+
+    """
     placeholders = {"name": person.name, "age": age}
     second_homes = Merge.objects.filter(kept=person, two_homes=True, other__place_path__startswith=path)
     # Somebody registered without a door may live in any part of the community.
@@ -73,68 +80,81 @@ def _get_meeting_day(locked: MeetingTransaction) -> date:
 
 
 def require_voting_eligibility(
-    held: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False
+    locked: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False
 ) -> None:
     """Check the residence and age of a person who is listed or signed in with a vote."""
-    state = held.state
-    procedure = held.state.procedure or rules.NO_PROCEDURE
-    if person and procedure.least_age and capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
+    state = locked.state
+    procedure = locked.state.procedure or rules.NO_PROCEDURE
+    if not person or not procedure.least_age:
+        return
+
+    if capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
         require_eligible_voter(
-            person, path=state.part or state.place, age=procedure.least_age, day=_get_meeting_day(held), of_age=of_age
+            person, path=state.part or state.place, age=procedure.least_age, day=_get_meeting_day(locked), of_age=of_age
         )
 
 
 def _list_ex_officio_members(locked: MeetingTransaction) -> tuple[list[ServingMember], str]:
-    eligible = (locked.state.procedure or rules.NO_PROCEDURE).eligible
+    """Return the members who belong to a meeting by their office or membership, and the capacity they attend in."""
+    state = locked.state
+    eligible = (state.procedure or rules.NO_PROCEDURE).eligible
     if eligible in _rolls:
-        capacity, members = _rolls[eligible]
-        return (members(locked.state.convenor, _get_meeting_day(locked)) if locked.state.convenor else []), capacity
-    kind, capacity = BY_OFFICE.get(eligible, ("", ""))
-    return (list_serving_members(kind, locked.state.place, _get_meeting_day(locked)) if kind else []), capacity
+        capacity, list_members = _rolls[eligible]
+        members = list_members(state.convenor, _get_meeting_day(locked)) if state.convenor else []
+        return members, capacity
+
+    group_kind, capacity = BY_OFFICE.get(eligible, ("", ""))
+    members = list_serving_members(group_kind, state.place, _get_meeting_day(locked)) if group_kind else []
+    return members, capacity
 
 
-def sync_ex_officio_roll(held: MeetingTransaction) -> None:
+def sync_ex_officio_roll(locked: MeetingTransaction) -> None:
     """Add a meeting's ex officio members to its roll, and strike those of a previously chosen procedure."""
-    members, capacity = _list_ex_officio_members(held)
-    for line_uuid, line in held.state.roll.items():
-        if line.capacity in EX_OFFICIO and line.capacity != capacity and not held.state.sitting_seats:
-            held.apply_entry("struck_off", {"listed": line_uuid})
+    members, capacity = _list_ex_officio_members(locked)
+    for line_uuid, line in locked.state.roll.items():
+        if line.capacity in EX_OFFICIO and line.capacity != capacity and not locked.state.sitting_seats:
+            locked.apply_entry("struck_off", {"listed": line_uuid})
 
     if not members:
         return
 
-    there = Listed.objects.filter(meeting=held.meeting)
-    known = {line.person_id for line in there}
-    rows = [
-        Listed(meeting=held.meeting, person=one.person, name=one.name, capacity=capacity)
-        for one in members
-        if not (one.person and one.person.pk in known)
-        and not any(one.is_same_person(line.person_id, line.name) for line in there)
-    ]
-    if rows:
-        held.apply_entry(
-            "enlisted", {"lines": [{"listed": str(row.uuid), "capacity": capacity, "affected": False} for row in rows]}
-        )
-        Listed.objects.bulk_create(rows)
+    roll = Listed.objects.filter(meeting=locked.meeting)
+    listed_person_ids = {line.person_id for line in roll}
+    new_lines: list[Listed] = []
+    for member in members:
+        if member.person and member.person.pk in listed_person_ids:
+            continue
+        if not any(member.is_same_person(line.person_id, line.name) for line in roll):
+            new_lines.append(Listed(meeting=locked.meeting, person=member.person, name=member.name, capacity=capacity))
+
+    if new_lines:
+        line_payloads = [{"listed": str(line.uuid), "capacity": capacity, "affected": False} for line in new_lines]
+        locked.apply_entry("enlisted", {"lines": line_payloads})
+        Listed.objects.bulk_create(new_lines)
 
 
-def require_removable_from_roll(held: MeetingTransaction, line: Listed | None) -> None:
+def require_removable_from_roll(locked: MeetingTransaction, line: Listed | None) -> None:
     """Refuse to strike a serving member off a meeting's roll, which would lower the quorum."""
     if line is not None and line.capacity in EX_OFFICIO:
-        serves = any(one.is_same_person(line.person_id, line.name) for one in _list_ex_officio_members(held)[0])
-        require(not serves, _("%(name)s 仍在任，是本会议的组成人员，不能移出名单。") % {"name": line.name})
+        members, _capacity = _list_ex_officio_members(locked)
+        is_serving = any(member.is_same_person(line.person_id, line.name) for member in members)
+        require(not is_serving, _("%(name)s 仍在任，是本会议的组成人员，不能移出名单。") % {"name": line.name})
 
 
-def require_proxy_from_household(held: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = "") -> None:
+def require_proxy_from_household(
+    locked: MeetingTransaction, absent: Person | None, proxy: UUID, name: str = ""
+) -> None:
     """Refuse a proxy for a rural collective's member unless an adult member of the same household (article 27)."""
-    if (held.state.procedure or rules.NO_PROCEDURE).eligible != "stakeholders":
+    if (locked.state.procedure or rules.NO_PROCEDURE).eligible != "stakeholders":
         return
 
-    seat = Attendance.objects.filter(meeting=held.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
-    if seat and held.state.convenor:
-        both = ServingMember(absent, name), ServingMember(seat.person, seat.name)
-        if any(together(held.state.convenor, _get_meeting_day(held), *both) for together in _households.values()):
-            return
+    seat = Attendance.objects.filter(meeting=locked.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
+    if seat and locked.state.convenor:
+        absent_member = ServingMember(absent, name)
+        proxy_member = ServingMember(seat.person, seat.name)
+        for share_household in _households.values():
+            if share_household(locked.state.convenor, _get_meeting_day(locked), absent_member, proxy_member):
+                return
 
     proxy_person = seat.person if seat else None
     is_same_household = (
@@ -147,10 +167,10 @@ def require_proxy_from_household(held: MeetingTransaction, absent: Person | None
 
 
 def find_office_holder_roll_line(
-    held: MeetingTransaction, office: Office | None, roll: Iterable[Listed]
+    locked: MeetingTransaction, office: Office | None, roll: Iterable[Listed]
 ) -> Listed | None:
     """Find the roll line of a person signing in by office at a meeting made up of office holders."""
-    if office is None or (held.state.procedure or rules.NO_PROCEDURE).eligible not in BY_OFFICE:
+    if office is None or (locked.state.procedure or rules.NO_PROCEDURE).eligible not in BY_OFFICE:
         return None
     if office.person_id:
         return next((line for line in roll if line.person_id == office.person_id), None)

@@ -81,7 +81,7 @@ def _exclude_people_already_on_roll(
     for line in old_and_new_lines:
         person = resolve_person(line)
         name_key = build_name_key(_get_roll_display_name(line.name, person))
-        is_listed = (person in listed_people or name_key in name_only_keys) if person else name_key in name_keys
+        is_listed = (person in listed_people or name_key in name_only_keys) if person else (name_key in name_keys)
 
         name_keys.add(name_key)
         if person:
@@ -110,10 +110,8 @@ def add_to_meeting_roll(
                 raise Refusal(_("请选择参会身份。"))
 
             person = line.person or _get_or_create_roll_guest(line, locked.meeting, now)
-            if (
-                person and not line.person and _is_on_meeting_roll(person, locked.meeting, new_lines)
-            ):  # found by telephone
-                continue
+            if person and not line.person and _is_on_meeting_roll(person, locked.meeting, new_lines):
+                continue  # the telephone number led to somebody who is listed already
 
             name = clean_place_name(_get_roll_display_name(line.name, person), 120)
             eligibility.require_voting_eligibility(locked, person, line.capacity, of_age=line.of_age)
@@ -175,14 +173,12 @@ def invite_to_meeting(
             return Invitation.objects.get(meeting=locked.meeting, office=office, unit=unit)
 
         invitation = Invitation(meeting=locked.meeting, office=office, unit=unit)
-        locked.apply_entry(
-            "invited",
-            {
-                "invited": str(invitation.uuid),
-                "office": str(office.uuid) if office else "",
-                "unit": str(unit.uuid) if unit else "",
-            },
-        )
+        payload = {
+            "invited": str(invitation.uuid),
+            "office": str(office.uuid) if office else "",
+            "unit": str(unit.uuid) if unit else "",
+        }
+        locked.apply_entry("invited", payload)
         invitation.save()
         return invitation
 
@@ -195,17 +191,19 @@ def answer_invitation(
     with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
         invitations = Invitation.objects.filter(meeting=locked.meeting, uuid=invited)
         path = locked.meeting.place_path
-        if (
-            not by.can("meeting.call", path) and not gate.filter_visible(invitations, by, "answer").exists()
-        ):  # a unit answers itself
+        # An invited unit may answer for itself without the permission.
+        if not by.can("meeting.call", path) and not gate.filter_visible(invitations, by, "answer").exists():
             require_permission_at(by, "meeting.call", path)
 
         if locked.is_replay:
             return invitations.get()
 
-        ends = locked.meeting.starts_at and locked.meeting.starts_at + timedelta(hours=locked.meeting.hours)
-        if ends and ends <= now and locked.meeting.state == Meeting.State.NOTICED and not by.can("meeting.call", path):
-            raise Refusal(_("会议时间已过，无需答复。"))  # its keeper may still write down what was said before
+        meeting = locked.meeting
+        ends_at = meeting.starts_at and meeting.starts_at + timedelta(hours=meeting.hours)
+        is_over = ends_at and ends_at <= now and meeting.state == Meeting.State.NOTICED
+        # Whoever manages the meeting may still write down an answer that was given earlier.
+        if is_over and not by.can("meeting.call", path):
+            raise Refusal(_("会议时间已过，无需答复。"))
 
         sealed_text, seal = store_sealed_text(clean_words) if clean_words else (None, None)
         locked.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": seal})

@@ -40,54 +40,59 @@ def post_minutes(
         raise Refusal(_("请填写会议纪要。"))
 
     sha256 = hash_minutes_text(clean_text)
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        posted = held.state.minutes
-        last = posted.version if posted else 0
-        is_unchanged = posted and posted.sha256 == sha256 and not held.state.confirmed_at
-        if held.is_replay or is_unchanged:
-            return Minutes.objects.get(meeting=held.meeting, version=last)
-        if based_on is not None and based_on != last:
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        posted_minutes = locked.state.minutes
+        last_version = posted_minutes.version if posted_minutes else 0
+        is_unchanged = posted_minutes and posted_minutes.sha256 == sha256 and not locked.state.confirmed_at
+        if locked.is_replay or is_unchanged:
+            return Minutes.objects.get(meeting=locked.meeting, version=last_version)
+        if based_on is not None and based_on != last_version:
             raise Changed(_("纪要已被他人修改。您填写的内容已保留，请对照最新内容后重新保存。"))
 
-        held.apply_entry("minutes_posted", {"version": last + 1, "sha256": sha256})
-        return Minutes.objects.create(meeting=held.meeting, version=last + 1, text=clean_text, posted_at=now)
+        locked.apply_entry("minutes_posted", {"version": last_version + 1, "sha256": sha256})
+        return Minutes.objects.create(meeting=locked.meeting, version=last_version + 1, text=clean_text, posted_at=now)
 
 
 def object_to_minutes(
     *, number: str, seat: uuid.UUID, text: str, by: Viewer, now: datetime, key: str = ""
 ) -> Objection:
     """Record an attendee's objection to the minutes; it stays attached to them."""
-    said = clean_long_text(text, LONGEST_OBJECTION)
-    if not said:
+    clean_text = clean_long_text(text, LONGEST_OBJECTION)
+    if not clean_text:
         raise Refusal(_("请填写具体内容。"))
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if held.is_replay:
-            return Objection.objects.filter(meeting=held.meeting, seat__uuid=seat).latest("pk")
-        words, sealed = store_sealed_text(said)
-        name = uuid.uuid4()
-        state = held.apply_entry("minutes_objected", {"objection": str(name), "seat": str(seat), "text": sealed})
-        assert state.minutes is not None  # noqa: S101  the rules have refused
+
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return Objection.objects.filter(meeting=locked.meeting, seat__uuid=seat).latest("pk")
+
+        sealed_text, seal = store_sealed_text(clean_text)
+        objection_uuid = uuid.uuid4()
+        state = locked.apply_entry(
+            "minutes_objected", {"objection": str(objection_uuid), "seat": str(seat), "text": seal}
+        )
+        assert state.minutes is not None  # noqa: S101  the rules refuse an objection while there are no minutes
         return Objection.objects.create(
-            uuid=name,
-            meeting=held.meeting,
-            seat=Attendance.objects.get(meeting=held.meeting, uuid=seat),
+            uuid=objection_uuid,
+            meeting=locked.meeting,
+            seat=Attendance.objects.get(meeting=locked.meeting, uuid=seat),
             version=state.minutes.version,
-            text=words,
+            text=sealed_text,
             at=now,
         )
 
 
-def _require_valid_signatures(held: MeetingTransaction, signed: set[str], refused: set[str]) -> None:
+def _require_valid_signatures(locked: MeetingTransaction, signed: set[str], refused: set[str]) -> None:
     """Require signatures from attendees, at least one of whom did not write the minutes.
 
     Checked here and not in the fold, because earlier releases confirmed minutes without signatures.
     """
     if not signed:
         raise Refusal(_("请勾选已在纪要上签字的人员，无人签字不能确认。"))
-    if not signed | refused <= held.state.attendees:
+    if not signed | refused <= locked.state.attendees:
         raise Refusal(_("只有本人到会的才能签字。委托他人参会，或仅出席改期前会议的，不能签字。"))
-    writers = {line.actor for line in held.lines if line.verb == "minutes_posted"}
-    if signed <= list_meeting_sign_ins_of_logins(held.meeting, writers):
+
+    author_refs = {entry.actor for entry in locked.lines if entry.verb == "minutes_posted"}
+    if signed <= list_meeting_sign_ins_of_logins(locked.meeting, author_refs):
         raise Refusal(_("不能仅由纪要撰写人签字，还需至少一名到会人员核对签字。"))
 
 
@@ -102,24 +107,25 @@ def confirm_minutes(
     key: str = "",
 ) -> rules.MeetingState:
     """Confirm the minutes by their SHA-256, which makes them final; `signed` and `refused` are seat uuids."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            sha256 = held.state.minutes.sha256 if held.state.minutes else ""
-            fact = {
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            sha256 = locked.state.minutes.sha256 if locked.state.minutes else ""
+            payload = {
                 "version": version,
                 "sha256": sha256,
                 "signed": sorted(str(seat) for seat in signed),
                 "refused": sorted(str(seat) for seat in refused),
             }
-            held.apply_entry("minutes_confirmed", fact)
-            _require_valid_signatures(held, set(map(str, signed)), set(map(str, refused)))
+            locked.apply_entry("minutes_confirmed", payload)
+            _require_valid_signatures(locked, set(map(str, signed)), set(map(str, refused)))
             publish_event(MinutesConfirmed(number, sha256, now))
-        return held.state
+
+        return locked.state
 
 
 def annotate_minutes(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> rules.MeetingState:
     """Add a public note, which should name nobody, to confirmed minutes."""
-    with meeting_transaction(number, by=by, now=now, key=key) as held:
-        if not held.is_replay:
-            held.apply_entry("annotated", {"text": clean_long_text(text, LONGEST_OBJECTION)})
-        return held.state
+    with meeting_transaction(number, by=by, now=now, key=key) as locked:
+        if not locked.is_replay:
+            locked.apply_entry("annotated", {"text": clean_long_text(text, LONGEST_OBJECTION)})
+        return locked.state

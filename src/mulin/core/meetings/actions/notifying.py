@@ -45,25 +45,19 @@ def notify_meeting_changes(
 ) -> None:
     """Notify the people concerned of the changes that one action made to a meeting."""
     number = meeting.thread.number
-    if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(
-        after
-    ):  # nobody is to be rung up with a day that no longer holds
+    if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(after):
+        # Pending calls would announce a date that no longer holds.
         delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
 
-    if struck := [
-        bare_names.encode_name_only_recipient_number(UUID(line)) for line in before.roll.keys() - after.roll.keys()
-    ]:
-        delivery_records.expire_pending_notifications(
-            Notification.objects.filter(number__in=struck).exclude(text__startswith=RETRACTION_PREFIX), now
-        )
+    removed_line_uuids = before.roll.keys() - after.roll.keys()
+    removed_numbers = [
+        bare_names.encode_name_only_recipient_number(UUID(line_uuid)) for line_uuid in removed_line_uuids
+    ]
+    if removed_numbers:
+        notices = Notification.objects.filter(number__in=removed_numbers).exclude(text__startswith=RETRACTION_PREFIX)
+        delivery_records.expire_pending_notifications(notices, now)
 
-    if after.phase is MeetingPhase.NOTICED and (
-        _get_phase_time_and_room(before),
-        _fingerprint_agenda_and_invitees(before),
-    ) != (
-        _get_phase_time_and_room(after),
-        _fingerprint_agenda_and_invitees(after),
-    ):
+    if after.phase is MeetingPhase.NOTICED and _has_announcement_changed(before, after):
         _notify_meeting_time_and_room(meeting, before, after, now)
 
     if _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after):
@@ -94,6 +88,12 @@ def notify_meeting_changes(
             )
 
 
+def _has_announcement_changed(before: rules.MeetingState, after: rules.MeetingState) -> bool:
+    if _get_phase_time_and_room(before) != _get_phase_time_and_room(after):
+        return True
+    return _fingerprint_agenda_and_invitees(before) != _fingerprint_agenda_and_invitees(after)
+
+
 def _get_phase_time_and_room(state: rules.MeetingState) -> tuple[object, ...]:
     return state.phase is MeetingPhase.NOTICED, state.starts_at, state.room
 
@@ -110,13 +110,18 @@ def _retract_needless_meeting_notices(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Retract the meeting notice for people called only about a matter that has left the agenda."""
-    stay = {one.key for one in audience.list_meeting_recipients(meeting, after, after.items)}
-    gone = [one.draft for one in audience.list_meeting_recipients(meeting, before, before.items) if one.key not in stay]
-    theirs = Q(person__in=[one.person for one in gone if one.person]) | Q(number__in=[one.number for one in gone])
-    text = f"{RETRACTION_PREFIX}“{shorten_title(after.title)}”不再讨论与您有关的事，您无需到会。"
-    retracting.retract_notifications(
-        _list_meeting_date_notifications(meeting.thread.number).filter(theirs), text=text, now=now
+    remaining_keys = {recipient.key for recipient in audience.list_meeting_recipients(meeting, after, after.items)}
+    former_recipients = audience.list_meeting_recipients(meeting, before, before.items)
+    dropped_drafts = [recipient.draft for recipient in former_recipients if recipient.key not in remaining_keys]
+
+    dropped_people = [draft.person for draft in dropped_drafts if draft.person]
+    dropped_numbers = [draft.number for draft in dropped_drafts]
+    notices = _list_meeting_date_notifications(meeting.thread.number).filter(
+        Q(person__in=dropped_people) | Q(number__in=dropped_numbers)
     )
+
+    text = f"{RETRACTION_PREFIX}“{shorten_title(after.title)}”不再讨论与您有关的事，您无需到会。"
+    retracting.retract_notifications(notices, text=text, now=now)
 
 
 def _format_please_tell_prefix(name: str) -> str:
@@ -131,12 +136,12 @@ def _drop_outdated_roll_removal_notices(rows: Sequence[Notification], _now: date
     listed_people = {(number, person_id) for number, person_id, _name in roll_rows if person_id}
     listed_openings = {(number, _format_please_tell_prefix(name)) for number, _person_id, name in roll_rows}
 
-    return {
-        notice.pk: None
-        for notice in rows
-        if (notice.about, notice.person_id) in listed_people
-        or (notice.about, notice.text.partition("“")[0]) in listed_openings
-    }
+    dropped_ids: list[int] = []
+    for notice in rows:
+        opening = notice.text.partition("“")[0]  # what precedes the meeting's quoted title
+        if (notice.about, notice.person_id) in listed_people or (notice.about, opening) in listed_openings:
+            dropped_ids.append(notice.pk)
+    return dict.fromkeys(dropped_ids)
 
 
 STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_outdated_roll_removal_notices)
@@ -209,24 +214,33 @@ def _notify_meeting_time_and_room(
     """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
     old_slot = _get_meeting_time_slot(before)
     new_slot = _get_meeting_time_slot(after)
-    if new_slot is None or (
-        new_slot.starts <= now and (old_slot is None or old_slot.starts <= now)
-    ):  # written down from paper
+    if new_slot is None:
         return
+    if new_slot.starts <= now and (old_slot is None or old_slot.starts <= now):
+        return  # a past meeting that is being entered from paper
 
     number = meeting.thread.number
     recipients = audience.list_meeting_date_recipients(meeting, after)
     if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
-        where = f"{CALL_PREFIX}{format_chinese_datetime(localtime(new_slot.starts, ZONE))}，在{after.room}"
-        calls = f"{where}召开", f"{where}开"  # the second is in the notices of earlier releases
+        time_and_room = f"{CALL_PREFIX}{format_chinese_datetime(localtime(new_slot.starts, ZONE))}，在{after.room}"
+        opening = f"{time_and_room}召开"
+        legacy_opening = f"{time_and_room}开"  # in the notices of earlier releases
         old_slot = None
-        told = Notification.objects.filter(
-            Q(text__startswith=calls[0]) | Q(text__startswith=calls[1]) | Q(text__startswith=RETRACTION_PREFIX),
+
+        notices = Notification.objects.filter(
+            Q(text__startswith=opening) | Q(text__startswith=legacy_opening) | Q(text__startswith=RETRACTION_PREFIX),
             about=number,
         )
-        told = told.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
-        last = {person or own: said for person, own, said in told.values_list("person", "number", "text")}
-        recipients = [one for one in recipients if not last.get(one.key, "").startswith(calls)]
+        notices = notices.exclude(outcome=Notification.Outcome.LAPSED).order_by("pk")
+        last_texts = {
+            person_id or recipient_number: text
+            for person_id, recipient_number, text in notices.values_list("person", "number", "text")
+        }
+        recipients = [
+            recipient
+            for recipient in recipients
+            if not last_texts.get(recipient.key, "").startswith((opening, legacy_opening))
+        ]
     elif old_slot is not None:
         # Followers promised to come to the old time and place, so their promises are cleared.
         Follow.objects.filter(thread=meeting.thread).update(comes=False)
@@ -242,16 +256,11 @@ def _withdraw_meeting_notices(
     number = meeting.thread.number
     title = shorten_title(after.title)
     old_slot = _get_meeting_time_slot(before)
-    if (
-        after.phase is MeetingPhase.CANCELLED
-        and before.phase is MeetingPhase.NOTICED
-        and old_slot
-        and old_slot.starts > now
-    ):
+    is_newly_cancelled = after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED
+    if is_newly_cancelled and old_slot and old_slot.starts > now:
         change = DateChange("sitting", old_slot, None, format_for_quoting(after.summary))
-        _announce_schedule_change(
-            meeting, after.title, audience.list_meeting_date_recipients(meeting, after), change, now
-        )
+        recipients = audience.list_meeting_date_recipients(meeting, after)
+        _announce_schedule_change(meeting, after.title, recipients, change, now)
         return
 
     if before.phase is MeetingPhase.NOTICED:

@@ -70,6 +70,9 @@ def publish_agenda_item_material(
     handover_payload = {"handed_at": handed_at.isoformat()} if handed_at else {}
     with meeting_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            kept = [_store_public_attachment(locked, data, format_agenda_attachment_role(order)) for data in files]
-            locked.apply_entry("material_sent", {"order": order, "text": clean_text, "files": kept, **handover_payload})
+            role = format_agenda_attachment_role(order)
+            file_hashes = [_store_public_attachment(locked, content, role) for content in files]
+            locked.apply_entry(
+                "material_sent", {"order": order, "text": clean_text, "files": file_hashes, **handover_payload}
+            )
         return locked.state

@@ -50,37 +50,42 @@ def _is_statutory_meeting(locked: MeetingTransaction) -> bool:
     return bool(procedure and (procedure.demand_share or procedure.demand_representatives))
 
 
-def request_follow_up_meetings(held: MeetingTransaction) -> None:
+def request_follow_up_meetings(locked: MeetingTransaction) -> None:
     """Request further meetings, in the same transaction, for the items an ended meeting left undecided.
 
     Items carried over from an earlier meeting also survive the cancellation of a dated meeting. To drop
     them, with a public reason, cancel a meeting that has no date yet.
     """
-    items = held.state.items
-    called = held.state.starts_at is not None
-    carry_agenda_items_to_new_meeting(
-        held, [n for n, item in items.items() if item.postponed or (called and item.earlier and not item.disposition)]
-    )
-    if _is_statutory_meeting(held):
-        carry_agenda_items_to_new_meeting(held, [n for n, item in items.items() if item.about and not item.disposition])
+    items = locked.state.items
+    was_called = locked.state.starts_at is not None
+    postponed_orders = [
+        order
+        for order, item in items.items()
+        if item.postponed or (was_called and item.earlier and not item.disposition)
+    ]
+    carry_agenda_items_to_new_meeting(locked, postponed_orders)
 
-    for item in held.state.unsettled:
+    if _is_statutory_meeting(locked):
+        undecided_orders = [order for order, item in items.items() if item.about and not item.disposition]
+        carry_agenda_items_to_new_meeting(locked, undecided_orders)
+
+    for item in locked.state.unsettled:
         if item.about:
             request_meeting(
                 number=item.about,
                 title=item.title,
-                place_path=held.meeting.place_path,
-                now=held.writer.now,
-                by=held.writer.by,
-                besides=held.meeting,
+                place_path=locked.meeting.place_path,
+                now=locked.writer.now,
+                by=locked.writer.by,
+                besides=locked.meeting,
             )
 
 
-def carry_agenda_items_to_new_meeting(held: MeetingTransaction, orders: Iterable[int]) -> None:
+def carry_agenda_items_to_new_meeting(locked: MeetingTransaction, orders: Iterable[int]) -> None:
     """Put agenda items on one new meeting of the same kind and convenor, unless another meeting has them."""
-    old_meeting = held.meeting
-    items = held.state.items
-    kind = old_meeting.kind if _is_statutory_meeting(held) else ""
+    old_meeting = locked.meeting
+    items = locked.state.items
+    kind = old_meeting.kind if _is_statutory_meeting(locked) else ""
     carried_orders = [
         order
         for order in orders
@@ -91,23 +96,23 @@ def carry_agenda_items_to_new_meeting(held: MeetingTransaction, orders: Iterable
 
     title = (CONTINUATION_PREFIX + old_meeting.title.removeprefix(CONTINUATION_PREFIX))[:LONGEST_TITLE]
     new_locked = create_meeting_with_thread(
-        held.writer,
+        locked.writer,
         kind=old_meeting.kind,
         title=title,
         place=old_meeting.place,
         convenor=old_meeting.convenor,
-        procedure=held.state.procedure,
+        procedure=locked.state.procedure,
     )
 
-    for place, order in enumerate(carried_orders, start=1):
+    for new_order, order in enumerate(carried_orders, start=1):
         item = items[order]
-        fact = {
-            "order": place,
+        earlier_listings = [list(listing) for listing in item.earlier]
+        payload = {
+            "order": new_order,
             "title": item.title,
             "about": item.about,
             "purpose": item.purpose,
             "subject": item.subject,
+            "earlier": [*earlier_listings, [old_meeting.thread.number, order]],
         }
-        new_locked.apply_entry(
-            "item_added", {**fact, "earlier": [*map(list, item.earlier), [old_meeting.thread.number, order]]}
-        )
+        new_locked.apply_entry("item_added", payload)

@@ -86,7 +86,8 @@ def create_procedure_version(
 
         newest_rules = known_versions[0]
         replaced_versions = versions.filter(starts_on__gte=starts_on)
-        if Meeting.objects.filter(procedure__in=[f"{code}@{row.starts_on}" for row in replaced_versions]).exists():
+        replaced_keys = [f"{code}@{version.starts_on}" for version in replaced_versions]
+        if Meeting.objects.filter(procedure__in=replaced_keys).exists():
             raise Refusal(
                 _("已有 %(day)s 起生效的版本，新版本的生效日期须晚于该日。") % {"day": newest_rules.starts_on}
             )

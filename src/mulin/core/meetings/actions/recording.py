@@ -64,7 +64,8 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
 
     number = meeting.thread.number
     for order, text in sorted(past_meeting.results.items()):
-        if about := state.items[order].about:
+        about = state.items[order].about
+        if about:
             publish_event(MeetingDecided(number, about, text, locked.writer.by.ref, locked.writer.now))
     if not state.is_recorded:
         publish_event(MeetingHeld(number, meeting.place_path, locked.writer.now))
@@ -95,13 +96,13 @@ def _replace_attendance(meeting: Meeting, past: PastMeeting, by: Viewer, now: da
 
     seated_attendees = set()
     for seat in seats.order_by("pk"):
-        seated_attendees.add(seat.person or seat.name)
-        if (seat.person or seat.name) not in past.attendees:
+        attendee = seat.person or seat.name
+        seated_attendees.add(attendee)
+        if attendee not in past.attendees:
             remove_sign_in(number=number, seat=seat.uuid, by=by, now=now)
 
-    lines = _build_sign_in_lines(
-        meeting, past, [attendee for attendee in past.attendees if attendee not in seated_attendees]
-    )
+    new_attendees = [attendee for attendee in past.attendees if attendee not in seated_attendees]
+    lines = _build_sign_in_lines(meeting, past, new_attendees)
     for outcome in record_sign_in_sheet(number=number, lines=lines, by=by, now=now):
         if isinstance(outcome, Refusal):
             raise outcome

@@ -41,18 +41,18 @@ def record_agenda_item_result(
     return item
 
 
-def correct_agenda_item_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
+def correct_agenda_item_result(locked: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
     """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
-    item = held.state.items[order]
-    writer = held.writer
+    item = locked.state.items[order]
+    writer = locked.writer
     if not item.disposition or item.postponed:
         return
 
-    held.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
+    locked.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})
     if item.about:
-        publish_event(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
-    if postponed and held.state.phase in HELD_PHASES:
-        carry_agenda_items_to_new_meeting(held, [order])
+        publish_event(MeetingDecided(locked.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
+    if postponed and locked.state.phase in HELD_PHASES:
+        carry_agenda_items_to_new_meeting(locked, [order])
 
 
 def close_meeting(

@@ -46,18 +46,19 @@ ACCEPTING_ANSWERS = (Answer.COMES, Answer.SENDS)
 VERSIONED_FIELDS = ("kind", "title", "room", "starts_at", "convenor_id", "notice", "state")
 
 
-def clean_required_line(text: str, most: int, missing: str) -> str:
+def clean_required_line(text: str, max_length: int, missing_message: str) -> str:
     """Collapse the whitespace of a one-line input; refuse it if it is empty or too long."""
     line = collapse_whitespace(text)
     if not line:
-        raise Refusal(missing)
-    return require_max_length(line, most)
+        raise Refusal(missing_message)
+    return require_max_length(line, max_length)
 
 
-def clean_long_text(text: str, most: int = LONGEST_TEXT) -> str:
+def clean_long_text(text: str, max_length: int = LONGEST_TEXT) -> str:
     """Normalise the line ends of a long text and drop unstorable characters; refuse it if too long."""
-    kept = text.replace("\x00", "").replace("\r\n", "\n").strip().encode("utf-8", "ignore").decode("utf-8")
-    return require_max_length(kept, most)
+    stripped_text = text.replace("\x00", "").replace("\r\n", "\n").strip()
+    storable_text = stripped_text.encode("utf-8", "ignore").decode("utf-8")  # drops lone surrogates
+    return require_max_length(storable_text, max_length)
 
 
 def create_meeting_with_thread(
@@ -134,7 +135,9 @@ def _get_default_agenda_item_purpose(procedure: Procedure | None) -> str:
     """Return the purpose of an agenda item for which none was chosen: evaluate, decide or hear."""
     if procedure is None:
         return ""
-    return "evaluate" if procedure.phase == "appraise" else "decide" if procedure.majority else "hear"
+    if procedure.phase == "appraise":
+        return "evaluate"
+    return "decide" if procedure.majority else "hear"
 
 
 def _get_community(path: str) -> Place:
@@ -268,8 +271,9 @@ def call_meeting(
         applicable_procedure = find_applicable_procedure(locked.state, procedure, starts_at)
         require_valid_place_and_convenor(applicable_procedure, new_convenor, meeting.place)
 
+        meeting_kind = applicable_procedure.kind if applicable_procedure else (kind or meeting.kind)
         payload: dict[str, Any] = {
-            "kind": applicable_procedure.kind if applicable_procedure else kind or meeting.kind,
+            "kind": meeting_kind,
             "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请填写会议名称。")),
             "starts_at": starts_at.isoformat(),
             "room": clean_required_line(room, LONGEST_ROOM, _("请填写会议地点。")),
@@ -319,9 +323,9 @@ def _list_accepted_invitations(state: MeetingState) -> list[str]:
     )
 
 
-def clean_register_number(typed: str) -> str:
+def clean_register_number(typed_number: str) -> str:
     """Parse the register number an agenda item is about; refuse an unknown one, allow an empty one."""
-    number = parse_register_number(typed) if typed.strip() else ""
+    number = parse_register_number(typed_number) if typed_number.strip() else ""
     if number and not Thread.objects.filter(number=number).exists():
         raise Refusal(_("编号 %(number)s 不存在，请核对。") % {"number": number})
     return number
@@ -342,6 +346,5 @@ def add_agenda_item(
                 raise Http404
             return last_item
 
-        return _append_agenda_item(
-            locked, clean_required_line(title, LONGEST_TITLE, _("请填写议题。")), clean_register_number(about), purpose
-        )
+        clean_title = clean_required_line(title, LONGEST_TITLE, _("请填写议题。"))
+        return _append_agenda_item(locked, clean_title, clean_register_number(about), purpose)

@@ -52,11 +52,11 @@ class SignInLine:
     act: uuid.UUID | None = None
 
 
-def require_attendance_row(row: Attendance | None) -> Attendance:
+def require_attendance_row(seat: Attendance | None) -> Attendance:
     """Return the attendance row, or refuse when a device resends an action for a sign-in since removed."""
-    if row is None:
+    if seat is None:
         raise Refusal(_("该签到登记有误，已删除。"))
-    return row
+    return seat
 
 
 class SignInBatch:
@@ -66,14 +66,17 @@ class SignInBatch:
         self.held = held
         self.by_household = held.state.procedure is not None and held.state.procedure.eligible == "households"
 
-        offices = [one.office for one in comers if one.office]
-        people = {one.person for one in comers if one.person} | {one.person for one in offices if one.person}
-        names = {one.name.strip() for one in comers} | {one.name for one in people}
-        names |= {one.holder_name for one in offices}
+        offices = [arrival.office for arrival in comers if arrival.office]
+        people = {arrival.person for arrival in comers if arrival.person}
+        people |= {office.person for office in offices if office.person}
+        names = {arrival.name.strip() for arrival in comers} | {person.name for person in people}
+        names |= {office.holder_name for office in offices}
+
         self.roll: list[Listed] = []
         if held.state.roll:
-            theirs = Q(uuid__in=[one.listed for one in comers if one.listed]) | Q(person__in=people) | Q(name__in=names)
-            self.roll = list(held.meeting.roll.filter(theirs).select_related("person").order_by("pk"))
+            line_uuids = [arrival.listed for arrival in comers if arrival.listed]
+            matches_arrival = Q(uuid__in=line_uuids) | Q(person__in=people) | Q(name__in=names)
+            self.roll = list(held.meeting.roll.filter(matches_arrival).select_related("person").order_by("pk"))
 
         people |= {line.person for line in self.roll if line.person}
         names |= {person.name for person in people} | {line.name for line in self.roll}
@@ -103,42 +106,46 @@ class SignInBatch:
         """Store the new attendance rows in one query."""
         Attendance.objects.bulk_create([seat for seat in self.seats if seat.pk is None])
 
-    def assign_seat(self, one: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
+    def assign_seat(self, arrival: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
         """Return an arriving person's attendance row: a new one, one they left, or on a replay the same as before."""
         locked = self.held
-        office = one.office
-        unit = one.unit
-        came_at = one.at or self.held.writer.now
+        office = arrival.office
+        unit = arrival.unit
+        came_at = arrival.at or self.held.writer.now
 
-        line = self._find_roll_line(one)
-        person = one.person or (office.person if office else None) or (line.person if line else None)
-        display_name = clean_place_name(
-            office.holder_name if office else person.name if person else line.name if line else one.name, 120
-        )
-        capacity = one.capacity or (line.capacity if line else _get_default_attendee_role(office, unit))
+        line = self._find_roll_line(arrival)
+        person = arrival.person
+        if not person and office:
+            person = office.person
+        if not person and line:
+            person = line.person
+
+        display_name = clean_place_name(_get_arrival_name(arrival, person, line), 120)
+        capacity = arrival.capacity or (line.capacity if line else _get_default_attendee_role(office, unit))
         if capacity not in Capacity.values or (capacity == Capacity.OFFICE) != (office is not None):
             raise Refusal(_("请选择参会身份；任职人员请选择职务。"))
         if office is not None and not _is_in_office_at_time(office, came_at):
             raise Refusal(_("%(name)s 在会议当天不担任该职务。") % {"name": display_name})
 
         line = line or eligibility.find_office_holder_roll_line(locked, office, self.roll)
-        earlier_seat = self._find_earlier_sign_in(one, person, line, display_name)
+        earlier_seat = self._find_earlier_sign_in(arrival, person, line, display_name)
         if again:
-            return earlier_seat or require_attendance_row(
-                next((seat for seat in reversed(self.seats) if seat.name == display_name), None)
-            )
+            if earlier_seat:
+                return earlier_seat
+            seats_with_name = (seat for seat in reversed(self.seats) if seat.name == display_name)
+            return require_attendance_row(next(seats_with_name, None))
 
         if earlier_seat is not None:
             return self._readmit_attendee(earlier_seat, display_name, came_at)
-        if not one.another:
+        if not arrival.another:
             self._refuse_same_name_sign_in(person, line, display_name)
 
-        eligibility.require_voting_eligibility(locked, person, capacity, of_age=one.of_age or line is not None)
+        eligibility.require_voting_eligibility(locked, person, capacity, of_age=arrival.of_age or line is not None)
         if proxy:
             eligibility.require_proxy_from_household(locked, person, proxy, display_name)
 
         seat = Attendance(
-            uuid=one.act or uuid.uuid4(),
+            uuid=arrival.act or uuid.uuid4(),
             meeting=locked.meeting,
             person=person,
             office=office,
@@ -161,9 +168,10 @@ class SignInBatch:
         self.seats.append(seat)
         return seat
 
-    def apply_seat_event(self, row: Attendance, verb: str, **payload: str) -> None:
+    def apply_seat_event(self, seat: Attendance, verb: str, **payload: str) -> None:
         """Apply one attendance event to an attendee whose attendance row may not be stored yet."""
-        row.left_at = self.held.apply_entry(verb, {"seat": str(row.uuid), **payload}).seats[str(row.uuid)].left_at
+        state = self.held.apply_entry(verb, {"seat": str(seat.uuid), **payload})
+        seat.left_at = state.seats[str(seat.uuid)].left_at
 
     def _find_roll_line(self, arrival: SignInLine) -> Listed | None:
         """Find an arriving person's line on the meeting's roll of entitled people."""
@@ -174,19 +182,23 @@ class SignInBatch:
             return line
 
         line = next((line for line in self.roll if arrival.person and line.person_id == arrival.person.pk), None)
-        return (
-            line
-            if line or arrival.office or arrival.unit or arrival.another
-            else self._find_roll_line_by_name(arrival.person, arrival.name)
-        )
+        if line or arrival.office or arrival.unit or arrival.another:
+            return line
+        return self._find_roll_line_by_name(arrival.person, arrival.name)
 
     def _find_roll_line_by_name(self, person: Person | None, name: str) -> Listed | None:
         """Find the only roll line with this name, where the arrival or the line has no resident record."""
-        rows = [line for line in self.roll if line.name == (person.name if person else name.strip())]
-        if len(rows) != 1 or (person and rows[0].person_id):
+        arrival_name = person.name if person else name.strip()
+        matching_lines = [line for line in self.roll if line.name == arrival_name]
+        if len(matching_lines) != 1:
             return None
-        taken = any(seat.listed == str(rows[0].uuid) for seat in self.held.state.sitting_seats.values())
-        return None if taken and person else rows[0]
+
+        line = matching_lines[0]
+        if person and line.person_id:
+            return None
+
+        is_taken = any(seat.listed == str(line.uuid) for seat in self.held.state.sitting_seats.values())
+        return None if is_taken and person else line
 
     def _refuse_same_name_sign_in(self, person: Person | None, line: Listed | None, name: str) -> None:
         """Refuse a sign-in that may duplicate another of the same name, one as a resident and one not."""
@@ -206,30 +218,30 @@ class SignInBatch:
         """Find an attendee's earlier sign-in at this sitting; a person known only by name is matched by name."""
         state = self.held.state
 
-        def is_same_attendee(row: Attendance) -> bool:
+        def is_same_attendee(seat: Attendance) -> bool:
             if not (person or arrival.office or line):
                 unit_id = arrival.unit.pk if arrival.unit else None
-                return (row.name, row.person_id, row.office_id, row.unit_id) == (name, None, None, unit_id)
+                return (seat.name, seat.person_id, seat.office_id, seat.unit_id) == (name, None, None, unit_id)
             return bool(
-                (person and row.person_id == person.pk)
-                or (arrival.office and row.office_id == arrival.office.pk)
-                or (line and state.seats[str(row.uuid)].listed == str(line.uuid))
+                (person and seat.person_id == person.pk)
+                or (arrival.office and seat.office_id == arrival.office.pk)
+                or (line and state.seats[str(seat.uuid)].listed == str(line.uuid))
             )
 
-        return next(
-            (row for row in reversed(self.seats) if is_same_attendee(row) and self._is_in_current_sitting(row)), None
+        earlier_seats = (
+            seat for seat in reversed(self.seats) if is_same_attendee(seat) and self._is_in_current_sitting(seat)
         )
+        return next(earlier_seats, None)
 
     def _is_in_current_sitting(self, seat: Attendance) -> bool:
         return self.held.state.seats[str(seat.uuid)].sitting == self.held.state.sitting
 
     def _readmit_attendee(self, seat: Attendance, name: str, at: datetime) -> Attendance:
         if seat.left_at is None:
-            message = (
-                _("%(name)s 已签到。")
-                if seat.person_id or seat.office_id
-                else _("%(name)s 已签到。如为同名的另一人，请在姓名后注明门牌。")
-            )
+            if seat.person_id or seat.office_id:
+                message = _("%(name)s 已签到。")
+            else:
+                message = _("%(name)s 已签到。如为同名的另一人，请在姓名后注明门牌。")
             raise AlreadyThere(message % {"name": name}, seat)
 
         self.apply_seat_event(seat, "came_back", at=at.isoformat())
@@ -243,8 +255,18 @@ class SignInBatch:
         return next((str(seat.uuid) for seat in household_seats if self._is_in_current_sitting(seat)), "")
 
 
+def _get_arrival_name(arrival: SignInLine, person: Person | None, line: Listed | None) -> str:
+    if arrival.office:
+        return arrival.office.holder_name
+    if person:
+        return person.name
+    return line.name if line else arrival.name
+
+
 def _get_default_attendee_role(office: Office | None, unit: Group | None) -> str:
-    return Capacity.OFFICE if office else Capacity.UNIT if unit else Capacity.RESIDENT
+    if office:
+        return Capacity.OFFICE
+    return Capacity.UNIT if unit else Capacity.RESIDENT
 
 
 def _is_in_office_at_time(office: Office, at: datetime) -> bool:

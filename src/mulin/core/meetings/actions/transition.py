@@ -97,8 +97,10 @@ def _find_meeting_action_batch(number: str) -> _MeetingBatch | None:
 
 def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
     batch = _find_meeting_action_batch(number)
-    if batch is not None and (locked := batch.reuse_last_transaction(writer)) is not None:
-        return locked
+    if batch is not None:
+        locked = batch.reuse_last_transaction(writer)
+        if locked is not None:
+            return locked
 
     meeting = lock_row_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
     entries = writer.list_thread_entries(meeting.thread)
@@ -175,9 +177,10 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
         now=now,
         savepoint=outer_batch is None,
     ) as locked:
-        batch = outer_batch or _MeetingBatch(
-            number, len(locked.lines) - len(_list_unsaved_meeting_entries(locked.writer, locked.meeting))
-        )
+        batch = outer_batch
+        if batch is None:
+            unsaved_entries = _list_unsaved_meeting_entries(locked.writer, locked.meeting)
+            batch = _MeetingBatch(number, len(locked.lines) - len(unsaved_entries))
 
         token = _current_batch.set(batch)
         batch.last = locked

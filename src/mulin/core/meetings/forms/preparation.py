@@ -55,7 +55,8 @@ class AddToRollForm(TokenForm):
 
         capacity_choices = [(code, name) for code, name in Capacity.choices if not capacities or code in capacities]
         self.fields["capacity"].choices = capacity_choices  # type: ignore[attr-defined]
-        self.fields["capacity"].initial = capacity_choices[0][0]
+        first_code, _first_name = capacity_choices[0]
+        self.fields["capacity"].initial = first_code
         if len(capacity_choices) == 1:
             self.fields["capacity"].widget = forms.HiddenInput()
 

@@ -37,7 +37,8 @@ class ShareField(forms.ChoiceField):
 
     def clean(self, value: Any) -> Share:
         """Return the `Share` for the chosen code."""
-        return SHARES[super().clean(value)][1]
+        _name, share = SHARES[super().clean(value)]
+        return share
 
 
 class _CountField(WholeNumberField):
@@ -69,7 +70,7 @@ class ProcedureForm(forms.Form):
     demand_share = ShareField(label=_("提议召开所需比例"))
     demand_representatives = ShareField(label=_("代表提议所需比例"))
     every_months = forms.TypedChoiceField(
-        label=_("召开周期（月）"), choices=[(n, n) for n in (1, 2, 3, 4, 6, 12)], coerce=int
+        label=_("召开周期（月）"), choices=[(months, months) for months in (1, 2, 3, 4, 6, 12)], coerce=int
     )
     starts_on = DayField(label=_("生效日期"))
     source = forms.CharField(
@@ -80,8 +81,9 @@ class ProcedureForm(forms.Form):
 
     def __init__(self, *args: Any, procedure: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if own := rule_kinds.get_rule_kind(procedure.code).fields:
-            self.fields = own(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
+        build_app_fields = rule_kinds.get_rule_kind(procedure.code).fields
+        if build_app_fields:
+            self.fields = build_app_fields(procedure) | {name: self.fields[name] for name in ("starts_on", "source")}
 
         for name in self.fields.keys() - {"starts_on", "source"}:
             self.fields[name].initial = getattr(procedure, name)

@@ -51,21 +51,17 @@ class ProcedureChoiceField(forms.ChoiceField):
 
     def set_procedure_choices(self, procedures: Iterable[Procedure]) -> None:
         """Fill the choices with the given procedures and the kinds of meeting that need none."""
-        self.choices = [
-            *group_procedure_choices(procedures),
-            (
-                _("不按规程召开，不表决"),
-                [
-                    (NO_PROCEDURE_PREFIX + code, gettext("%(kind)s（不按规程）") % {"kind": name})
-                    for code, name in Meeting.Kind.choices[:4]
-                ],
-            ),
+        kind_choices = [
+            (NO_PROCEDURE_PREFIX + code, gettext("%(kind)s（不按规程）") % {"kind": name})
+            for code, name in Meeting.Kind.choices[:4]
         ]
+        self.choices = [*group_procedure_choices(procedures), (_("不按规程召开，不表决"), kind_choices)]
 
 
 def get_procedure_choice(meeting: Meeting) -> str:
     """Return the `ProcedureChoiceField` value that corresponds to a meeting."""
-    return meeting.procedure.partition("@")[0] or NO_PROCEDURE_PREFIX + meeting.kind
+    procedure_code = meeting.procedure.partition("@")[0]  # stored as code@day
+    return procedure_code or NO_PROCEDURE_PREFIX + meeting.kind
 
 
 class ProcedureChoiceForm(TokenForm):
@@ -77,10 +73,11 @@ class ProcedureChoiceForm(TokenForm):
 
     def clean(self) -> dict[str, Any]:
         """Split the chosen value into `procedure` and `kind`."""
-        data = super().clean() or {}
-        way = data.pop("way", "")
-        free = way.startswith(NO_PROCEDURE_PREFIX)
-        return data | {"procedure": "" if free else way, "kind": way.removeprefix(NO_PROCEDURE_PREFIX) if free else ""}
+        cleaned_data = super().clean() or {}
+        choice = cleaned_data.pop("way", "")
+        if choice.startswith(NO_PROCEDURE_PREFIX):
+            return cleaned_data | {"procedure": "", "kind": choice.removeprefix(NO_PROCEDURE_PREFIX)}
+        return cleaned_data | {"procedure": choice, "kind": ""}
 
 
 class NewMeetingForm(PlaceChoicesMixin, ProcedureChoiceForm):
@@ -159,9 +156,13 @@ class CallMeetingForm(ProcedureChoiceForm):
 
     def clean(self) -> dict[str, Any]:
         """Collect the fields that only some procedures need into `particulars`."""
-        data = super().clean()
-        given = {name: value for name in ("part", "area", "women", "urgent") if (value := data.pop(name, None))}
-        return data | {"particulars": CallDetails(**given)}
+        cleaned_data = super().clean()
+        details: dict[str, Any] = {}
+        for name in ("part", "area", "women", "urgent"):
+            value = cleaned_data.pop(name, None)
+            if value:
+                details[name] = value
+        return cleaned_data | {"particulars": CallDetails(**details)}
 
 
 class AgendaItemForm(TokenForm):

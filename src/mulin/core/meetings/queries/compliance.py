@@ -76,14 +76,13 @@ def list_meeting_invitees(meeting: Meeting) -> list[InviteeRow]:
         if represented_unit_id:
             arrivals_by_unit_id[represented_unit_id] = came_at
 
-    return [
-        InviteeRow(
-            row,
-            row.words.text if row.words else "",
-            arrivals_by_office_id.get(row.office_id or 0) or arrivals_by_unit_id.get(row.unit_id or 0),
-        )
-        for row in invitations.order_by("pk")
-    ]
+    invitee_rows = []
+    for invitation in invitations.order_by("pk"):
+        words = invitation.words.text if invitation.words else ""
+        office_arrival = arrivals_by_office_id.get(invitation.office_id or 0)
+        unit_arrival = arrivals_by_unit_id.get(invitation.unit_id or 0)
+        invitee_rows.append(InviteeRow(invitation, words, office_arrival or unit_arrival))
+    return invitee_rows
 
 
 def list_uninvited_responsible_units(meeting: Meeting, units: QuerySet[Group]) -> QuerySet[Group]:

@@ -38,9 +38,12 @@ def list_meeting_attendance(meeting: Meeting, viewer: Viewer) -> QuerySet[Attend
 
 def get_visible_threads_by_number(numbers: Iterable[str], viewer: Viewer) -> dict[str, Thread]:
     """Return the threads with the given register numbers that the viewer may read, keyed by number."""
-    wanted = [number for number in numbers if number]
-    rows = gate.filter_visible(Thread.objects.filter(number__in=wanted), viewer, "read") if wanted else ()
-    return {thread.number: thread for thread in rows}
+    given_numbers = [number for number in numbers if number]
+    if not given_numbers:
+        return {}
+
+    threads = gate.filter_visible(Thread.objects.filter(number__in=given_numbers), viewer, "read")
+    return {thread.number: thread for thread in threads}
 
 
 def search_possible_attendees(text: str, meeting: Meeting, viewer: Viewer) -> list[Person]:

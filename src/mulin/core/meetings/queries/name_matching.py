@@ -32,7 +32,11 @@ def _strip_remarks_from_name(line: str, viewer: Viewer) -> str:
     if not door_words or not 1 < len(other_words) <= MOST_COLUMNS:
         return line
 
-    names = [word for word in other_words if people.find_people_by_typed_name(word, viewer)[1]]
+    names = []
+    for word in other_words:
+        _name, matches = people.find_people_by_typed_name(word, viewer)
+        if matches:
+            names.append(word)
 
     return " ".join([*names, *door_words]) if len(names) == 1 else line
 
@@ -50,23 +54,31 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
     if UNREGISTERED in line:
         return None
 
-    def filter_to_meeting_place(found: list[Person]) -> list[Person]:
-        return [one for one in found if one.place_path.startswith(meeting.place_path)]
+    def filter_to_meeting_place(residents: list[Person]) -> list[Person]:
+        return [resident for resident in residents if resident.place_path.startswith(meeting.place_path)]
 
-    name, found = people.find_people_by_typed_name(line, viewer)
-    if not found and (short := _strip_remarks_from_name(line, viewer)) != line:
-        name, found = people.find_people_by_typed_name(short, viewer)
-    if len(exact := filter_to_meeting_place(found)) == 1:
-        return exact[0]
-    named = (
-        exact if exact or name == line else filter_to_meeting_place(people.find_people_by_typed_name(name, viewer)[1])
-    )
-    if len(named) == 1 and named[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:  # no door is known to differ
-        return named[0]
-    if named:
-        doors = "、".join(one.place.title for one in named[:8])
-        said = _("居民档案中%(name)s的住址为 %(doors)s，请核对门牌。如为另一人，请在姓名后注明“不在册”。")
-        raise Refusal(said % {"name": name, "doors": doors})
+    name, matches = people.find_people_by_typed_name(line, viewer)
+    if not matches:
+        bare_line = _strip_remarks_from_name(line, viewer)
+        if bare_line != line:
+            name, matches = people.find_people_by_typed_name(bare_line, viewer)
+
+    candidates = filter_to_meeting_place(matches)
+    if len(candidates) == 1:
+        return candidates[0]
+
+    if not candidates and name != line:  # nobody has this name and flat: try the name alone
+        _name, namesakes = people.find_people_by_typed_name(name, viewer)
+        candidates = filter_to_meeting_place(namesakes)
+
+    # A resident who is registered without a door cannot contradict the typed one.
+    if len(candidates) == 1 and candidates[0].place.kind not in {Kind.DOOR, Kind.BUILDING}:
+        return candidates[0]
+
+    if candidates:
+        doors = "、".join(candidate.place.title for candidate in candidates[:8])
+        message = _("居民档案中%(name)s的住址为 %(doors)s，请核对门牌。如为另一人，请在姓名后注明“不在册”。")
+        raise Refusal(message % {"name": name, "doors": doors})
     if filter_to_meeting_place(people.list_former_residents_by_name(name, viewer)):
         raise Refusal(_("居民档案显示%(name)s已不在此居住。如为另一人，请在姓名后注明“不在册”。") % {"name": name})
     return None
@@ -112,5 +124,6 @@ def list_logins_named_like_attendee(seat: Attendance) -> set[str]:
 
 def list_viewer_names(viewer: Viewer) -> set[str]:
     """Return the viewer's display name and the names on the viewer's resident records."""
-    rows = Login.objects.filter(uuid__in=parse_ref_uuids([viewer.ref], "login:"))
-    return {name for row in rows.values_list("display_name", "person__name", "resident__name") for name in row if name}
+    logins = Login.objects.filter(uuid__in=parse_ref_uuids([viewer.ref], "login:"))
+    name_rows = logins.values_list("display_name", "person__name", "resident__name")
+    return {name for names in name_rows for name in names if name}

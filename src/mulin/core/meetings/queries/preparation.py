@@ -47,16 +47,14 @@ class MeetingProgress:
         if procedure is None or not procedure.powers or starts_at is None:
             return []
 
-        return [
-            (
-                order,
-                item,
-                str(SUBJECTS[get_agenda_item_category(procedure, item)]),
-                list(list_obstacles_to_vote(procedure, item, to_local_date(starts_at))),
-            )
-            for order, item in self.state.items.items()
-            if not item.disposition and item.purpose not in ("inform", "hear")
-        ]
+        day = to_local_date(starts_at)
+        subjects = []
+        for order, item in self.state.items.items():
+            if not item.disposition and item.purpose not in ("inform", "hear"):
+                subject = str(SUBJECTS[get_agenda_item_category(procedure, item)])
+                obstacles = list(list_obstacles_to_vote(procedure, item, day))
+                subjects.append((order, item, subject, obstacles))
+        return subjects
 
     @cached_property
     def left_out(self) -> str:
@@ -82,11 +80,12 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     day = to_local_date(state.starts_at)
     listed_count = entitled
     registered_count = 0
+    figure_name = {"residents": "adults", "households": "households"}.get(procedure.eligible)
     if procedure.eligible == "delegates":
         registered_count = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
         listed_count = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
-    elif counted := {"residents": "adults", "households": "households"}.get(procedure.eligible):
-        registered_count = count_electorate(state.part or state.place, day)[counted]
+    elif figure_name:
+        registered_count = count_electorate(state.part or state.place, day)[figure_name]
 
     message = _("按居民档案应到 %(known)s，当前仅为 %(have)s。遗漏会导致法定人数偏低，请核对。")
     return message % {"known": registered_count, "have": listed_count} if 0 < listed_count < registered_count else ""
@@ -124,24 +123,31 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
     return "room" if state.notices or not procedure.notice_days else "posted"
 
 
-def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
-    """Build a meeting's progress, next step and obstacles from its entries."""
-    state = load_meeting_state(meeting)
-    step = _get_next_preparation_step(state)
-    procedure = state.procedure or rules.NO_PROCEDURE
-    act = {
+def _list_obstacles_to_step(state: rules.MeetingState, step: str, now: datetime) -> tuple[ProcedureViolation, ...]:
+    action = {
         "roll": "notice",
         "posted": "notice",
         "room": "open",
         "minutes": "confirm" if state.minutes else "post_minutes",
     }.get(step)
-    found = list_procedure_violations(state, act, now) if act and state.phase is not MeetingPhase.OPEN else ()
-    against = tuple(one for one in found if one.code not in {"quorum", "chair"})  # the room says who is there
-    post_by = (
-        to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
-        if state.starts_at and procedure.notice_days and not state.urgent
-        else None
-    )
+    if not action or state.phase is MeetingPhase.OPEN:
+        return ()
+
+    # Quorum and chair depend on who comes, which the meeting room's page shows.
+    violations = list_procedure_violations(state, action, now)
+    return tuple(violation for violation in violations if violation.code not in {"quorum", "chair"})
+
+
+def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
+    """Build a meeting's progress, next step and obstacles from its entries."""
+    state = load_meeting_state(meeting)
+    step = _get_next_preparation_step(state)
+    procedure = state.procedure or rules.NO_PROCEDURE
+    obstacles = _list_obstacles_to_step(state, step, now)
+
+    post_by: date | None = None
+    if state.starts_at and procedure.notice_days and not state.urgent:
+        post_by = to_local_date(state.starts_at) - timedelta(days=procedure.notice_days)
 
     step_labels = {
         "call": _("安排会议"),
@@ -158,14 +164,21 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
     }
     days = {code: format_short_date(to_local_date(moment)) for code, moment in moments.items() if moment}
 
-    asked = {"roll": is_voter_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
-    order = [code for code in STEPS if asked.get(code, True)]
-    at = order.index(step) if step in order else len(order)
-    states = tuple(
-        (step_labels[code], days.get(code, ""), "done" if place < at else "now" if place == at else "todo")
-        for place, code in enumerate(order)
-    )
-    return MeetingProgress(state, step, against, post_by, states)
+    is_needed = {"roll": is_voter_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
+    needed_steps = [code for code in STEPS if is_needed.get(code, True)]
+    current_index = needed_steps.index(step) if step in needed_steps else len(needed_steps)
+
+    step_rows = []
+    for index, code in enumerate(needed_steps):
+        if index < current_index:
+            status = "done"
+        elif index == current_index:
+            status = "now"
+        else:
+            status = "todo"
+        step_rows.append((step_labels[code], days.get(code, ""), status))
+
+    return MeetingProgress(state, step, obstacles, post_by, tuple(step_rows))
 
 
 def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) -> date | None:

@@ -19,11 +19,12 @@ from mulin.core.refusals import Refusal
 
 def build_procedure_columns(rules: Any) -> dict[str, Any]:
     """Return the `ProcedureVersion` column values for a set of rules."""
+    facts = {name: value for name, value in rules.facts().items() if name != "sources"}
     return {
         "code": rules.code,
         "starts_on": rules.starts_on,
         **{name: getattr(rules, name, "") for name in ("title", "title_en", "kind")},
-        "facts": canon.to_canonical_json({name: fact for name, fact in rules.facts().items() if name != "sources"}),
+        "facts": canon.to_canonical_json(facts),
         "sources": canon.to_canonical_json(dict(rules.sources)),
     }
 
@@ -33,20 +34,22 @@ def parse_procedure_row(row: ProcedureVersion) -> Any:
     return rule_kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
-def apply_community_rule_overrides(street: Any, row: LocalFigures | None) -> Any:
+def apply_community_rule_overrides(street_rules: Any, override: LocalFigures | None) -> Any:
     """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
-    if row is None:
-        return street
+    if override is None:
+        return street_rules
 
-    kind = rule_kinds.get_rule_kind(street.code)
-    figures = json.loads(row.figures)
-    sources = json.loads(row.sources)
-    overridden_rules = kind.read(street.facts() | figures, {})
+    kind = rule_kinds.get_rule_kind(street_rules.code)
+    figures = json.loads(override.figures)
+    sources = json.loads(override.sources)
+    overridden_rules = kind.read(street_rules.facts() | figures, {})
     local_figures = {name: getattr(overridden_rules, name) for name in figures}
-    local_figures = {name: value for name, value in local_figures.items() if not kind.laxer(street, name, value)}
+    local_figures = {name: value for name, value in local_figures.items() if not kind.laxer(street_rules, name, value)}
 
-    sources = {**street.sources, **{name: sources[name] for name in local_figures}}
-    return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **local_figures)
+    sources = {**street_rules.sources, **{name: sources[name] for name in local_figures}}
+    return replace(
+        street_rules, starts_on=max(street_rules.starts_on, override.starts_on), sources=sources, **local_figures
+    )
 
 
 def list_begun_community_rule_overrides(day: date) -> QuerySet[LocalFigures]:
@@ -64,17 +67,21 @@ def _pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
 
 def list_rule_versions(code: str, path: str = "") -> list[Any]:
     """List all versions of a set of rules, planned ones too, newest first; with a path, for that community."""
-    street = [parse_procedure_row(row) for row in ProcedureVersion.objects.filter(code=code).order_by("-starts_on")]
-    if (kind := rule_kinds.get_rule_kind(code)) is not rule_kinds.MEETING_RULE_KIND:
-        street.append(kind.shipped[code])
+    stored_versions = ProcedureVersion.objects.filter(code=code).order_by("-starts_on")
+    street_versions = [parse_procedure_row(version) for version in stored_versions]
+    kind = rule_kinds.get_rule_kind(code)
+    if kind is not rule_kinds.MEETING_RULE_KIND:
+        street_versions.append(kind.shipped[code])  # an app's shipped rules have no row
 
-    local = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
-    return [
-        apply_community_rule_overrides(
-            _pick_rule_version_for_day(street, day), next((row for row in local if row.starts_on <= day), None)
-        )
-        for day in sorted({one.starts_on for one in street} | {row.starts_on for row in local}, reverse=True)
-    ]
+    overrides = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
+    start_days = {rules.starts_on for rules in street_versions} | {override.starts_on for override in overrides}
+
+    versions = []
+    for day in sorted(start_days, reverse=True):
+        street_rules = _pick_rule_version_for_day(street_versions, day)
+        latest_override = next((override for override in overrides if override.starts_on <= day), None)
+        versions.append(apply_community_rule_overrides(street_rules, latest_override))
+    return versions
 
 
 def get_rules_in_force(code: str, day: date, path: str = "") -> Any:
@@ -82,41 +89,55 @@ def get_rules_in_force(code: str, day: date, path: str = "") -> Any:
     return _pick_rule_version_for_day(list_rule_versions(code, path), day)
 
 
+def _load_overrides_by_code(day: date, path: str) -> dict[str, LocalFigures]:
+    """Return a community's rule overrides in force on a day; none without a path."""
+    if not path:
+        return {}
+    return {override.code: override for override in list_begun_community_rule_overrides(day).filter(place__path=path)}
+
+
 def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
     """List the procedures in force on a day in display order, including those made up of several meetings.
 
     With the path of a community they carry its own figures.
     """
-    own = {row.code: row for row in list_begun_community_rule_overrides(day).filter(place__path=path)} if path else {}
+    overrides = _load_overrides_by_code(day, path)
+    versions = _list_procedure_versions_in_force(day).exclude(kind="").order_by("order", "pk")
     return [
-        apply_community_rule_overrides(parse_procedure_row(row), own.get(row.code))
-        for row in _list_procedure_versions_in_force(day).exclude(kind="").order_by("order", "pk")
+        apply_community_rule_overrides(parse_procedure_row(version), overrides.get(version.code))
+        for version in versions
     ]
 
 
 def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = "") -> list[Any]:
     """List an app's dated rules in force on a day; given a community's path, with that community's overrides."""
-    holding = {
-        **kind.shipped,
-        **{
-            row.code: parse_procedure_row(row)
-            for row in _list_procedure_versions_in_force(day).filter(code__in=kind.shipped)
-        },
-    }
-    own = {row.code: row for row in list_begun_community_rule_overrides(day).filter(place__path=path)} if path else {}
-    return [apply_community_rule_overrides(one, own.get(code)) for code, one in holding.items()]
+    rules_by_code = dict(kind.shipped)
+    for version in _list_procedure_versions_in_force(day).filter(code__in=kind.shipped):
+        rules_by_code[version.code] = parse_procedure_row(version)
+
+    overrides = _load_overrides_by_code(day, path)
+    return [apply_community_rule_overrides(rules, overrides.get(code)) for code, rules in rules_by_code.items()]
 
 
-def group_multi_meeting_procedures(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
+def group_multi_meeting_procedures(procedures: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
     """Group procedures for display: each multi-meeting procedure with its steps, then the standalone ones.
 
     A step stored after its multi-meeting procedure is listed only under that procedure.
     """
-    named = {one.code: one for one in found}
-    places = {one.code: place for place, one in enumerate(found)}
-    only = {code for one in found for code in one.steps if places[code] > places[one.code]}
-    alone = [one for one in found if not one.steps and one.code not in only]
-    return [*((one, [named[code] for code in one.steps]) for one in found if one.steps), (None, alone)]
+    procedures_by_code = {procedure.code: procedure for procedure in procedures}
+    positions = {procedure.code: position for position, procedure in enumerate(procedures)}
+
+    groups: list[tuple[Procedure | None, list[Procedure]]] = []
+    nested_codes: set[str] = set()
+    for procedure in procedures:
+        if procedure.steps:
+            groups.append((procedure, [procedures_by_code[code] for code in procedure.steps]))
+            nested_codes.update(code for code in procedure.steps if positions[code] > positions[procedure.code])
+
+    standalone_procedures = [
+        procedure for procedure in procedures if not procedure.steps and procedure.code not in nested_codes
+    ]
+    return [*groups, (None, standalone_procedures)]
 
 
 def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
@@ -133,14 +154,14 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
         raise Refusal(_("“%(title)s”包含多次会议，请选择其中一次。") % {"title": procedure.name})
 
     if path:
-        procedure = apply_community_rule_overrides(
-            procedure, list_begun_community_rule_overrides(day).filter(code=code, place__path=path).last()
-        )
+        override = list_begun_community_rule_overrides(day).filter(code=code, place__path=path).last()
+        procedure = apply_community_rule_overrides(procedure, override)
 
     return procedure
 
 
 def get_latest_local_rules(code: str, path: str, today: date) -> Any:
     """Return a community's latest rules, even if only planned, as the base for its next change."""
-    row = LocalFigures.objects.filter(code=code, place__path=path).order_by("starts_on").last()
-    return apply_community_rule_overrides(get_rules_in_force(code, max(today, row.starts_on) if row else today), row)
+    override = LocalFigures.objects.filter(code=code, place__path=path).order_by("starts_on").last()
+    day = max(today, override.starts_on) if override else today
+    return apply_community_rule_overrides(get_rules_in_force(code, day), override)

@@ -30,5 +30,8 @@ def list_related_meetings(numbers: Collection[str], viewer: Viewer, *, also: Q |
     is_related = Q(pk__in=AgendaItem.objects.filter(about__in=given_numbers).values("meeting"))
     for condition in _conditions.values():
         is_related |= condition(given_numbers)
-    meetings = gate.filter_visible(Meeting.objects.filter(is_related | also if also else is_related), viewer, "list")
+    if also:
+        is_related |= also
+
+    meetings = gate.filter_visible(Meeting.objects.filter(is_related), viewer, "list")
     return list(meetings.select_related("thread").order_by(F("starts_at").asc(nulls_last=True), "pk")[:MAX_MEETINGS])

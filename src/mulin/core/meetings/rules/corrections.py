@@ -19,37 +19,47 @@ def _get_undecided_agenda_item(state: MeetingState, order: int) -> AgendaItemSta
     return item
 
 
-def apply_agenda_item_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_corrected(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on."""
-    payload = said.payload
+    payload = entry.payload
     item = _get_undecided_agenda_item(state, payload["order"])
-    title, about, purpose = new = payload["title"], payload["about"], payload["purpose"]
-    old = item.title, item.about, item.purpose
-    require(new != old, _("内容与原来相同，未作修改。"))
-    require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
-    others = (one.about for order, one in state.items.items() if order != payload["order"])
-    require(not about or about not in others, _("该事项已列入议题。"))
+    title = payload["title"]
+    about = payload["about"]
+    purpose = payload["purpose"]
+    new_version = (title, about, purpose)
+    old_version = (item.title, item.about, item.purpose)
 
-    posted_version = item.as_posted or (old if state.notices and not item.unannounced else None)
+    require(new_version != old_version, _("内容与原来相同，未作修改。"))
+    require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
+    other_numbers = (other_item.about for order, other_item in state.items.items() if order != payload["order"])
+    require(not about or about not in other_numbers, _("该事项已列入议题。"))
+
+    was_posted = state.notices and not item.unannounced
+    posted_version = item.as_posted or (old_version if was_posted else None)
     corrected_item = replace(
-        item, title=title, about=about, purpose=purpose, subject=payload["subject"], as_posted=posted_version
+        item,
+        title=title,
+        about=about,
+        purpose=purpose,
+        subject=payload["subject"],
+        as_posted=posted_version,
+        unannounced=bool(state.notices) and new_version != posted_version,
     )
-    corrected_item = replace(corrected_item, unannounced=bool(state.notices) and new != posted_version)
     return replace(state, items={**state.items, payload["order"]: corrected_item})
 
 
-def apply_agenda_item_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Remove an agenda item; the others keep their order numbers, by which entries and files refer to them."""
-    order = said.payload["order"]
+    order = entry.payload["order"]
     _get_undecided_agenda_item(state, order)
     require(len(state.items) > 1 or not state.notices, _("不能删除唯一的议题。请先新增议题，或取消会议。"))
     items = {other_order: item for other_order, item in state.items.items() if other_order != order}
     return replace(state, items=items, struck_items=state.struck_items + 1)
 
 
-def apply_sign_in_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Remove a mistaken sign-in from every headcount, including those of earlier votes."""
-    seat_uuid = said.payload["seat"]
+    seat_uuid = entry.payload["seat"]
     seat = get_signed_in_attendee(state, seat_uuid)
 
     are_minutes_posted = state.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED}
@@ -67,10 +77,8 @@ def apply_sign_in_removed(state: MeetingState, said: MeetingEntry) -> MeetingSta
     seats = {other_uuid: other_seat for other_uuid, other_seat in state.seats.items() if other_uuid != seat_uuid}
     household_uuids = [other_uuid for other_uuid, other_seat in seats.items() if other_seat.with_seat == seat_uuid]
     for other_uuid in household_uuids:  # the next of the household now carries its one vote
-        seats[other_uuid] = replace(
-            seats[other_uuid], with_seat="" if other_uuid == household_uuids[0] else household_uuids[0]
-        )
+        voter_uuid = household_uuids[0]
+        seats[other_uuid] = replace(seats[other_uuid], with_seat="" if other_uuid == voter_uuid else voter_uuid)
 
-    return replace(
-        state, seats=seats, struck_seats=state.struck_seats | {(state.sitting, state.seat_numbers[seat_uuid])}
-    )
+    struck_seat = (state.sitting, state.seat_numbers[seat_uuid])
+    return replace(state, seats=seats, struck_seats=state.struck_seats | {struck_seat})

@@ -27,11 +27,11 @@ from mulin.core.meetings.rules.validity import list_meeting_action_violations, r
 from mulin.core.refusals import require
 
 
-def apply_agenda_item_result(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_result(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Set an agenda item's result, or mark the item as postponed to another meeting."""
     require_meeting_not_over(state)
-    payload = said.payload
-    at = get_event_time(said)
+    payload = entry.payload
+    at = get_event_time(entry)
     item = get_agenda_item(state, payload["order"])
 
     require(is_meeting_in_session(state, at), _("会议尚未召开，不能登记结果。"))
@@ -43,20 +43,20 @@ def apply_agenda_item_result(state: MeetingState, said: MeetingEntry) -> Meeting
     return replace(state, items={**state.items, payload["order"]: decided_item})
 
 
-def apply_agenda_result_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_result_corrected(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Replace an agenda item's result after its vote was corrected or invalidated."""
-    payload = said.payload
+    payload = entry.payload
     item = get_agenda_item(state, payload["order"])
     require(item.disposition and payload["text"], _("请填写议题结果。"))
     corrected_item = replace(item, disposition=payload["text"], postponed=payload["postponed"])
     return replace(state, items={**state.items, payload["order"]: corrected_item})
 
 
-def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_meeting_closed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Close a meeting; without a procedure its summary is required and serves as the minutes."""
     require_meeting_not_over(state)
-    payload = said.payload
-    at = get_event_time(said)
+    payload = entry.payload
+    at = get_event_time(entry)
 
     require(is_meeting_in_session(state, at), _("会议尚未召开，不能散会。"))
     require(state.sitting_seats, _("暂无人员签到。如会议未能召开，请取消会议。"))
@@ -78,29 +78,27 @@ def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingStat
     )
 
 
-def apply_meeting_cancelled(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_meeting_cancelled(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Cancel a meeting that has no recorded results; a reason is required."""
     require_meeting_not_over(state)
-    require(said.payload["reason"], _("请填写取消原因。"))
+    require(entry.payload["reason"], _("请填写取消原因。"))
     require(all(not item.disposition for item in state.items.values()), _("会议已登记结果，不能取消。"))
-    return replace(state, phase=MeetingPhase.CANCELLED, summary=said.payload["reason"])
+    return replace(state, phase=MeetingPhase.CANCELLED, summary=entry.payload["reason"])
 
 
-def apply_minutes_posted(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_minutes_posted(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Publish a new version of the minutes, keeping the objections to earlier versions."""
-    payload = said.payload
+    payload = entry.payload
     require_no_blocking_violations(
-        list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "post_minutes", said.at)
+        list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "post_minutes", entry.at)
     )
 
     previous_minutes = state.minutes
-    require(
-        payload["version"] == (previous_minutes.version if previous_minutes else 0) + 1,
-        _("纪要版本已更新，请刷新页面后重试。"),
-    )
+    previous_version = previous_minutes.version if previous_minutes else 0
+    require(payload["version"] == previous_version + 1, _("纪要版本已更新，请刷新页面后重试。"))
     require(previous_minutes is None or previous_minutes.sha256 != payload["sha256"], _("纪要内容未修改。"))
 
-    minutes = MinutesState(payload["version"], payload["sha256"], said.at)
+    minutes = MinutesState(payload["version"], payload["sha256"], entry.at)
     if previous_minutes is not None:
         minutes = replace(
             minutes,
@@ -111,9 +109,9 @@ def apply_minutes_posted(state: MeetingState, said: MeetingEntry) -> MeetingStat
     return replace(state, phase=MeetingPhase.MINUTES, minutes=minutes)
 
 
-def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_minutes_objection(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add an attendee's objection to the current version of the minutes."""
-    payload = said.payload
+    payload = entry.payload
     minutes = state.minutes
     require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已确认，不能修改，可以补充说明。"))
     require(minutes is not None, _("纪要尚未公布。"))
@@ -121,19 +119,19 @@ def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingS
     get_signed_in_attendee(state, payload["seat"])
     require(payload["text"], _("请填写具体内容。"))
 
-    objection = ObjectionState(payload["seat"], minutes.version, payload["text"]["sealed"], said.at)
+    objection = ObjectionState(payload["seat"], minutes.version, payload["text"]["sealed"], entry.at)
     objections = {**minutes.objections, payload["objection"]: objection}
     return replace(state, minutes=replace(minutes, objections=objections))
 
 
-def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_minutes_confirmed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Make the minutes final, recording which attendees signed and which refused."""
-    payload = said.payload
+    payload = entry.payload
     minutes = state.minutes
     require_no_blocking_violations(
-        list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "confirm", said.at)
+        list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "confirm", entry.at)
     )
-    assert minutes is not None  # noqa: S101  why() has refused
+    assert minutes is not None  # noqa: S101  the check above refuses a meeting without minutes
     require(
         (payload["version"], payload["sha256"]) == (minutes.version, minutes.sha256),
         _("纪要已被修改，请重新核对后确认。"),
@@ -146,14 +144,14 @@ def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingS
 
     require(not signed & refused, _("同一人不能同时选为已签字和拒绝签字。"))
     signed_minutes = replace(minutes, signed=signed, refused=refused)
-    return replace(state, phase=MeetingPhase.CONFIRMED, minutes=signed_minutes, confirmed_at=said.at)
+    return replace(state, phase=MeetingPhase.CONFIRMED, minutes=signed_minutes, confirmed_at=entry.at)
 
 
-def apply_minutes_annotated(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_minutes_annotated(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add a note to confirmed minutes, whose text stays unchanged."""
     require(state.phase is MeetingPhase.CONFIRMED, _("纪要尚未确认，可直接修改。"))
-    require(said.payload["text"], _("请填写说明。"))
-    return replace(state, annotations=(*state.annotations, Annotation(said.payload["text"], said.at)))
+    require(entry.payload["text"], _("请填写说明。"))
+    return replace(state, annotations=(*state.annotations, Annotation(entry.payload["text"], entry.at)))
 
 
 def apply_text_redacted(state: MeetingState, _said: MeetingEntry) -> MeetingState:

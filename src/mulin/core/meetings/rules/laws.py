@@ -39,10 +39,17 @@ def format_citation(law: str, *articles: int, binds: bool = True) -> str:
     >>> format_citation("residents", 28, 29)
     'law:residents:28,29'
     """
-    return f"{'law' if binds else 'like'}:{law}:{','.join(map(str, articles))}"
+    prefix = "law" if binds else "like"
+    article_list = ",".join(map(str, articles))
+    return f"{prefix}:{law}:{article_list}"
 
 
 def parse_citation(source: str) -> Citation | None:
     """Parse a stored reference to articles of a law; None if the basis is a local custom or free text."""
-    found = _CITED.fullmatch(source)
-    return Citation(LAWS[found[2]], tuple(map(int, found[3].split(","))), found[1] == "law") if found else None
+    match = _CITED.fullmatch(source)
+    if match is None:
+        return None
+
+    prefix, law_code, article_list = match.groups()
+    articles = tuple(int(article) for article in article_list.split(","))
+    return Citation(LAWS[law_code], articles, binds=prefix == "law")

@@ -14,7 +14,9 @@ CEILINGS = frozenset({"summary_days", "every_months", "demand_share", "demand_re
 
 
 def _make_rule_value_comparable(value: int | Share) -> tuple[Fraction, bool]:
-    return (Fraction(value.of, value.out_of), value.strictly) if isinstance(value, Share) else (Fraction(value), False)
+    if isinstance(value, Share):
+        return Fraction(value.of, value.out_of), value.strictly
+    return Fraction(value), False
 
 
 def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
@@ -26,11 +28,9 @@ def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
     if not value or not isinstance(value, int | Share):
         return True
 
-    return (
-        _make_rule_value_comparable(value) > _make_rule_value_comparable(lawful_value)
-        if name in CEILINGS
-        else _make_rule_value_comparable(value) < _make_rule_value_comparable(lawful_value)
-    )
+    local_figure = _make_rule_value_comparable(value)
+    lawful_figure = _make_rule_value_comparable(lawful_value)
+    return local_figure > lawful_figure if name in CEILINGS else local_figure < lawful_figure
 
 
 def is_laxer_than_subdistrict(street: Procedure, name: str, value: object) -> bool:

@@ -53,18 +53,18 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], MeetingState]] = {
 app_event_types.register_event_types(_STEPS, app_event_types.MEETING)
 
 
-def apply_meeting_entry(state: MeetingState | None, said: MeetingEntry) -> MeetingState:
+def apply_meeting_entry(state: MeetingState | None, entry: MeetingEntry) -> MeetingState:
     """Return a meeting's state after one more entry; refuse an entry that the rules do not allow."""
-    transition = _STEPS.get(said.verb)
+    transition = _STEPS.get(entry.verb)
     # An app's own event on this thread: the app folds it, and the meeting's state is unaffected.
-    if transition is None and state is not None and said.verb in app_event_types.get_claimed_event_types():
+    if transition is None and state is not None and entry.verb in app_event_types.get_claimed_event_types():
         return state
     if transition is None:
-        raise Refusal(_("会议不支持该操作：%(verb)s。") % {"verb": said.verb})
-    if (state is None) != (said.verb == "wanted"):
+        raise Refusal(_("会议不支持该操作：%(verb)s。") % {"verb": entry.verb})
+    if (state is None) != (entry.verb == "wanted"):
         raise Refusal(_("该会议不存在。") if state is None else _("该会议已创建。"))
 
-    return transition(state, said)
+    return transition(state, entry)
 
 
 def replay_meeting_entries(entries: Iterable[MeetingEntry]) -> MeetingState | None:

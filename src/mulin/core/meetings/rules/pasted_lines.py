@@ -19,4 +19,5 @@ def extract_name_and_door(line: str) -> str:
     >>> extract_name_and_door("3 幢 201 王桂芳")
     '3 幢 201 王桂芳'
     """
-    return _SPACED_NAME.sub(r"\1\2\3", " ".join(_OTHER_COLUMNS.sub(" ", line).split()))
+    bare_line = " ".join(_OTHER_COLUMNS.sub(" ", line).split())
+    return _SPACED_NAME.sub(r"\1\2\3", bare_line)

@@ -11,10 +11,10 @@ from mulin.core.meetings.rules.time_formats import parse_entry_datetime
 from mulin.core.refusals import Refusal, require
 
 
-def get_event_time(said: MeetingEntry, name: str = "at") -> datetime:
+def get_event_time(entry: MeetingEntry, name: str = "at") -> datetime:
     """Return when an event happened, by default when it was recorded; refuse a time in the future."""
-    at = parse_entry_datetime(said.payload[name]) if name in said.payload else said.at
-    require(at <= said.at, _("时间不能晚于当前时间。"))
+    at = parse_entry_datetime(entry.payload[name]) if name in entry.payload else entry.at
+    require(at <= entry.at, _("时间不能晚于当前时间。"))
     return at
 
 
@@ -32,9 +32,9 @@ def get_agenda_item(state: MeetingState, order: int) -> AgendaItemState:
     return item
 
 
-def get_signed_in_attendee(state: MeetingState, name: str) -> Seat:
+def get_signed_in_attendee(state: MeetingState, seat_uuid: str) -> Seat:
     """Return the attendee who signed in to a meeting under a uuid, or refuse."""
-    seat = state.seats.get(name)
+    seat = state.seats.get(seat_uuid)
     if seat is None:
         raise Refusal(_("此人尚未签到，请先签到。"))
     return seat

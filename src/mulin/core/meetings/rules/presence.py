@@ -67,9 +67,9 @@ def list_roll_lines_with_vote(procedure: Procedure, meeting: MeetingState) -> li
 
 def count_entitled_voters(meeting: MeetingState) -> int:
     """Count a meeting's entitled voters: those on its roll, or else the number given when it was scheduled."""
-    return (
-        len(list_roll_lines_with_vote(meeting.procedure or NO_PROCEDURE, meeting)) if meeting.roll else meeting.entitled
-    )
+    if not meeting.roll:
+        return meeting.entitled
+    return len(list_roll_lines_with_vote(meeting.procedure or NO_PROCEDURE, meeting))
 
 
 def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) -> bool:
@@ -136,7 +136,8 @@ def find_quorum_lost_time(
 
     start = meeting.opened_at or meeting.starts_at or until
     lost_at: datetime | None = None
-    for at in sorted({start, *(at for at in _list_presence_change_times(meeting) if start < at <= until)}):
+    change_times = [at for at in _list_presence_change_times(meeting) if start < at <= until]
+    for at in sorted({start, *change_times}):
         if compute_headcount_at(procedure, meeting, at, item).ok:
             lost_at = None
         elif lost_at is None:

@@ -76,7 +76,9 @@ class ProcedureFigure:
     @property
     def ground(self) -> str:
         """Return a short label for the legal or other basis of a meeting rule."""
-        return (self.source or _("本地规定")) if self.checked else _("未核对原文")
+        if not self.checked:
+            return _("未核对原文")
+        return self.source or _("本地规定")
 
 
 def describe_required_fraction(share: Share) -> str:
@@ -85,10 +87,9 @@ def describe_required_fraction(share: Share) -> str:
     >>> describe_required_fraction(Share(4, 5))
     '至少 4/5'
     """
-    words = _SHARES.get((share.of, share.out_of), f"{share.of}/{share.out_of}")
-    return (_("超过%(share)s") if share.strictly else _("至少%(share)s")) % {
-        "share": _add_space_before_leading_digit(str(words))
-    }
+    fraction = _SHARES.get((share.of, share.out_of), f"{share.of}/{share.out_of}")
+    template = _("超过%(share)s") if share.strictly else _("至少%(share)s")
+    return template % {"share": _add_space_before_leading_digit(str(fraction))}
 
 
 def _add_space_before_leading_digit(words: str) -> str:
@@ -135,12 +136,21 @@ def _describe_speaking_rules(procedure: Procedure) -> str:
 
 
 def _make_fraction_field_formatter(name: str) -> Callable[[Procedure], str]:
-    return lambda one: describe_required_fraction(getattr(one, name)) if getattr(one, name) else ""
+    def format_field(procedure: Procedure) -> str:
+        share = getattr(procedure, name)
+        return describe_required_fraction(share) if share else ""
+
+    return format_field
 
 
 def _make_optional_field_formatter(name: str, template: object) -> Callable[[Procedure], str]:
     """Return a function that formats a text with a procedure field's value as `n`, if that field is set."""
-    return lambda one: str(template) % {"n": getattr(one, name)} if getattr(one, name) else ""
+
+    def format_field(procedure: Procedure) -> str:
+        value = getattr(procedure, name)
+        return str(template) % {"n": value} if value else ""
+
+    return format_field
 
 
 # Each rule's field name, its title and the function that puts it into words; a rule without words is not shown.
@@ -287,26 +297,30 @@ def list_procedure_rules_for_display(
     procedure: Procedure, earlier: Sequence[Procedure] = ()
 ) -> Iterator[ProcedureFigure]:
     """Yield a procedure's rules for display, in the order they apply; `earlier` versions come newest first."""
-    for name, title, words in _FIGURES:
-        said = words(procedure)
-        if said:
-            source = procedure.source(name)
-            if cited := parse_citation(source):
-                yield ProcedureFigure(
-                    name, str(title), said, str(cited), checked=True, binds=cited.binds, since=cited.law.since
-                )
-                continue
+    for name, title, describe in _FIGURES:
+        words = describe(procedure)
+        if not words:
+            continue
 
-            checked = not source.startswith(UNVERIFIED)
-            shown = _(source) if checked and source != LOCAL else ""
-            law = parse_citation(SHIPPED.get(procedure.code, procedure).source(name))
-            binds = bool(shown and procedure.edition and law and law.binds)  # a stricter local figure
-            if binds:
-                shown = f"{shown} · {law}"
-
+        source = procedure.source(name)
+        citation = parse_citation(source)
+        if citation:
             yield ProcedureFigure(
-                name, str(title), said, shown, checked, binds, _find_rule_value_start_date(procedure, name, earlier)
+                name, str(title), words, str(citation), checked=True, binds=citation.binds, since=citation.law.since
             )
+            continue
+
+        is_checked = not source.startswith(UNVERIFIED)
+        source_label = _(source) if is_checked and source != LOCAL else ""
+
+        # A stricter local figure is still bound by the law that the shipped figure cites.
+        law = parse_citation(SHIPPED.get(procedure.code, procedure).source(name))
+        binds = bool(source_label and procedure.edition and law and law.binds)
+        if binds:
+            source_label = f"{source_label} · {law}"
+
+        since = _find_rule_value_start_date(procedure, name, earlier)
+        yield ProcedureFigure(name, str(title), words, source_label, is_checked, binds, since)
 
 
 def summarize_procedure(procedure: Procedure) -> str:

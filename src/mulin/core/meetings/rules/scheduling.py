@@ -40,9 +40,9 @@ def _parse_payload_procedure(payload: Mapping[str, Any]) -> Procedure | None:
     return deserialize_procedure(payload["procedure"]) if payload.get("procedure") else None
 
 
-def apply_meeting_requested(_state: None, said: MeetingEntry) -> MeetingState:
+def apply_meeting_requested(_state: None, entry: MeetingEntry) -> MeetingState:
     """Return the initial state of a newly requested meeting."""
-    payload = said.payload
+    payload = entry.payload
     return MeetingState(
         MeetingPhase.WANTED,
         payload["kind"],
@@ -53,17 +53,17 @@ def apply_meeting_requested(_state: None, said: MeetingEntry) -> MeetingState:
     )
 
 
-def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Set a meeting's time and room; after a change of day or hour its notice must be posted again."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     starts_at = parse_entry_datetime(payload["starts_at"])
     is_next_sitting = state.phase is MeetingPhase.INQUORATE
 
     require(state.phase is not MeetingPhase.OPEN, _("会议正在进行，不能修改时间地点。"))
     require(is_next_sitting or not state.sitting_seats, _("已有人员签到，不能修改时间地点。"))
-    require(starts_at <= said.at + MAX_TIME_AHEAD, _("会议时间过晚，请检查年份。"))
-    require(starts_at >= said.at - MAX_TIME_BACK, _("会议时间过早，请检查年份。"))
+    require(starts_at <= entry.at + MAX_TIME_AHEAD, _("会议时间过晚，请检查年份。"))
+    require(starts_at >= entry.at - MAX_TIME_BACK, _("会议时间过早，请检查年份。"))
     require(payload["room"], _("请填写会议地点。"))
     require(payload.get("entitled", 0) >= 0, _("应到人数不能小于 0。"))
 
@@ -110,10 +110,10 @@ def _mark_agenda_items_announced(state: MeetingState) -> dict[int, AgendaItemSta
     return {order: replace(item, unannounced=False, as_posted=None) for order, item in state.items.items()}
 
 
-def apply_agenda_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_added(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add an agenda item; one added after the notice may be discussed but not voted on."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     require(payload["order"] == state.next_order, _("议题顺序有误。"))
     require(payload["title"], _("请填写议题。"))
 
@@ -123,24 +123,27 @@ def apply_agenda_item_added(state: MeetingState, said: MeetingEntry) -> MeetingS
     require(not purpose or purpose in PURPOSES, _("请选择议题类型：通报、听取意见、表决或评议。"))
 
     item = AgendaItemState(
-        payload["title"], about, purpose=purpose, unannounced=bool(state.notices), subject=payload.get("subject", "")
+        payload["title"],
+        about,
+        purpose=purpose,
+        unannounced=bool(state.notices),
+        subject=payload.get("subject", ""),
+        earlier=tuple((number, order) for number, order in payload.get("earlier", ())),
     )
-    item = replace(item, earlier=tuple((number, order) for number, order in payload.get("earlier", ())))
     return replace(state, items={**state.items, payload["order"]: item})
 
 
-def apply_agenda_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_classified(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Set an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     item = get_agenda_item(state, payload["order"])
     require(not item.disposition, _("该议题已有结果。"))
     require(payload["subject"] in SUBJECTS, _("请选择事项类别。"))
 
-    party_on, mandate_until = (
-        date.fromisoformat(payload[name]) if payload[name] else None for name in ("party_on", "mandate_until")
-    )
-    require(party_on is None or party_on <= to_local_date(said.at), _("党组织研究日期不能晚于今天。"))
+    party_on = date.fromisoformat(payload["party_on"]) if payload["party_on"] else None
+    mandate_until = date.fromisoformat(payload["mandate_until"]) if payload["mandate_until"] else None
+    require(party_on is None or party_on <= to_local_date(entry.at), _("党组织研究日期不能晚于今天。"))
 
     classified_item = replace(
         item,
@@ -153,20 +156,20 @@ def apply_agenda_item_classified(state: MeetingState, said: MeetingEntry) -> Mee
     return replace(state, items={**state.items, payload["order"]: classified_item})
 
 
-def apply_mediation_consent_noted(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_mediation_consent_noted(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Set whether all parties consent to a public mediation."""
-    return replace(state, consented=said.payload["given"])
+    return replace(state, consented=entry.payload["given"])
 
 
-def apply_agenda_material_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_material_sent(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add reading material to an agenda item; the latest addition counts as the time of sending."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     item = get_agenda_item(state, payload["order"])
     require(payload["text"] or payload["files"], _("请填写材料内容或上传文件。"))
 
-    sent_at = parse_entry_datetime(payload["handed_at"]) if "handed_at" in payload else said.at
-    require(sent_at <= said.at, _("材料送达时间不能晚于当前时间。"))
+    sent_at = parse_entry_datetime(payload["handed_at"]) if "handed_at" in payload else entry.at
+    require(sent_at <= entry.at, _("材料送达时间不能晚于当前时间。"))
 
     updated_item = replace(
         item,
@@ -177,30 +180,30 @@ def apply_agenda_material_sent(state: MeetingState, said: MeetingEntry) -> Meeti
     return replace(state, items={**state.items, payload["order"]: updated_item})
 
 
-def apply_added_to_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_added_to_meeting_roll(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add lines to a meeting's roll of entitled people."""
     require_meeting_not_over(state)
-    require(said.payload["lines"], _("名单为空，请至少添加一人。"))
+    require(entry.payload["lines"], _("名单为空，请至少添加一人。"))
     roll = dict(state.roll)
-    for line in said.payload["lines"]:
+    for line in entry.payload["lines"]:
         require(line["listed"] not in roll, _("此人已在名单中。"))
         roll[line["listed"]] = RollLineState(line["capacity"], affected=line["affected"])
     return replace(state, roll=roll)
 
 
-def apply_removed_from_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_removed_from_meeting_roll(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Remove a line from a meeting's roll, unless somebody is signed in for it."""
     require_meeting_not_over(state)
-    line_uuid = said.payload["listed"]
+    line_uuid = entry.payload["listed"]
     require(line_uuid in state.roll, _("名单中没有此人。"))
     require(all(seat.listed != line_uuid for seat in state.sitting_seats.values()), _("已签到的人员不能移出名单。"))
     return replace(state, roll={other_uuid: line for other_uuid, line in state.roll.items() if other_uuid != line_uuid})
 
 
-def apply_invitation_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_invitation_sent(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add the invitation of an office holder or a unit to a meeting's state."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     require(bool(payload["office"]) != bool(payload["unit"]), _("请选择任职人员或单位。"))
     invitation = InvitationState(payload["office"], payload["unit"])
     require(
@@ -210,10 +213,10 @@ def apply_invitation_sent(state: MeetingState, said: MeetingEntry) -> MeetingSta
     return replace(state, invited={**state.invited, payload["invited"]: invitation})
 
 
-def apply_invitation_answered(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_invitation_answered(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Set an invitation's answer; a later answer replaces an earlier one until the meeting ends."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     invitation = state.invited.get(payload["invited"])
     require(invitation is not None, _("未邀请该人员或单位。"))
     assert invitation is not None  # noqa: S101  asked just above
@@ -224,13 +227,13 @@ def apply_invitation_answered(state: MeetingState, said: MeetingEntry) -> Meetin
     return replace(state, invited={**state.invited, payload["invited"]: answered_invitation})
 
 
-def apply_notice_posted(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_notice_posted(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Record a posting of a meeting's notice; only the first posting must meet the notice period."""
     require_meeting_not_over(state)
-    payload = said.payload
+    payload = entry.payload
     posted_at = parse_entry_datetime(payload["posted_at"])
-    require(posted_at <= said.at, _("张贴时间不能晚于当前时间。"))
-    require(posted_at >= said.at - MAX_TIME_BACK, _("张贴时间过早，请检查年份。"))
+    require(posted_at <= entry.at, _("张贴时间不能晚于当前时间。"))
+    require(posted_at >= entry.at - MAX_TIME_BACK, _("张贴时间过早，请检查年份。"))
     require(payload["where"], _("请填写张贴位置。"))
     require(state.phase is MeetingPhase.NOTICED and state.starts_at is not None, _("尚未确定会议的时间和地点。"))
 

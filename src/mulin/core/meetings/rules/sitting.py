@@ -41,17 +41,17 @@ def _get_checked_event_time(state: MeetingState, entry: MeetingEntry, name: str 
     return at
 
 
-def apply_attendee_signed_in(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_attendee_signed_in(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add a person who signed in to the attendees in a meeting's state."""
-    payload = said.payload
-    came_at = _get_checked_event_time(state, said, "came_at")
+    payload = entry.payload
+    came_at = _get_checked_event_time(state, entry, "came_at")
     require(state.starts_at is not None, _("尚未确定会议的时间和地点。"))
 
     sitting, adjourned_at = _find_meeting_sitting_at_time(state, came_at)
     if adjourned_at is None:
         require(state.phase is not MeetingPhase.INQUORATE, _("到会人数不足，会议需另定时间。"))
         require(
-            state.starts_at and said.at >= state.starts_at - SIGN_IN_LEAD_TIME,
+            state.starts_at and entry.at >= state.starts_at - SIGN_IN_LEAD_TIME,
             _("尚未到签到时间，会前 3 小时开始签到。"),
         )
         require(state.starts_at and came_at >= state.starts_at - SIGN_IN_LEAD_TIME, _("签到时间过早，请核对。"))
@@ -103,24 +103,26 @@ def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
     require(represented_count < max_proxies, _("每人最多接受 %(most)s 人委托。") % {"most": max_proxies})
 
 
-def apply_attendee_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_attendee_signed_out(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Set an attendee's time of leaving; it may replace the later time at which the sitting was adjourned."""
-    payload = said.payload
-    left_at = _get_checked_event_time(state, said, "left_at")
+    payload = entry.payload
+    left_at = _get_checked_event_time(state, entry, "left_at")
     seat = get_signed_in_attendee(state, payload["seat"])
 
     adjournment_times = {adjournment.at for adjournment in state.broken}
     require(seat.left_at is None or (seat.left_at in adjournment_times and left_at < seat.left_at), _("此人已签退。"))
 
-    present_since = seat.away[-1][1] if seat.away else seat.came_at
+    present_since = seat.came_at
+    if seat.away:
+        _last_left_at, present_since = seat.away[-1]
     require(present_since <= left_at, _("签退时间不能早于签到时间。"))
     return replace(state, seats={**state.seats, payload["seat"]: replace(seat, left_at=left_at)})
 
 
-def apply_attendee_returned(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_attendee_returned(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Mark an attendee who had left as present again."""
-    payload = said.payload
-    at = _get_checked_event_time(state, said)
+    payload = entry.payload
+    at = _get_checked_event_time(state, entry)
     seat = get_signed_in_attendee(state, payload["seat"])
     require(seat.left_at is not None, _("此人未离场。"))
     assert seat.left_at is not None  # noqa: S101  asked just above
@@ -131,10 +133,10 @@ def apply_attendee_returned(state: MeetingState, said: MeetingEntry) -> MeetingS
     return replace(state, seats={**state.seats, payload["seat"]: updated_seat})
 
 
-def apply_attendee_recused(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_attendee_recused(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Exclude an attendee from the votes on an agenda item because of a personal interest."""
-    payload = said.payload
-    _get_checked_event_time(state, said)
+    payload = entry.payload
+    _get_checked_event_time(state, entry)
     item = get_agenda_item(state, payload["order"])
     require(not item.disposition, _("该议题已有结果。"))
 
@@ -144,27 +146,27 @@ def apply_attendee_recused(state: MeetingState, said: MeetingEntry) -> MeetingSt
     return replace(state, seats={**state.seats, payload["seat"]: updated_seat})
 
 
-def apply_meeting_chair_chosen(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_meeting_chair_chosen(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Make an attendee who is present the chair of the meeting."""
     require_meeting_not_over(state)
-    at = _get_checked_event_time(state, said)
-    require(get_signed_in_attendee(state, said.payload["seat"]).is_present_at(at), _("主持人须在场。"))
-    return replace(state, chair=said.payload["seat"])
+    at = _get_checked_event_time(state, entry)
+    require(get_signed_in_attendee(state, entry.payload["seat"]).is_present_at(at), _("主持人须在场。"))
+    return replace(state, chair=entry.payload["seat"])
 
 
-def apply_meeting_opened(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_meeting_opened(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Open a meeting, unless its procedure forbids it."""
     require_meeting_not_over(state)
-    at = _get_checked_event_time(state, said)
+    at = _get_checked_event_time(state, entry)
     require_no_blocking_violations(list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", at))
     return replace(state, phase=MeetingPhase.OPEN, opened_at=at)
 
 
-def apply_sitting_adjourned(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_sitting_adjourned(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Void a sitting that lacks a quorum; the meeting is to be called again with the same agenda."""
     require_meeting_not_over(state)
-    at = _get_checked_event_time(state, said)
-    payload = said.payload
+    at = _get_checked_event_time(state, entry)
+    payload = entry.payload
     procedure = state.procedure
     require(procedure is not None and procedure.quorum is not None, _("本次会议没有法定人数要求。"))
     assert procedure is not None  # noqa: S101  asked just above
@@ -180,10 +182,10 @@ def apply_sitting_adjourned(state: MeetingState, said: MeetingEntry) -> MeetingS
         _("在场人数有误，请核对。"),
     )
 
-    seats = {
-        seat_uuid: replace(seat, left_at=at) if seat.sitting == state.sitting and seat.left_at is None else seat
-        for seat_uuid, seat in state.seats.items()
-    }
+    seats = dict(state.seats)
+    for seat_uuid, seat in state.sitting_seats.items():
+        if seat.left_at is None:
+            seats[seat_uuid] = replace(seat, left_at=at)
 
     adjournment = AdjournedSitting(state.sitting, at, headcount.entitled, headcount.counted, began_at)
     return replace(state, phase=MeetingPhase.INQUORATE, seats=seats, broken=(*state.broken, adjournment))

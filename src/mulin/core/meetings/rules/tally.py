@@ -106,8 +106,9 @@ def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
         params = {"votes": tally.returned, "present": tally.present}
         raise Refusal(_("共 %(votes)s 票，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
 
-    if sum(count.issued or 0 for count in tally.counts) > tally.present:
-        params = {"votes": sum(count.issued or 0 for count in tally.counts), "present": tally.present}
+    issued_count = sum(count.issued or 0 for count in tally.counts)
+    if issued_count > tally.present:
+        params = {"votes": issued_count, "present": tally.present}
         raise Refusal(_("发出 %(votes)s 张，多于在场有表决权的 %(present)s 人，请重新清点。") % params)
 
 
@@ -144,7 +145,7 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
     """Decide whether a motion passed under a procedure, with the figures that show it."""
     require_plausible_tally(procedure, tally)
     majority = procedure.majority
-    assert majority is not None  # noqa: S101  check has refused
+    assert majority is not None  # noqa: S101  the check above refuses a procedure without votes
 
     base_count = {
         "present": tally.present,
@@ -168,15 +169,6 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
         passed = passed and passed_by_area
         votes_text = votes_text + area_text
 
-    result = _("通过") if passed else pgettext("vote", "未通过")
-    return MotionVerdict(
-        passed,
-        needed,
-        base_count,
-        _("%(base)s：%(votes)s，%(result)s。")
-        % {
-            "base": base_text,
-            "votes": votes_text,
-            "result": result,
-        },
-    )
+    outcome = _("通过") if passed else pgettext("vote", "未通过")
+    sentence = _("%(base)s：%(votes)s，%(result)s。") % {"base": base_text, "votes": votes_text, "result": outcome}
+    return MotionVerdict(passed, needed, base_count, sentence)

@@ -52,7 +52,8 @@ def require_no_blocking_violations(findings: Iterable[ProcedureViolation]) -> No
 
 def count_notice_days_late(procedure: Procedure, starts_at: datetime, posted_at: datetime) -> int:
     """Return how many days too late a meeting's notice was posted; 0 if it was in time."""
-    return max(0, procedure.notice_days - (to_local_date(starts_at) - to_local_date(posted_at)).days)
+    days_of_notice = (to_local_date(starts_at) - to_local_date(posted_at)).days
+    return max(0, procedure.notice_days - days_of_notice)
 
 
 def describe_short_notice_period(procedure: Procedure, starts_at: datetime, posted_at: datetime) -> str:
@@ -61,10 +62,11 @@ def describe_short_notice_period(procedure: Procedure, starts_at: datetime, post
     if not days_short:
         return ""
 
+    earliest_day = to_local_date(posted_at) + timedelta(days=procedure.notice_days)
     placeholders = {
         "short": days_short,
         "days": procedure.notice_days,
-        "first": format_short_date(to_local_date(posted_at) + timedelta(days=procedure.notice_days)),
+        "first": format_short_date(earliest_day),
     }
     return _("通知期还差 %(short)s 天：须提前 %(days)s 天通知，最早可于 %(first)s 召开。") % placeholders
 
@@ -79,10 +81,8 @@ def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, po
 
 
 def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
-    yield from (
-        ProcedureViolation("representatives", words)
-        for words in list_representative_roll_violations(procedure, meeting)
-    )
+    for words in list_representative_roll_violations(procedure, meeting):
+        yield ProcedureViolation("representatives", words)
 
     voting_lines = list_roll_lines_with_vote(procedure, meeting)
     listed_count = len(voting_lines)
@@ -160,9 +160,8 @@ def _check_meeting_may_open(
         yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
     elif not is_early and (words := describe_missing_quorum(procedure, meeting, at)):
         # A meeting that votes may open and wait for its quorum; hearings and representatives' meetings may not.
-        yield ProcedureViolation(
-            "quorum", words, blocks=procedure.majority is None or procedure.eligible == "delegates"
-        )
+        is_blocking = procedure.majority is None or procedure.eligible == "delegates"
+        yield ProcedureViolation("quorum", words, blocks=is_blocking)
 
     if procedure.neutral_chair and not meeting.chair:
         yield ProcedureViolation("chair", _("请先确定主持人。"), blocks=False)
@@ -205,9 +204,8 @@ def _check_vote_may_be_held(
         deadline_text = format_short_date(meeting.material_by) if meeting.material_by else ""
         yield ProcedureViolation("material", _("材料未在 %(day)s 前送达，本次不能表决。") % {"day": deadline_text})
 
-    yield from (
-        ProcedureViolation("powers", words) for words in list_obstacles_to_vote(procedure, item, to_local_date(at))
-    )
+    for words in list_obstacles_to_vote(procedure, item, to_local_date(at)):
+        yield ProcedureViolation("powers", words)
     yield from _check_quorum(procedure, meeting, at, order)
 
 
@@ -216,10 +214,8 @@ def _check_resolution_may_pass(
 ) -> Iterator[ProcedureViolation]:
     if order is not None:
         day = to_local_date(meeting.opened_at or at)
-        yield from (
-            ProcedureViolation("powers", words)
-            for words in list_obstacles_to_resolution(procedure, meeting.items[order], day)
-        )
+        for words in list_obstacles_to_resolution(procedure, meeting.items[order], day):
+            yield ProcedureViolation("powers", words)
 
 
 def _check_meeting_may_close(

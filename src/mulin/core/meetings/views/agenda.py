@@ -83,9 +83,8 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
             edits=True,
         )
 
-    return serve_action(
-        request, build_meeting_subject(meeting, lambda: {"item": item, "striking": is_removing}), action
-    )
+    subject = build_meeting_subject(meeting, lambda: {"item": item, "striking": is_removing})
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -106,10 +105,11 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
         )
 
     def build_material_page_context() -> dict[str, Any]:
+        attachments = meeting.thread.attachments.filter(role=format_agenda_attachment_role(order))
         return {
             "item": state.items[order],
             "late": state.material_by is not None and to_local_date(now) > state.material_by,
-            "files": list(meeting.thread.attachments.filter(role=format_agenda_attachment_role(order)).order_by("pk")),
+            "files": list(attachments.order_by("pk")),
         }
 
     action = Action(
@@ -121,11 +121,8 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
         intro="meetings/material_intro.html",
         draft=f"material-{number}-{order}",
     )
-    return serve_action(
-        request,
-        build_meeting_subject(meeting, build_material_page_context, facts="meetings/material_facts.html"),
-        action,
-    )
+    subject = build_meeting_subject(meeting, build_material_page_context, facts="meetings/material_facts.html")
+    return serve_action(request, subject, action)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -142,12 +139,14 @@ def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
         )
 
     def build_notice_page_context() -> dict[str, Any]:
-        plan = queries.build_meeting_progress(meeting, now=now)
-        photos = {one.sha256: one for one in meeting.thread.attachments.filter(role=NOTICE)}
+        progress = queries.build_meeting_progress(meeting, now=now)
+        notices = progress.state.notices
+        photos_by_hash = {photo.sha256: photo for photo in meeting.thread.attachments.filter(role=NOTICE)}
+        violations = [] if notices else queries.list_procedure_violations(progress.state, "notice", now)
         return {
-            "plan": plan,
-            "against": [] if plan.state.notices else queries.list_procedure_violations(plan.state, "notice", now),
-            "notices": [(one, photos.get(one.photo)) for one in plan.state.notices],
+            "plan": progress,
+            "against": violations,
+            "notices": [(notice, photos_by_hash.get(notice.photo)) for notice in notices],
         }
 
     action = Action(
@@ -159,6 +158,5 @@ def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
         button=_("登记张贴"),
         intro="meetings/notice_intro.html",
     )
-    return serve_action(
-        request, build_meeting_subject(meeting, build_notice_page_context, facts="meetings/notice_facts.html"), action
-    )
+    subject = build_meeting_subject(meeting, build_notice_page_context, facts="meetings/notice_facts.html")
+    return serve_action(request, subject, action)

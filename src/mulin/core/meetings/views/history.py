@@ -53,16 +53,20 @@ def build_thread_timeline(thread: Thread, headings: Mapping[str, Heading]) -> li
     """List a thread's entries that have a heading, newest first; repeats such as sign-ins become one line."""
 
     def describe_timeline_entry(line: EntryData) -> str:
-        return (
-            "" if line.verb in WITHOUT_TEXT else translate_stored_text(entry_text.describe_entry(thread.kind, line)[1])
-        )
+        if line.verb in WITHOUT_TEXT:
+            return ""
+        _headline, detail = entry_text.describe_entry(thread.kind, line)
+        return translate_stored_text(detail)
 
     items = build_register_timeline(
         thread, headings, describe=describe_timeline_entry, keep=lambda entry: entry.verb in headings
     )
 
-    runs = [list(run) for _same, run in groupby(items, lambda item: (item.title, item.who, item.text))]
-    return [
-        replace(run[0], title=_("%(what)s（%(n)s 次）") % {"what": run[0].title, "n": len(run)}) if run[1:] else run[0]
-        for run in runs
-    ]
+    timeline: list[TimelineItem] = []
+    for _key, equal_items in groupby(items, lambda item: (item.title, item.who, item.text)):
+        first_item, *repeats = equal_items
+        if repeats:
+            title = _("%(what)s（%(n)s 次）") % {"what": first_item.title, "n": len(repeats) + 1}
+            first_item = replace(first_item, title=title)
+        timeline.append(first_item)
+    return timeline

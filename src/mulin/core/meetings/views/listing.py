@@ -54,9 +54,9 @@ VIEWS = (
 EXPORT = Export(NOBODY, build_meeting_export_rows)
 
 
-def build_meeting_status_cell(row: Meeting) -> Cell:
+def build_meeting_status_cell(meeting: Meeting) -> Cell:
     """Return the table cell that shows a meeting's state."""
-    text, style = STATUS[row.state]
+    text, style = STATUS[meeting.state]
     return Cell(text, style=style)
 
 
@@ -90,13 +90,11 @@ def build_state_tabs(
 ) -> list[ListTab]:
     """Return the list tab "All" (全部) and a tab with a row count for each set of states, in one query."""
     counts = dict(rows.order_by().values_list(column).annotate(n=Count("pk")))
-    return [
-        ListTab(_("全部")),
-        *(
-            ListTab(label, "?" + urlencode({"state": states}, doseq=True), sum(counts.get(one, 0) for one in states))
-            for label, states in views
-        ),
-    ]
+    tabs = [ListTab(_("全部"))]
+    for label, states in views:
+        query_string = "?" + urlencode({"state": states}, doseq=True)
+        tabs.append(ListTab(label, query_string, sum(counts.get(state, 0) for state in states)))
+    return tabs
 
 
 @declare_page_access(verb="meeting.call")

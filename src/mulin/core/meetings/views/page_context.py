@@ -28,10 +28,10 @@ def get_managed_meeting_or_404(request: Request, number: str) -> Meeting:
     return meeting
 
 
-def list_groups_in_meeting_area(row: Meeting) -> QuerySet[Group]:
+def list_groups_in_meeting_area(meeting: Meeting) -> QuerySet[Group]:
     """List the active organisations of a meeting's community and of the sub-district."""
-    root_path = row.place_path.partition("/")[0] + "/"
-    is_in_area = Q(place_path__startswith=row.place_path) | Q(place_path=root_path)
+    root_path = meeting.place_path.partition("/")[0] + "/"
+    is_in_area = Q(place_path__startswith=meeting.place_path) | Q(place_path=root_path)
     return Group.objects.filter(is_in_area, ended_on=None).order_by("place_path", "pk")
 
 
@@ -48,4 +48,6 @@ def submit_form_action(form: forms.Form, act: Callable[[dict[str, Any]], object]
 def find_viewer_community(viewer: Viewer) -> Place | None:
     """Return the one community where the viewer convenes meetings; None if sub-district-wide, several or none."""
     paths = {grant.path for grant in viewer.grants if grant.verb == "meeting.call"}
-    return list_communities().filter(path=paths.pop()).first() if len(paths) == 1 else None
+    if len(paths) != 1:
+        return None
+    return list_communities().filter(path=paths.pop()).first()

@@ -52,18 +52,19 @@ class RollPasteTarget:
 
     def add_party(self, party: Sequence[Person | GuestDetails], line_key: str, options: Mapping[str, Any]) -> None:
         """Add one pasted line's people to the roll: residents in the chosen capacity, guests without a vote."""
-        how = self._build_action_kwargs()
-        lines = [
-            actions.NewRollLine(options["capacity"], who)
-            if isinstance(who, Person)
-            else actions.NewRollLine(
-                Capacity.GUEST,
-                get_or_create_guest(name=who.name, phone=who.phone, place_path=self.place_path, now=how["now"]),
-            )
-            for who in party
-        ]
-        added = actions.add_to_meeting_roll(lines=lines, **how)
-        self.meeting.roll.filter(uuid__in=[row.uuid for row in added]).update(line_key=line_key)
+        action_kwargs = self._build_action_kwargs()
+        lines = []
+        for member in party:
+            if isinstance(member, Person):
+                lines.append(actions.NewRollLine(options["capacity"], member))
+            else:
+                guest = get_or_create_guest(
+                    name=member.name, phone=member.phone, place_path=self.place_path, now=action_kwargs["now"]
+                )
+                lines.append(actions.NewRollLine(Capacity.GUEST, guest))
+
+        added_lines = actions.add_to_meeting_roll(lines=lines, **action_kwargs)
+        self.meeting.roll.filter(uuid__in=[line.uuid for line in added_lines]).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:
         """Remove from the roll the people who came from one pasted line."""
@@ -77,18 +78,16 @@ def paste_meeting_signups(request: Request, number: str) -> HttpResponse:
     meeting = get_managed_meeting_or_404(request, number)
     state = queries.load_meeting_state(meeting)
     voting_capacities = ELIGIBLE[state.procedure.eligible] if state.procedure else frozenset()
-    if (
-        state.procedure and state.procedure.quorum and not state.roll
-    ):  # the quorum would be counted from those who happened to sign up
+    if state.procedure and state.procedure.quorum and not state.roll:
+        # Otherwise the quorum would be counted from those who happened to sign up.
         messages.warning(request, _("该会议按应到名单计算法定人数。请先登记应到名单，再粘贴接龙。"))
         return redirect("meetings:roll", number)
 
     # Guest comes first where there are votes: signing up gives no vote unless the worker chooses so.
-    capacities = (
-        [Capacity.GUEST, *(code for code in Capacity if code in voting_capacities)]
-        if voting_capacities
-        else [Capacity.RESIDENT, Capacity.GUEST]
-    )
+    if voting_capacities:
+        capacities = [Capacity.GUEST, *(code for code in Capacity if code in voting_capacities)]
+    else:
+        capacities = [Capacity.RESIDENT, Capacity.GUEST]
     capacity_field = forms.ChoiceField(
         label=_("居民的参会身份"), choices=[(code.value, code.label) for code in capacities]
     )

@@ -40,16 +40,22 @@ class ProcedureRow(NamedTuple):
 
 
 def render_staff_procedure_list(
-    request: Request, courses: Groups, of_apps: Groups, place: Place | None
+    request: Request, sequences: Groups, app_groups: Groups, place: Place | None
 ) -> HttpResponse:
     """Render the staff list of meeting procedures, grouped by sequence, followed by the apps' rules."""
-    groups = [(course.name if course else _("其他会议"), found) for course, found in courses]
-    groups += [(kind.title, found) for kind, found in of_apps]
+    groups = [(sequence.name if sequence else _("其他会议"), procedures) for sequence, procedures in sequences]
+    groups += [(kind.title, procedures) for kind, procedures in app_groups]
+    procedure_rows = [
+        ProcedureRow(procedure.code, procedure.name, group, summary)
+        for group, procedures in groups
+        for procedure, summary in procedures
+    ]
+
     query = f"?place={place.code}" if place else ""
     listing = Listing(
         title=TITLE,
         subtitle=place.title if place else "",
-        rows=[ProcedureRow(one.code, one.name, group, summary) for group, found in groups for one, summary in found],
+        rows=procedure_rows,
         columns=[
             Column(
                 _("规程"),
@@ -85,20 +91,22 @@ def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) 
         links.append(Link(_("修改规程"), reverse("meetings:change_procedure", args=[procedure.code]), "pencil-line"))
 
     versions = [version for version, _last_day in context["versions"]]
+    first_version = versions[-1]
     history = [
         TimelineItem(
-            None if version is versions[-1] else version.starts_on,
-            _("初始版本") if version is versions[-1] else _("修订生效"),
+            None if version is first_version else version.starts_on,
+            _("初始版本") if version is first_version else _("修订生效"),
             _("现行") if version == context["current"] else "",
             href=f"?version={version.starts_on.isoformat()}&place={place_code}",
             icon="book-open",
         )
         for version in versions
     ]
+    query = f"?place={place_code}" if place_code else ""
     record = Record(
         title=procedure.name,
         url=request.path,
-        parent=Link(TITLE, reverse("meetings:procedures") + (f"?place={place_code}" if place_code else "")),
+        parent=Link(TITLE, reverse("meetings:procedures") + query),
         template="meetings/procedure_record.html",
         context=lambda: {**context, "history": history},
     )

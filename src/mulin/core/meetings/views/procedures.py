@@ -56,10 +56,10 @@ def list_procedures_page(request: Request) -> HttpResponse:
     today = to_local_date(timezone.now())
     path = place.path if place else ""
 
-    found = group_multi_meeting_procedures(queries.list_procedures_in_force(today, path))
-    groups = [(course, [(one, summarize_procedure(one)) for one in steps]) for course, steps in found]
+    sequences = group_multi_meeting_procedures(queries.list_procedures_in_force(today, path))
+    groups = [(sequence, [(step, summarize_procedure(step)) for step in steps]) for sequence, steps in sequences]
     app_groups = [
-        (kind, [(one, kind.in_short(one)) for one in list_app_rules_in_force(kind, today, path)])
+        (kind, [(rules, kind.in_short(rules)) for rules in list_app_rules_in_force(kind, today, path)])
         for kind in rule_kinds.list_app_rule_kinds()
     ]
 
@@ -94,38 +94,51 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     viewer = request.viewer
     today = to_local_date(timezone.now())
     kind = rule_kinds.get_rule_kind(code)
+    version_day = request.GET.get("version")
+    meeting_number = request.GET.get("meeting", "").replace("\x00", "")
+
     meeting = None
-    version = request.GET.get("version")
-    if number := request.GET.get("meeting", "").replace("\x00", ""):
-        following = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
-        meeting = gate.get_visible_or_404(following, viewer, "read", thread__number=number)
-        version = meeting.procedure.partition("@")[2]
+    if meeting_number:
+        meetings = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
+        meeting = gate.get_visible_or_404(meetings, viewer, "read", thread__number=meeting_number)
+        version_day = meeting.procedure.partition("@")[2]  # stored as code@day
         place = meeting.place if meeting.place.kind in COMMUNITIES else None
     else:
         place = _find_requested_community(request)
 
     versions = _list_rule_versions_or_404(code, place)
-    current = next((one for one in versions if one.starts_on <= today), versions[-1])
-    one = held = next((one for one in versions if one.starts_on.isoformat() == version), current)
-    if meeting and (followed := queries.load_meeting_state(meeting).procedure):
-        # A version may have been corrected since, so only the meeting's entry is sure to have its figures.
-        same = {name: source for name, source in held.sources.items() if getattr(held, name) == getattr(followed, name)}
-        one = replace(followed, sources=same if followed.edition == held.edition else {})
+    current_version = next((version for version in versions if version.starts_on <= today), versions[-1])
+    chosen_version = next(
+        (version for version in versions if version.starts_on.isoformat() == version_day), current_version
+    )
 
-    last_days = [None, *(later.starts_on - timedelta(days=1) for later in versions[:-1])]
+    procedure = chosen_version
+    meeting_rules = queries.load_meeting_state(meeting).procedure if meeting else None
+    if meeting_rules:
+        # A version may have been corrected since, so only the meeting's entry is sure to have its figures.
+        matching_sources = {
+            name: source
+            for name, source in chosen_version.sources.items()
+            if getattr(chosen_version, name) == getattr(meeting_rules, name)
+        }
+        is_same_edition = meeting_rules.edition == chosen_version.edition
+        procedure = replace(meeting_rules, sources=matching_sources if is_same_edition else {})
+
+    earlier_versions = [version for version in versions if version.starts_on < chosen_version.starts_on]
+    last_days = [None, *(later_version.starts_on - timedelta(days=1) for later_version in versions[:-1])]
     context = {
-        "procedure": one,
-        "figures": list(kind.figures(one, [other for other in versions if other.starts_on < held.starts_on])),
+        "procedure": procedure,
+        "figures": list(kind.figures(procedure, earlier_versions)),
         "meeting": meeting,
         "place": place,
         "differing": _list_communities_with_overrides(code, today),
-        "current": current,
+        "current": current_version,
         "versions": list(zip(versions, last_days, strict=True)),
-        "since": held.starts_on if held != versions[-1] else None,
+        "since": chosen_version.starts_on if chosen_version != versions[-1] else None,
         "kind": kind,
         "may_call": kind is rule_kinds.MEETING_RULE_KIND and viewer.can_somewhere("meeting.call"),
         "may_change": viewer.can_somewhere(VERB),
-        "may_differ": place and viewer.can(kind.verb, place.path) and held.held_in in ("", place.kind),
+        "may_differ": place and viewer.can(kind.verb, place.path) and chosen_version.held_in in ("", place.kind),
     }
     if _may_manage_procedures(request):
         return render_staff_procedure_record(request, context)
@@ -180,7 +193,8 @@ def _serve_procedure_form(request: Request, procedure: Any, place: Place | None)
 @declare_page_access(verb=VERB, post=True)
 def edit_procedure(request: Request, code: str) -> HttpResponse:
     """Show and handle the form that changes a meeting procedure's rules for the whole sub-district."""
-    return _serve_procedure_form(request, _list_rule_versions_or_404(code, None)[0], None)
+    newest_version = _list_rule_versions_or_404(code, None)[0]
+    return _serve_procedure_form(request, newest_version, None)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -189,8 +203,9 @@ def edit_local_procedure(request: Request, code: str, community: str) -> HttpRes
     place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
 
-    if _list_rule_versions_or_404(code, None)[0].held_in not in ("", place.kind):
+    newest_version = _list_rule_versions_or_404(code, None)[0]
+    if newest_version.held_in not in ("", place.kind):
         raise Http404
-    return _serve_procedure_form(
-        request, get_latest_local_rules(code, place.path, to_local_date(timezone.now())), place
-    )
+
+    local_rules = get_latest_local_rules(code, place.path, to_local_date(timezone.now()))
+    return _serve_procedure_form(request, local_rules, place)

@@ -63,9 +63,9 @@ def register(name: str, extend: Callable[[Request, Meeting], MeetingRecordExtens
     _extenders.add(name, extend)
 
 
-def build_meeting_link(row: Meeting) -> Link:
+def build_meeting_link(meeting: Meeting) -> Link:
     """Return the link to a meeting's staff record."""
-    return Link(translate_stored_text(row.title), reverse("meetings:keep", args=[row.thread.number]))
+    return Link(translate_stored_text(meeting.title), reverse("meetings:keep", args=[meeting.thread.number]))
 
 
 def _build_meeting_sidebar_context(meeting: Meeting, state: rules.MeetingState) -> dict[str, Any]:
@@ -79,17 +79,17 @@ def _build_meeting_sidebar_context(meeting: Meeting, state: rules.MeetingState) 
 
 
 def build_meeting_subject(
-    row: Meeting, context: Callable[[], Mapping[str, Any]] = dict, *, facts: str = ""
+    meeting: Meeting, context: Callable[[], Mapping[str, Any]] = dict, *, facts: str = ""
 ) -> ActionSubject:
     """Return the title and links that head an action page about a meeting; `facts` is the side template."""
-    link = build_meeting_link(row)
+    link = build_meeting_link(meeting)
     return ActionSubject(
         title=link.label,
         url=link.href,
-        number=row.thread.number,
+        number=meeting.thread.number,
         parent=Link(TITLE, reverse("meetings:desk")),
         facts=facts or "meetings/facts.html",
-        context=lambda: {**_build_meeting_sidebar_context(row, queries.load_meeting_state(row)), **context()},
+        context=lambda: {**_build_meeting_sidebar_context(meeting, queries.load_meeting_state(meeting)), **context()},
     )
 
 
@@ -98,12 +98,17 @@ def _build_preparation_step_links(meeting: Meeting, progress: queries.MeetingPro
     number = meeting.thread.number
     procedure = progress.state.procedure
     is_active = _is_meeting_upcoming_or_open(progress)
-    is_upcoming = _is_meeting_upcoming_or_open(progress) and meeting.state != Meeting.State.OPEN
+    is_upcoming = is_active and meeting.state != Meeting.State.OPEN
 
     preparation_group = _("会前准备")
     other_group = _("其他")
 
-    call_label = _("修改时间地点") if progress.step != "call" else _("改期") if meeting.starts_at else _("安排会议")
+    if progress.step != "call":
+        call_label = _("修改时间地点")
+    elif meeting.starts_at:
+        call_label = _("改期")
+    else:
+        call_label = _("安排会议")
 
     pages = {
         "call": (is_upcoming, call_label, "meetings:call", "calendar-days", preparation_group),
@@ -134,11 +139,9 @@ def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datet
     has_begun = (
         meeting.state in {Meeting.State.NOTICED, Meeting.State.OPEN} and meeting.starts_at and meeting.starts_at <= now
     )
-    return (
-        [Link(_("补记"), url, "pencil-line", _("其他"), frequent=True)]
-        if has_begun and can_record_afterwards(state)
-        else []
-    )
+    if has_begun and can_record_afterwards(state):
+        return [Link(_("补记"), url, "pencil-line", _("其他"), frequent=True)]
+    return []
 
 
 def _is_meeting_upcoming_or_open(progress: queries.MeetingProgress) -> bool:
@@ -156,8 +159,12 @@ def _find_next_meeting_step(
         return MeetingNextStep(link, _("会议正在进行，请在会场记录发言和表决。"))
     if meeting.state == Meeting.State.INQUORATE:
         return MeetingNextStep(link, _("上次到会人数不足，请另定时间，并重新张贴通知。"))
-    if progress.step == "room" and meeting.starts_at and (day := to_local_date(meeting.starts_at)) > today:
-        return MeetingNextStep(link, _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}, waits=True)
+    if progress.step == "room" and meeting.starts_at:
+        day = to_local_date(meeting.starts_at)
+        if day > today:
+            return MeetingNextStep(
+                link, _("会前准备已完成，%(day)s开会。") % {"day": format_short_date(day)}, waits=True
+            )
 
     texts = {
         "call": _("确定会议的时间和地点。"),
@@ -171,49 +178,56 @@ def _find_next_meeting_step(
 
 def _list_meeting_deadlines(meeting: Meeting, progress: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
     state = progress.state
-    unsent = meeting.prepare_by and any(not item.material_at for item in state.items.values())
-    days = (
-        (_("张贴通知"), state.phase is rules.MeetingPhase.NOTICED and not state.notices and progress.post_by),
-        (_("发送材料"), state.phase is rules.MeetingPhase.NOTICED and unsent and state.material_by),
-        (_("公布纪要"), state.phase is rules.MeetingPhase.HELD and state.minutes_by),
-    )
-    return [(label, build_due_cell(day, today)) for label, day in days if day]
+    deadlines: list[tuple[str, date | None]] = []
+    if state.phase is rules.MeetingPhase.NOTICED:
+        if not state.notices:
+            deadlines.append((_("张贴通知"), progress.post_by))
+        if meeting.prepare_by and any(not item.material_at for item in state.items.values()):
+            deadlines.append((_("发送材料"), state.material_by))
+    elif state.phase is rules.MeetingPhase.HELD:
+        deadlines.append((_("公布纪要"), state.minutes_by))
+
+    return [(label, build_due_cell(day, today)) for label, day in deadlines if day]
 
 
 def _build_meeting_record_context(
     request: Request,
-    row: Meeting,
-    plan: queries.MeetingProgress,
+    meeting: Meeting,
+    progress: queries.MeetingProgress,
     extensions: Sequence[MeetingRecordExtension],
-    turn: MeetingNextStep | None,
+    next_step: MeetingNextStep | None,
 ) -> dict[str, Any]:
     viewer = request.viewer
-    state = plan.state
+    state = progress.state
+    is_active = _is_meeting_upcoming_or_open(progress)
+
     threads = queries.get_visible_threads_by_number([item.about for item in state.items.values()], viewer)
-    subjects = {
-        order: (subject, against)
-        for order, _item, subject, against in plan.subjects
-        if _is_meeting_upcoming_or_open(plan)
-    }
-    headings = MEETING_HEADINGS | {verb: one for part in extensions for verb, one in part.headings.items()}
+    subjects = {order: (subject, obstacles) for order, _item, subject, obstacles in progress.subjects if is_active}
+    agenda = [
+        (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
+    ]
+
+    headings = dict(MEETING_HEADINGS)
+    extension_context: dict[str, Any] = {}
+    for extension in extensions:
+        headings.update(extension.headings)
+        extension_context.update(extension.context)
+
+    is_noticed = meeting.state == Meeting.State.NOTICED
     return {
-        **{name: value for part in extensions for name, value in part.context.items()},
-        **_build_meeting_sidebar_context(row, state),
-        "plan": plan,
-        "turn": turn,
-        "status": build_meeting_status_cell(row),
-        "deadlines": _list_meeting_deadlines(row, plan, to_local_date(timezone.now())),
-        "running": _is_meeting_upcoming_or_open(plan),
-        "items": [
-            (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
-        ],
-        "guests": queries.list_meeting_invitees(row),
-        "coming": pre_meeting_input.summarize_expected_attendees(row, viewer)
-        if row.state == Meeting.State.NOTICED
-        else None,
-        "sent": pre_meeting_input.list_pre_meeting_input(row, viewer) if row.starts_at else [],
-        "panels": [part.template for part in extensions if part.template],
-        "history": build_thread_timeline(row.thread, headings),
+        **extension_context,
+        **_build_meeting_sidebar_context(meeting, state),
+        "plan": progress,
+        "turn": next_step,
+        "status": build_meeting_status_cell(meeting),
+        "deadlines": _list_meeting_deadlines(meeting, progress, to_local_date(timezone.now())),
+        "running": is_active,
+        "items": agenda,
+        "guests": queries.list_meeting_invitees(meeting),
+        "coming": pre_meeting_input.summarize_expected_attendees(meeting, viewer) if is_noticed else None,
+        "sent": pre_meeting_input.list_pre_meeting_input(meeting, viewer) if meeting.starts_at else [],
+        "panels": [extension.template for extension in extensions if extension.template],
+        "history": build_thread_timeline(meeting.thread, headings),
     }
 
 
@@ -227,27 +241,23 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
     now = timezone.now()
     progress = queries.build_meeting_progress(meeting, now=now)
     extensions = [extend(request, meeting) for extend in _extenders.values()]
-    links = _build_preparation_step_links(meeting, progress)
-    added = next((part.turn for part in extensions if part.turn), None)
-    turn = (
-        added
-        if added and added.first
-        else _find_next_meeting_step(meeting, progress, links, to_local_date(now)) or added
+    step_links = _build_preparation_step_links(meeting, progress)
+
+    app_step = next((extension.turn for extension in extensions if extension.turn), None)
+    next_step: MeetingNextStep | None
+    if app_step and app_step.first:
+        next_step = app_step
+    else:
+        next_step = _find_next_meeting_step(meeting, progress, step_links, to_local_date(now)) or app_step
+
+    build_context = partial(_build_meeting_record_context, request, meeting, progress, extensions, next_step)
+    record = Record(
+        **vars(build_meeting_subject(meeting)) | {"context": build_context},
+        template="meetings/record.html",
+        dated=meeting,
+        group_post=number if meeting.thread.public else "",
     )
-    context = partial(_build_meeting_record_context, request, meeting, progress, extensions, turn)
-    return serve_record(
-        request,
-        Record(
-            **vars(build_meeting_subject(meeting)) | {"context": context},
-            template="meetings/record.html",
-            dated=meeting,
-            group_post=number if meeting.thread.public else "",
-        ),
-        {name: action for part in extensions for name, action in part.actions.items()},
-        next_step=turn.step if turn else "",
-        links=[
-            *links.values(),
-            *_list_work_log_links(meeting, progress.state, now),
-            *(link for part in extensions for link in part.links),
-        ],
-    )
+    app_actions = {name: action for extension in extensions for name, action in extension.actions.items()}
+    app_links = [link for extension in extensions for link in extension.links]
+    links = [*step_links.values(), *_list_work_log_links(meeting, progress.state, now), *app_links]
+    return serve_record(request, record, app_actions, next_step=next_step.step if next_step else "", links=links)

@@ -61,9 +61,8 @@ def _collect_people_to_add_to_roll(
     line_options = {name: cleaned_data[name] for name in ("capacity", "affected", "named", "of_age")}
     people = [form.found[uuid] for uuid in cleaned_data.get("people", ())]
     if cleaned_data["group"]:
-        people += [
-            one.person for one in groups.list_group_memberships(cleaned_data["group"], to_local_date(now), viewer=by)
-        ]
+        memberships = groups.list_group_memberships(cleaned_data["group"], to_local_date(now), viewer=by)
+        people += [membership.person for membership in memberships]
 
     lines = [actions.NewRollLine(person=person, **line_options) for person in people]
     pasted_names = match_pasted_names(cleaned_data["names"], meeting, by)
@@ -85,9 +84,8 @@ def _build_roll_page_header(
     meeting: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = ""
 ) -> ActionSubject:
     url = reverse("meetings:roll", args=[meeting.thread.number])
-    return replace(
-        build_meeting_subject(meeting, context, facts=facts), title=TITLE, url=url, parent=build_meeting_link(meeting)
-    )
+    subject = build_meeting_subject(meeting, context, facts=facts)
+    return replace(subject, title=TITLE, url=url, parent=build_meeting_link(meeting))
 
 
 def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.MeetingState) -> HttpResponse:
@@ -98,12 +96,8 @@ def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.Meet
     previous_roll = list_previous_meeting_roll(meeting) if meeting.procedure else []
 
     def add_people(form: AddToRollForm) -> str:
-        actions.add_to_meeting_roll(
-            number=meeting.thread.number,
-            lines=_collect_people_to_add_to_roll(form, meeting, previous_roll, by, now),
-            by=by,
-            now=now,
-        )
+        lines = _collect_people_to_add_to_roll(form, meeting, previous_roll, by, now)
+        actions.add_to_meeting_roll(number=meeting.thread.number, lines=lines, by=by, now=now)
         # After a search, reopen the form for the next name.
         return f"{request.path}?do=add" if search_text else request.path
 
@@ -124,9 +118,8 @@ def _serve_add_people_form(request: Request, meeting: Meeting, state: rules.Meet
         button=_("加入名单"),
         intro="meetings/roll_search.html",
     )
-    return serve_action(
-        request, _build_roll_page_header(meeting, lambda: {"words": search_text}, "meetings/roll_facts.html"), action
-    )
+    subject = _build_roll_page_header(meeting, lambda: {"words": search_text}, "meetings/roll_facts.html")
+    return serve_action(request, subject, action)
 
 
 def _build_remove_from_roll_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
@@ -148,10 +141,11 @@ def _build_publish_names_action(request: Request, number: str, lines: Sequence[L
             for line in lines:
                 actions.set_roll_name_public(number=number, listed=line.uuid, by=by, now=now, **form.cleaned_data)
 
+    initial = {"named": "yes" if all(line.named for line in lines) else "no"}
     return Action(
         _("公布姓名设置"),
         save_name_visibility,
-        partial(PublishNameForm, initial={"named": "yes" if all(line.named for line in lines) else "no"}),
+        partial(PublishNameForm, initial=initial),
         note=_("须先征得本人同意。姓名会出现在公开页面和通知上，本人可以随时撤回。"),
         button=_("保存"),
     )
@@ -165,8 +159,8 @@ def _build_roll_member_name_cell(line: Listed) -> Cell:
 
 
 def _build_roll_columns(meeting: Meeting, viewer: Viewer) -> list[Column]:
-    def build_roll_line_url(name: str, line: Listed) -> str:
-        return reverse(name, args=[meeting.thread.number, line.uuid])
+    def build_roll_line_url(url_name: str, line: Listed) -> str:
+        return reverse(url_name, args=[meeting.thread.number, line.uuid])
 
     return [
         Column(_("姓名"), _build_roll_member_name_cell, sort="name"),
@@ -199,8 +193,10 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     state = queries.load_meeting_state(meeting)
     is_editable = meeting.state in EDITABLE_STATES
 
-    is_adding = action_name == "add" or (not action_name and "q" in request.GET and "save" not in request.GET)
-    if (request.method == "POST" and action_name in {"", "add"}) or (is_adding and is_editable):
+    is_searching = not action_name and "q" in request.GET and "save" not in request.GET
+    is_adding = action_name == "add" or is_searching
+    is_submitting = request.method == "POST" and action_name in {"", "add"}
+    if is_submitting or (is_adding and is_editable):
         return _serve_add_people_form(request, meeting, state)
     if is_adding:
         return redirect("meetings:roll", number)
@@ -214,6 +210,8 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
         )
 
     capacities = {line.capacity for line in state.roll.values()}
+    capacity_choices = [(code, label) for code, label in Capacity.choices if code in capacities]
+    paste_link = Link(_("粘贴接龙"), reverse("meetings:paste_roll", args=[number]), "clipboard-list")
     listing = Listing(
         title=TITLE,
         subtitle=number,
@@ -222,14 +220,12 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
         columns=_build_roll_columns(meeting, request.viewer),
         filters=[
             SearchFilter(_("姓名"), ["name"], name="name"),
-            ChoiceFilter("capacity", _("身份"), [one for one in Capacity.choices if one[0] in capacities]),
+            ChoiceFilter("capacity", _("身份"), capacity_choices),
         ],
         key="uuid",
         bulk=bulk_actions,
         primary=Link(_("新增人员"), f"{request.path}?do=add", "plus") if is_editable else "",
-        links=[Link(_("粘贴接龙"), reverse("meetings:paste_roll", args=[number]), "clipboard-list")]
-        if is_editable
-        else [],
+        links=[paste_link] if is_editable else [],
         export=Export(
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "person__uuid"), "address", gettext_noop("导出会议的应到名单")
@@ -239,9 +235,9 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
         empty=_("暂无名单。也可以在安排会议时直接填写应到人数。"),
     )
 
-    findings = queries.list_procedure_violations(state, "notice", timezone.now())
-    against = [one for one in findings if one.code in {"representatives", "affected"}]
-    return serve_list(request, listing, "meetings/roll.html", {"against": against})
+    violations = queries.list_procedure_violations(state, "notice", timezone.now())
+    roll_violations = [violation for violation in violations if violation.code in {"representatives", "affected"}]
+    return serve_list(request, listing, "meetings/roll.html", {"against": roll_violations})
 
 
 def _serve_action_on_roll_member(

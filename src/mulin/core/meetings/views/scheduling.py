@@ -86,27 +86,32 @@ def _require_statutory_notice_period(cleaned_data: dict[str, Any], state: rules.
     """
     starts_at = cleaned_data["starts_at"]
     procedure = find_applicable_procedure(state, cleaned_data["procedure"], starts_at) or rules.NO_PROCEDURE
-    is_unchanged = (starts_at, procedure, "") == (state.starts_at, state.procedure, state.urgent)
-    if (
-        starts_at > now
-        and is_notice_period_statutory(procedure)
-        and not (is_unchanged or cleaned_data["particulars"].urgent)
-    ):
-        refusal_text = describe_short_notice_period(procedure, starts_at, now)
-        require(not refusal_text, refusal_text)
+    is_unchanged = starts_at == state.starts_at and procedure == state.procedure and not state.urgent
+    if starts_at <= now or not is_notice_period_statutory(procedure):
+        return
+    if is_unchanged or cleaned_data["particulars"].urgent:
+        return
+
+    refusal_text = describe_short_notice_period(procedure, starts_at, now)
+    require(not refusal_text, refusal_text)
 
 
 def _build_schedule_form(
     meeting: Meeting, state: rules.MeetingState, now: datetime, *form_args: Any
 ) -> CallMeetingForm:
+    convenor = meeting.convenor
+    if convenor is None:
+        convenor = (
+            list_groups_in_meeting_area(meeting).filter(kind=GroupKind.COMMITTEE, place_path=meeting.place_path).first()
+        )
+
     initial = {
         "way": get_procedure_choice(meeting),
         "title": meeting.title,
         "starts_at": meeting.starts_at,
         "room": meeting.room,
         "hours": meeting.hours,
-        "convenor": meeting.convenor
-        or list_groups_in_meeting_area(meeting).filter(kind=GroupKind.COMMITTEE, place_path=meeting.place_path).first(),
+        "convenor": convenor,
         "entitled": state.entitled or None,
         "notice": meeting.notice,
         **{name: getattr(state, name) or None for name in ("urgent", "part", "women", "area")},
@@ -139,10 +144,8 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
         accepted_invitations = meeting.invitations.filter(answer__in=ACCEPTING_ANSWERS)
         accepted_count = accepted_invitations.count()
 
-        is_outdated = cleaned_data["based_on"] not in (
-            "",
-            compute_meeting_version(meeting),
-        )  # the action says so, and that comes first
+        # An outdated form is refused by the action, and that refusal comes first.
+        is_outdated = cleaned_data["based_on"] not in ("", compute_meeting_version(meeting))
         if not cleaned_data.pop("posted", False) and not is_outdated:
             _require_statutory_notice_period(cleaned_data, state, now)
 
@@ -152,9 +155,8 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
 
         new_state = queries.load_meeting_state(meeting)
         success_text = _("已保存。通知可以打印张贴。")
-        late_warning = not new_state.notices and describe_late_meeting_notice(
-            new_state.procedure or rules.NO_PROCEDURE, new_state, now
-        )
+        procedure = new_state.procedure or rules.NO_PROCEDURE
+        late_warning = "" if new_state.notices else describe_late_meeting_notice(procedure, new_state, now)
         if late_warning and form.chosen.notice_days and form.chosen.is_binding:
             success_text = _("已保存。如通知尚未张贴，需要改期。")
             messages.warning(request, late_warning)

@@ -60,9 +60,9 @@ class AliyunSms(FittingGateway):
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the name says nothing of the type
         """Return whether Alibaba Cloud accepts the value for a template variable."""
-        return len(value) <= VARIABLE_LENGTH_LIMITS.get(ours, MAX_VARIABLE_LENGTH) and (
-            ours == "phone" or not UNSENDABLE.search(value)
-        )
+        if len(value) > VARIABLE_LENGTH_LIMITS.get(ours, MAX_VARIABLE_LENGTH):
+            return False
+        return ours == "phone" or not UNSENDABLE.search(value)
 
     def send_template(self, message: Message) -> None:
         """Send a message as a templated SMS, or raise OSError."""
@@ -70,13 +70,14 @@ class AliyunSms(FittingGateway):
         if mobile_match is None:
             raise UndeliverableError("not a mobile number")
 
-        if message.retry and self._was_sms_already_sent(mobile_match[1], message.key):
+        mobile_number = mobile_match[1]
+        if message.retry and self._was_sms_already_sent(mobile_number, message.key):
             return
 
         template_code, values = self.fill(message)
         self._call_aliyun_api(
             "SendSms",
-            PhoneNumbers=mobile_match[1],
+            PhoneNumbers=mobile_number,
             SignName=self.sign,
             TemplateCode=template_code,
             TemplateParam=json.dumps(values, ensure_ascii=False),
@@ -113,7 +114,8 @@ class AliyunSms(FittingGateway):
         headers["authorization"] = build_authorization_header(self.account.id, self.account.secret, query, headers)
 
         answer = request_provider_json(f"{API}/?{build_canonical_query(query)}", b"", headers)
-        if (code := answer.get("Code")) != "OK":
+        code = answer.get("Code")
+        if code != "OK":
             raise log_provider_refusal(code, final=code in PERMANENT_ERROR_CODES)
 
         return answer

@@ -91,8 +91,11 @@ def _read_message_template_settings(prefix: str, suffix: str) -> Template:
     code = get_required_gateway_setting(f"{prefix}_TEMPLATE{suffix}")
     setting_name = f"{prefix}_VARIABLES{suffix}"
 
-    pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", get_required_gateway_setting(setting_name))]
-    variables = {pair[0]: pair[-1] for pair in pairs}
+    variables = {}
+    for pair in re.findall(r"[^,，\s]+", get_required_gateway_setting(setting_name)):
+        # "thing1:news" maps the provider's name to Mulin's; a single name stands for both.
+        names = re.split("[:：]", pair)
+        variables[names[0]] = names[-1]
 
     if not set(variables.values()) <= set(VARIABLES):
         known_names = ", ".join(VARIABLES)
@@ -128,19 +131,14 @@ class FittingGateway(TemplateGateway):
 
         def build_message(piece: str, suffix: str = "") -> Message:
             as_news = self.fit(build_text_message(to, piece, key + suffix, now))
-            as_title = self.fit(
-                build_text_message(
-                    to, piece, key + suffix, now, ShortMessage("", TemplateKind.ALARM, title=piece.removesuffix("。"))
-                )
-            )
+            alarm = ShortMessage("", TemplateKind.ALARM, title=piece.removesuffix("。"))
+            as_title = self.fit(build_text_message(to, piece, key + suffix, now, alarm))
             return as_title if as_title.whole and not as_news.whole else as_news
 
         text = UNSENDABLE.sub("（略）", text)
-        pieces = (
-            template_filling.split_text_to_fit(text, lambda piece: build_message(piece).whole)
-            if build_message("无").whole
-            else [text]
-        )
+        pieces = [text]
+        if build_message("无").whole:  # splitting is no use if not even one character fits
+            pieces = template_filling.split_text_to_fit(text, lambda piece: build_message(piece).whole)
 
         for index, piece in enumerate(pieces):
             self.send_template(build_message(piece, f"-{index}" if index else ""))
@@ -184,4 +182,5 @@ def log_provider_refusal(code: object, *, final: bool = False) -> OSError:
     The provider's text is not logged: it may quote the message.
     """
     log.warning("the provider refused: %s", code, extra={"event": "gateway.refused", "kind": str(code)[:60]})
-    return (UndeliverableError if final else RefusedError)(str(code))
+    error_class = UndeliverableError if final else RefusedError
+    return error_class(str(code))

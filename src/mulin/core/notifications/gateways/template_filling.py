@@ -39,7 +39,8 @@ def _collapse_to_one_line(text: str) -> str:
 def _join_sentences(*parts: str) -> str:
     text = ""
     for part in filter(None, parts):
-        text += f"。{part}" if text and text[-1] not in "。！？：；，" else part
+        needs_full_stop = text and text[-1] not in "。！？：；，"
+        text += f"。{part}" if needs_full_stop else part
     return text
 
 
@@ -57,31 +58,40 @@ def _list_ways_to_split_text(text: str, template: Template, typed_from: int) -> 
                 yield {"news": text[:cut].rstrip("。，；"), "note": text[cut:]}
 
 
+def _list_message_bodies(message: Message, template: Template, values: Mapping[str, str]) -> list[str]:
+    """List the texts that could say what happened, given what the template's own variables already say."""
+    bodies = []
+    filled_names = [name for name in ("when", "place") if values[name]]
+    if values["event"] and template.uses_variables(*filled_names):
+        former_time = f"原定{values['was']}" if values["was"] and not template.uses_variables("was") else ""
+        says_cancelled = template.dedicated and message.form == TemplateKind.CANCELLED
+        if not template.uses_variables("event") and not says_cancelled:
+            bodies.append(_join_sentences(values["event"], former_time))
+        if template.uses_variables("event") or template.dedicated:
+            bodies.append(former_time)
+
+    return [*bodies, values["news"]]
+
+
 def _list_variable_arrangements(message: Message, template: Template) -> Iterator[dict[str, str]]:
     """Yield the ways to fill a template's content variables without omitting anything, best first."""
-    ours = {name: _collapse_to_one_line(message.variables.get(name, "")) for name in CONTENT}
-    typed = [name for name in ("when", "was", "place") if ours[name]]
-    bodies = []
-    if ours["event"] and template.uses_variables(*(name for name in typed if name != "was")):
-        was = f"原定{ours['was']}" if ours["was"] and not template.uses_variables("was") else ""
-        if not template.uses_variables("event") and not (template.dedicated and message.form == TemplateKind.CANCELLED):
-            bodies.append(_join_sentences(ours["event"], was))
-        if template.uses_variables("event") or template.dedicated:
-            bodies.append(was)
+    values = {name: _collapse_to_one_line(message.variables.get(name, "")) for name in CONTENT}
+    bodies = _list_message_bodies(message, template, values)
 
-    bodies.append(ours["news"])
     # Each way of naming the subject: what goes into `title`, and what goes before the news.
-    titles = [(ours["title"], "")] if template.uses_variables("title") or not ours["title"] else []
-    titles += [("", f"{ours['title']}：")] if ours["title"] else []
+    titles = []
+    if template.uses_variables("title") or not values["title"]:
+        titles.append((values["title"], ""))
+    if values["title"]:
+        titles.append(("", f"{values['title']}："))
     if message.own_number and template.uses_variables("number"):
         titles.append(("", ""))
 
     for title, heading in titles:
         for body in bodies:
-            for texts in _list_ways_to_split_text(
-                heading + _join_sentences(body, ours["note"]), template, len(heading + body)
-            ):
-                yield ours | {"title": title, "news": "", "note": ""} | texts
+            text = heading + _join_sentences(body, values["note"])
+            for text_values in _list_ways_to_split_text(text, template, len(heading + body)):
+                yield values | {"title": title, "news": "", "note": ""} | text_values
 
 
 def _are_template_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
@@ -100,7 +110,9 @@ def fit_message_to_template(
     If none does, the result is not `whole`: the general template says what fits, or just that there is news.
     """
     for form in dict.fromkeys((message.form, TemplateKind.NEWS)):
-        for values in _list_variable_arrangements(message, templates[form]) if form in templates else ():
+        if form not in templates:
+            continue
+        for values in _list_variable_arrangements(message, templates[form]):
             if _are_template_values_accepted(values, templates[form], accepts):
                 return replace(message, form=form, variables={**message.variables, **values})
 
@@ -109,7 +121,8 @@ def fit_message_to_template(
     notice = OPEN_LINK if opens_link and message.link else WILL_CALL
     blank_values = {**message.variables, **dict.fromkeys(CONTENT, "")}
 
-    for text in [*([f"{news}{MORE}"] if note else []), notice]:
+    fallback_texts = [f"{news}{MORE}", notice] if note else [notice]
+    for text in fallback_texts:
         shorter_message = replace(message, variables=blank_values | {"title": title, "news": text})
         for values in _list_variable_arrangements(shorter_message, general_template):
             if _are_template_values_accepted(values, general_template, accepts):
@@ -139,7 +152,8 @@ def split_text_to_fit(text: str, fits: Callable[[str], bool]) -> list[str]:
     """
     pieces = [""]
     for clause in filter(None, PAUSE.split(_collapse_to_one_line(text))):
-        for part in [clause] if fits(clause) else clause:
+        parts = [clause] if fits(clause) else list(clause)  # a clause that is too long is split by character
+        for part in parts:
             if fits(pieces[-1] + part) or not pieces[-1]:
                 pieces[-1] += part
             else:

@@ -48,14 +48,14 @@ TYPES = {  # a variable's name is its type and a number
 
 
 def _post_to_wechat(path: str, body: dict[str, Any]) -> dict[str, Any]:
-    return request_provider_json(
-        API + path, json.dumps(body, ensure_ascii=False).encode(), {"Content-Type": "application/json"}
-    )
+    content = json.dumps(body, ensure_ascii=False).encode()
+    return request_provider_json(API + path, content, {"Content-Type": "application/json"})
 
 
 def _load_wechat_verifier_from_settings(app_id: str) -> WeChatEnvelope | None:
     """Read the settings for receiving WeChat messages; return None without a token."""
-    token, key = (settings.MULIN_GATEWAYS.get(f"MULIN_WECHAT_{name}", "") for name in ("TOKEN", "AES_KEY"))
+    token = settings.MULIN_GATEWAYS.get("MULIN_WECHAT_TOKEN", "")
+    key = settings.MULIN_GATEWAYS.get("MULIN_WECHAT_AES_KEY", "")
     if key and not token:
         raise SettingError("请设 MULIN_WECHAT_TOKEN。", "Set MULIN_WECHAT_TOKEN.")
     if key and not AES_KEY.fullmatch(key):
@@ -86,7 +86,9 @@ class OfficialAccount(FittingGateway):
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the template's name gives the type
         """Return whether a value suits its WeChat variable type; an unknown type is treated as `thing`."""
-        return re.fullmatch(TYPES.get(name.rstrip("0123456789"), TYPES["thing"]), value) is not None
+        variable_type = name.rstrip("0123456789")
+        pattern = TYPES.get(variable_type, TYPES["thing"])
+        return re.fullmatch(pattern, value) is not None
 
     def send_template(self, message: Message) -> None:
         """Send a WeChat template message, or raise OSError."""
@@ -115,8 +117,9 @@ class OfficialAccount(FittingGateway):
     def _get_access_token(self, *, fresh: bool) -> str:
         """Return WeChat's stable access token, which does not invalidate those of other programs on the account."""
         key = f"mulin.wechat.{self.app_id}"
-        if not fresh and (known := cache.get(key)):
-            return str(known)
+        cached_token = None if fresh else cache.get(key)
+        if cached_token:
+            return str(cached_token)
 
         answer = _post_to_wechat("/cgi-bin/stable_token", {"grant_type": "client_credential", **self.credentials})
         if "access_token" not in answer:

@@ -73,6 +73,6 @@ class Place(models.Model):
         """Return the place's name in the visitor's language, if it has one."""
         if not is_english_active():
             return self.name
-        return self.name_en or (
-            address.translate_address_name(self.name) if self.kind in (Kind.BUILDING, Kind.DOOR) else self.name
-        )
+        if self.name_en:
+            return self.name_en
+        return address.translate_address_name(self.name) if self.kind in (Kind.BUILDING, Kind.DOOR) else self.name
