@@ -28,7 +28,7 @@ NAMES: dict[str, dict[str, str]] = {f"mulin.{module}": names for module, names i
 
 def _wrap_queryset_as_list(make: Callable[..., Iterable[Any]]) -> Callable[..., list[Any]]:
     """Wrap a function that builds a queryset so that it returns the rows."""
-    return wraps(make)(lambda *values, **shape: list(make(*values, **shape)))
+    return wraps(make)(lambda *args, **kwargs: list(make(*args, **kwargs)))
 
 
 def _find_first_matching_model_row(model: Any, *joins: str, **lookup: Any) -> Any:

@@ -36,26 +36,28 @@ def get_data_folder() -> Path:
     """Return the user's folder for an installation's data."""
     import platformdirs  # noqa: PLC0415
 
-    earlier = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
-    return earlier if os.access(earlier, os.F_OK) else platformdirs.user_data_path("mulin", appauthor=False)
+    former_folder = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
+    return former_folder if os.access(former_folder, os.F_OK) else platformdirs.user_data_path("mulin", appauthor=False)
 
 
 def get_settings_folder() -> Path:
     """Return the user's folder for the settings file; on Windows it is the data folder."""
     import platformdirs  # noqa: PLC0415
 
-    earlier = Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin")
-    return earlier if os.access(earlier, os.F_OK) else platformdirs.user_config_path("mulin", appauthor=False)
+    former_folder = Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin")
+    return (
+        former_folder if os.access(former_folder, os.F_OK) else platformdirs.user_config_path("mulin", appauthor=False)
+    )
 
 
 def list_other_disks() -> list[Path]:
     """List the attached disks other than the system's, such as a USB disk."""
     if sys.platform == "win32":
         roots = [f"{letter}:\\" for letter in string.ascii_uppercase if f"{letter}:" != os.environ.get("SYSTEMDRIVE")]
-        writable = [
+        writable_roots = [
             root for root in roots if ctypes.windll.kernel32.GetDriveTypeW(root) in WINDOWS_WRITABLE_DRIVE_TYPES
         ]
-        return [Path(root) for root in writable if os.access(root, os.F_OK)]
+        return [Path(root) for root in writable_roots if os.access(root, os.F_OK)]
 
     disks: list[Path] = []
     for pattern in MOUNT_PATTERNS:
@@ -160,15 +162,18 @@ def measure_peak_memory_mb() -> float:
     """Return the peak resident memory of this process or of its largest finished child, on Unix."""
     import resource  # noqa: PLC0415
 
-    return max(resource.getrusage(who).ru_maxrss for who in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN)) / 1024
+    return (
+        max(resource.getrusage(process).ru_maxrss for process in (resource.RUSAGE_SELF, resource.RUSAGE_CHILDREN))
+        / 1024
+    )
 
 
 def measure_child_cpu_seconds() -> float:
     """Return the CPU time of this process's finished children, on Unix."""
     import resource  # noqa: PLC0415
 
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
 
 
 def set_alarm(seconds: float, interrupt: Callable[..., None]) -> None:

@@ -62,9 +62,10 @@ def explain_database_error(error: BaseException) -> str:
     """Return the operator's message for a database error."""
     cause = error.__cause__ or error
     code = getattr(cause, "sqlite_errorname", None) or getattr(cause, "sqlstate", None) or ""
-    for beginnings, sentence in MESSAGES_BY_CODE.items():
-        if code.startswith(beginnings):
-            return sentence
+    for code_prefixes, message in MESSAGES_BY_CODE.items():
+        if code.startswith(code_prefixes):
+            return message
+
     if re.search(r"too many (clients|connections)|connection slots", str(cause)):
         return DATABASE_BUSY
     return REJECTED if not code and REJECTION.search(str(cause)) else UNREACHABLE
@@ -77,8 +78,8 @@ def explain_storage_error(error: StorageUnavailable) -> str:
 
 def is_disk_full_error(error: BaseException) -> bool:
     """Return whether an exception is a write that failed for lack of disk space."""
-    numbers = {one.errno for one in (error, error.__cause__) if isinstance(one, OSError)}
-    return bool(numbers & {errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
+    error_numbers = {cause.errno for cause in (error, error.__cause__) if isinstance(cause, OSError)}
+    return bool(error_numbers & {errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 
 def explain_known_error(fault: Exception) -> str:
@@ -101,10 +102,10 @@ def describe_unexpected_error(fault: Exception) -> str:
     """Describe a program bug by exception type and source line, omitting the message, which may quote data."""
     package = Path(__file__).parents[1]
     frames = traceback.extract_tb(fault.__traceback__)
-    own = [one for one in frames if Path(one.filename).is_relative_to(package)][-1]
-    what = f"{type(fault).__name__}, {Path(own.filename).relative_to(package)}:{own.lineno}"
+    last_own_frame = [frame for frame in frames if Path(frame.filename).is_relative_to(package)][-1]
+    location = f"{type(fault).__name__}, {Path(last_own_frame.filename).relative_to(package)}:{last_own_frame.lineno}"
     return (
-        f"发生意外错误（{what}），命令未完成。请运行 mulin check，并将此信息告知运维人员。\n"
+        f"发生意外错误（{location}），命令未完成。请运行 mulin check，并将此信息告知运维人员。\n"
         "The command stopped on an unexpected error. Run `mulin check`; MULIN_TRACEBACK=1 shows the details."
     )
 
@@ -114,9 +115,11 @@ def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
     sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
     secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY", "MULIN_ROBOT_URL")}
     for pattern in PASSWORDS:
-        secrets |= {form for found in pattern.finditer(sources) for form in (found[2], unquote(found[2]))}
+        secrets |= {spelling for match in pattern.finditer(sources) for spelling in (match[2], unquote(match[2]))}
         text = pattern.sub(r"\1…", text)
+
     for secret in secrets:
         if len(secret) >= SHORTEST_SECRET:
             text = text.replace(secret, "…")
+
     return text

@@ -19,12 +19,16 @@ ROLE = "steward"
 
 
 def add_create_admin_parser(commands: Any) -> None:
-    one: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
-    one.add_argument("name", help="her name, as colleagues see it")
-    one.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")
-    one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district, on an empty installation")
-    one.add_argument("--code", default="", metavar="CODE", help="its code of 2 to 8 capital letters, on an empty one")
-    one.set_defaults(run=run_create_admin_command)
+    parser: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
+    parser.add_argument("name", help="her name, as colleagues see it")
+    parser.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")
+    parser.add_argument(
+        "--street", default="", metavar="NAME", help="name of the sub-district, on an empty installation"
+    )
+    parser.add_argument(
+        "--code", default="", metavar="CODE", help="its code of 2 to 8 capital letters, on an empty one"
+    )
+    parser.set_defaults(run=run_create_admin_command)
 
 
 def run_create_admin_command(args: argparse.Namespace) -> int:
@@ -46,6 +50,7 @@ def run_create_admin_command(args: argparse.Namespace) -> int:
     except Refusal as refusal:
         sys.stderr.write(f"{refusal}\n")
         return 2
+
     origin = address_parsing.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=settings.HTTPS)
     sys.stdout.write(
         f"登录名 login     {login}\n初始密码 first password  {password}\n"
@@ -76,16 +81,17 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
         street = get_or_create_street(street_name, code, now)
         if not Login.objects.exists():
             events.publish_event(events.FirstAdminCreated(now))
-        known = Login.objects.filter(username=username).first()
-        if known is None:
-            known = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)
-            actions.grant_role(known, role=ROLE, place=street, by=SYSTEM, now=now)
-        elif not known.role_grants.current(to_local_date(now)).filter(role=ROLE).exists():
+
+        login = Login.objects.filter(username=username).first()
+        if login is None:
+            login = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)
+            actions.grant_role(login, role=ROLE, place=street, by=SYSTEM, now=now)
+        elif not login.role_grants.current(to_local_date(now)).filter(role=ROLE).exists():
             raise Refusal(_("登录名“%(name)s”已被占用，请用 --login 另行指定。") % {"name": username})
         else:
-            actions.enable_login(known, by=SYSTEM, now=now)
-            actions.reset_second_factor(known, by=SYSTEM, now=now)
-        return known.username, actions.issue_initial_password(known, by=SYSTEM, now=now)
+            actions.enable_login(login, by=SYSTEM, now=now)
+            actions.reset_second_factor(login, by=SYSTEM, now=now)
+        return login.username, actions.issue_initial_password(login, by=SYSTEM, now=now)
 
 
 def get_or_create_street(name: str, code: str, now: datetime) -> Place:
@@ -101,15 +107,16 @@ def get_or_create_street(name: str, code: str, now: datetime) -> Place:
     from mulin.core.practices.state import load_feature_switches  # noqa: PLC0415
     from mulin.core.refusals import Refusal  # noqa: PLC0415
 
-    found = find_subdistrict()
-    if found is not None:
+    existing_street = find_subdistrict()
+    if existing_street is not None:
         if not (
             Login.objects.exists() or load_feature_switches().settings
         ):  # made by an import, and nobody has used it yet
-            disable_optional_features(street=found, now=now)
-        return found
+            disable_optional_features(street=existing_street, now=now)
+        return existing_street
+
     if not (name and code):
         raise Refusal(_("尚未创建街道。请运行：mulin steward 姓名 --street 某某街道 --code BG"))
-    made = add_place(parent=None, kind=Kind.STREET, code=code, name=name, by=SYSTEM, now=now)
-    disable_optional_features(street=made, now=now)
-    return made
+    street = add_place(parent=None, kind=Kind.STREET, code=code, name=name, by=SYSTEM, now=now)
+    disable_optional_features(street=street, now=now)
+    return street

@@ -12,7 +12,7 @@ from mulin.operations.moving import schemas
 
 FAILOVER = {  # libpq's options for a list of hosts
     "target_session_attrs": "read-write",  # libpq would take a standby
-    # A machine that lost its power refuses nothing and closes nothing. The kernel would wait for a quarter of an hour.
+    # A machine that has lost power neither refuses nor closes connections; the kernel would wait a quarter of an hour.
     "connect_timeout": 3,
     "tcp_user_timeout": 10_000,
     "keepalives_idle": 5,
@@ -33,19 +33,21 @@ def build_database_entry(url: str, home: Path) -> dict[str, Any]:
                 "init_command": "PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL; PRAGMA recursive_triggers=ON;"
                 "PRAGMA cache_size=-32000; PRAGMA temp_store=MEMORY; PRAGMA mmap_size=268435456;"
                 "PRAGMA journal_size_limit=67108864; PRAGMA secure_delete=ON;"
-                # not by commits in passing: see records.vacuum
+                # checkpoints are made by records.vacuum, not by ordinary commits
                 "PRAGMA wal_autocheckpoint=100000;",
             },
             # a file, not memory: live servers and threads of the tests share it
             "TEST": {"NAME": str(home / "test.sqlite3")},
         }
+
     address = address_parsing.parse_database_url(url)
     try:
         schema = schemas.validate_schema_name(address.schema) if address.schema else ""
     except schemas.BadSchema as error:
         raise ImproperlyConfigured(f"DATABASE_URL: {error}") from error
+
     server_settings = (
-        # a page asks many small questions: to compile one, or to call others to help, takes longer than to answer it
+        # A page runs many small queries, for which JIT and parallel workers cost more time than they save.
         "-c jit=off -c max_parallel_workers_per_gather=0",
         "-c lock_timeout=20s",  # as long as SQLite waits for its lock: then the page says so
         f"-c search_path={schema}" if schema else "",

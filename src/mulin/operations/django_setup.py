@@ -34,19 +34,19 @@ def prepare() -> None:
 
     try:
         settings.HOME.mkdir(mode=0o700, parents=True, exist_ok=True)
-        first = not apps.ready
+        is_first_setup = not apps.ready
         with reduce_garbage_collection():
             django.setup()
-            if first:
+            if is_first_setup:
                 gc.freeze()  # modules and models stay, so the collector need not look through them again
                 atexit.register(connections.close_all)  # nor would it close these, and SQLite would leave its log
-    except ImproperlyConfigured as bad:
-        raise NotReady(str(bad)) from bad
-    except OSError as bad:
+    except ImproperlyConfigured as error:
+        raise NotReady(str(error)) from error
+    except OSError as error:
         raise NotReady(
-            f"数据文件夹无法使用（{bad.strerror}）：{bad.filename}。请改 MULIN_HOME，或将其授权给运行睦邻的账号。\n"
+            f"数据文件夹无法使用（{error.strerror}）：{error.filename}。请改 MULIN_HOME，或将其授权给运行睦邻的账号。\n"
             "The home folder cannot be used. Change MULIN_HOME, or give the folder to the user who runs this."
-        ) from bad
+        ) from error
 
 
 def preload_slow_libraries() -> None:

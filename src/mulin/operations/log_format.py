@@ -20,35 +20,36 @@ request_number: ContextVar[str] = ContextVar("mulin_request_number", default="")
 
 def _get_event_name(record: logging.LogRecord) -> str:
     """Return a log record's event name or message template, never its values."""
-    named = getattr(record, "event", "")
-    if named:
-        return str(named)
-    ours = record.name.partition(".")[0] == "mulin"
-    # a message without arguments may have been put together before, values and all; our own never are (ruff's G rules)
-    return record.msg if isinstance(record.msg, str) and (ours or record.args) else "(not kept)"
+    event = getattr(record, "event", "")
+    if event:
+        return str(event)
+
+    is_own_logger = record.name.partition(".")[0] == "mulin"
+    # A message without arguments may already contain values; Mulin's own never do (ruff's G rules).
+    return record.msg if isinstance(record.msg, str) and (is_own_logger or record.args) else "(not kept)"
 
 
 def _extract_integer_args(args: Any) -> list[int]:
-    return [one for one in args if isinstance(one, int)] if isinstance(args, tuple) else []
+    return [argument for argument in args if isinstance(argument, int)] if isinstance(args, tuple) else []
 
 
 def _list_traceback_frames(traceback: TracebackType | None) -> Iterator[str]:
     while traceback is not None:
         code = traceback.tb_frame.f_code
         path = Path(code.co_filename)
-        where = path.relative_to(PACKAGE) if path.is_relative_to(PACKAGE) else Path(*path.parts[-2:])
-        yield f"{where}:{traceback.tb_lineno} {code.co_name}"
+        short_path = path.relative_to(PACKAGE) if path.is_relative_to(PACKAGE) else Path(*path.parts[-2:])
+        yield f"{short_path}:{traceback.tb_lineno} {code.co_name}"
         traceback = traceback.tb_next
 
 
 def _describe_exception_chain(error: BaseException | None) -> Iterator[dict[str, Any]]:
     """Yield an exception and its causes, each as its class and stack frames, never its message."""
-    seen: set[int] = set()
-    while error is not None and id(error) not in seen:
-        seen.add(id(error))
-        kind = type(error)
+    seen_ids: set[int] = set()
+    while error is not None and id(error) not in seen_ids:
+        seen_ids.add(id(error))
+        error_class = type(error)
         yield {
-            "class": f"{kind.__module__}.{kind.__qualname__}",
+            "class": f"{error_class.__module__}.{error_class.__qualname__}",
             "frames": [*_list_traceback_frames(error.__traceback__)][-MOST_FRAMES:],
         }
         error = error.__cause__ or (None if error.__suppress_context__ else error.__context__)
@@ -67,10 +68,12 @@ class JsonFormatter(logging.Formatter):
         }
         if number := request_number.get():
             line["request"] = number
+
         line |= {name: getattr(record, name) for name in FIELDS if hasattr(record, name)}
         if numbers := _extract_integer_args(record.args):
             line["numbers"] = numbers
         if record.exc_info and record.exc_info[1] is not None:
             line["errors"] = list(_describe_exception_chain(record.exc_info[1]))
+
         line["pid"] = os.getpid()
         return json.dumps(line, ensure_ascii=False, default=str)

@@ -28,12 +28,12 @@ log = logging.getLogger("mulin.request")
 
 def classify_visitor(request: HttpRequest) -> str:
     """Return the visitor's category for the log if the viewer is already loaded; never query the database."""
-    lazy = isinstance(getattr(request, "viewer", None), LazyObject)
-    known: Viewer | None = getattr(request, "found_viewer" if lazy else "viewer", None)
-    if known is None:
+    is_lazy = isinstance(getattr(request, "viewer", None), LazyObject)
+    viewer: Viewer | None = getattr(request, "found_viewer" if is_lazy else "viewer", None)
+    if viewer is None:
         return ""
-    kinds = {"staff": known.grants, "unit": known.groups, "resident": known.person, "login": known.ref}
-    return next((name for name, holds in kinds.items() if holds), "slip" if known.slips else "passer-by")
+    kinds = {"staff": viewer.grants, "unit": viewer.groups, "resident": viewer.person, "login": viewer.ref}
+    return next((name for name, applies in kinds.items() if applies), "slip" if viewer.slips else "passer-by")
 
 
 class RequestLogMiddleware:
@@ -44,26 +44,28 @@ class RequestLogMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Assign the request an id, get the response, and log one line."""
-        began = time.perf_counter()
+        start_time = time.perf_counter()
         number = canon.compute_check_code(secrets.token_hex(16), REQUEST_ID_LENGTH, 5)
         request.number = number  # type: ignore[attr-defined]
         token = request_number.set(number)
         try:
             response = self.get_response(request)
             response["X-Request-ID"] = number
+
             match = getattr(request, "resolver_match", None)
-            about = {
+            fields = {
                 "event": "request",
                 "method": request.method,
                 # an address that led nowhere may hold anything: a name, a number pasted by mistake
                 "path": request.path if response.status_code not in STATUSES_WITHOUT_PATH else "",
                 "route": match.view_name or match.route if match else "",
                 "status": response.status_code,
-                "ms": round(1000 * (time.perf_counter() - began)),
+                "ms": round(1000 * (time.perf_counter() - start_time)),
                 "viewer": classify_visitor(request),
             }
             if not (response.status_code < FIRST_ERROR_STATUS and request.path.startswith(settings.STATIC_URL)):
-                log.info("request", extra=about)
+                log.info("request", extra=fields)
         finally:
             request_number.reset(token)
+
         return response

@@ -19,19 +19,19 @@ OWNER_URL = "MULIN_MIGRATE_URL"
 
 
 def add_migrate_parser(commands: Any) -> None:
-    one = commands.add_parser("migrate", help="bring the database up to date")
-    one.set_defaults(run=run_migrate_command)
+    parser = commands.add_parser("migrate", help="bring the database up to date")
+    parser.set_defaults(run=run_migrate_command)
 
 
 def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     """Apply the migrations, then grant the application's database role its privileges."""
-    app = os.environ.get("DATABASE_URL", "")
-    owner = os.environ.get(OWNER_URL, "")
-    if owner and not app:
+    app_url = os.environ.get("DATABASE_URL", "")
+    owner_url = os.environ.get(OWNER_URL, "")
+    if owner_url and not app_url:
         sys.stderr.write(f"{OWNER_URL} 须与 DATABASE_URL 同时设置。 {OWNER_URL} also needs DATABASE_URL.\n")
         return 2
-    if owner:
-        os.environ["DATABASE_URL"] = owner
+    if owner_url:
+        os.environ["DATABASE_URL"] = owner_url
     prepare()
     from django.conf import settings  # noqa: PLC0415
     from django.core.management import call_command  # noqa: PLC0415
@@ -43,8 +43,8 @@ def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
         sys.stderr.write(f"{why}\n")
         return 2
     call_command("migrate", verbosity=1, interactive=False)
-    role = unquote(urlsplit(app).username or "")
-    if owner and role != unquote(urlsplit(owner).username or ""):
+    role = unquote(urlsplit(app_url).username or "")
+    if owner_url and role != unquote(urlsplit(owner_url).username or ""):
         grant_application_privileges(role)
     return 0
 
@@ -55,12 +55,12 @@ def switch_to_owner_role() -> str:
     An operator who restores into another database sets only DATABASE_URL, and the owner's URL must not
     lead back to the old database.
     """
-    app, owner = (urlsplit(os.environ.get(name, "")) for name in ("DATABASE_URL", OWNER_URL))
-    places = {(one.netloc.rpartition("@")[2], one.path, one.query) for one in (app, owner)}
-    if len(places) > 1 or app.username == owner.username:
+    app_url, owner_url = (urlsplit(os.environ.get(name, "")) for name in ("DATABASE_URL", OWNER_URL))
+    databases = {(url.netloc.rpartition("@")[2], url.path, url.query) for url in (app_url, owner_url)}
+    if len(databases) > 1 or app_url.username == owner_url.username:
         return ""
     os.environ["DATABASE_URL"] = os.environ[OWNER_URL]
-    return unquote(app.username or "")
+    return unquote(app_url.username or "")
 
 
 def grant_application_privileges(role: str) -> None:
@@ -73,13 +73,13 @@ def grant_application_privileges(role: str) -> None:
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SELECT current_schema()")
         schema = quote(cursor.fetchone()[0])
-        name = quote(role)
-        cursor.execute(f"GRANT USAGE ON SCHEMA {schema} TO {name}")
-        cursor.execute(f"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA {schema} TO {name}")
-        cursor.execute(f"GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA {schema} TO {name}")
+        grantee = quote(role)
+        cursor.execute(f"GRANT USAGE ON SCHEMA {schema} TO {grantee}")
+        cursor.execute(f"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA {schema} TO {grantee}")
+        cursor.execute(f"GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA {schema} TO {grantee}")
         for table in appendonly.list_append_only_tables():
-            cursor.execute(f"REVOKE UPDATE, DELETE, TRUNCATE ON {schema}.{quote(table)} FROM {name}")
-        cursor.execute(f"REVOKE INSERT, UPDATE, DELETE ON {schema}.{quote('django_migrations')} FROM {name}")
+            cursor.execute(f"REVOKE UPDATE, DELETE, TRUNCATE ON {schema}.{quote(table)} FROM {grantee}")
+        cursor.execute(f"REVOKE INSERT, UPDATE, DELETE ON {schema}.{quote('django_migrations')} FROM {grantee}")
 
 
 def list_owned_tables() -> list[str]:

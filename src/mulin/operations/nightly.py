@@ -51,6 +51,7 @@ def compute_nightly_delay() -> timedelta:
     """
     if settings.MULIN_NIGHT_MINUTE is not None or not servers.supports_multiple_servers():
         return timedelta(minutes=settings.MULIN_NIGHT_MINUTE or 0)
+
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT (SELECT count(*) FROM pg_class WHERE relname = 'records_chain' AND relnamespace <"
@@ -59,22 +60,24 @@ def compute_nightly_delay() -> timedelta:
             " (SELECT oid FROM pg_database WHERE datname = current_database()))"
         )
         schemas, databases = cursor.fetchone()
+
     return timedelta(minutes=(schemas + (databases if settings.PRODUCTION else 0)) * STAGGER_MINUTES % 60)
 
 
 def queue_due_nightly_jobs(now: datetime) -> None:
     """Queue each nightly job whose hour has passed today, so that a missed night is caught up in the morning."""
-    clock = now.astimezone(ZONE).time()
+    local_time = now.astimezone(ZONE).time()
     day = to_local_date(now)
     schedule = list_nightly_job_schedule()
     kinds = [kind for _hour, kind in schedule]
     # a night that was run under a clock far ahead must not count as done when its day comes
-    early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + MAX_LEAD_TIME).exclude(key=None)
-    if early.exists():
-        early.update(key=None)
+    future_jobs = Job.objects.filter(kind__in=kinds, asked_at__gt=now + MAX_LEAD_TIME).exclude(key=None)
+    if future_jobs.exists():
+        future_jobs.update(key=None)
+
     delay = compute_nightly_delay()
     for hour, kind in schedule:
-        if clock >= (datetime.combine(day, hour) + delay).time():
+        if local_time >= (datetime.combine(day, hour) + delay).time():
             jobs.enqueue_job(kind, by=SYSTEM, now=now, key=f"{kind}:{day.isoformat()}")
 
 
@@ -84,15 +87,15 @@ def run_verify_job(work: JobRun) -> None:
     Staff may be writing meanwhile, so a finding counts only if a second pass finds it too.
     """
     with work.keep_lease_alive():
-        found = set(checks.run_integrity_checks())
-        if found:
-            found &= set(checks.run_integrity_checks())
-        rows = sum(check.size() for check in checks.list_integrity_checks())
-    work.report_counters(found=len(found), rows=rows)
+        findings = set(checks.run_integrity_checks())
+        if findings:
+            findings &= set(checks.run_integrity_checks())
+        row_count = sum(check.size() for check in checks.list_integrity_checks())
+    work.report_counters(found=len(findings), rows=row_count)
 
 
 def register_nightly_jobs() -> None:
     """Register the nightly retention and verification jobs."""
     retention_job.register_retention_job()
-    tells = {"found": _("异常数"), "rows": _("已校验行数")}
-    jobs.register(VERIFY, run_verify_job, title=_("夜间台账校验"), tells=tells)
+    counter_labels = {"found": _("异常数"), "rows": _("已校验行数")}
+    jobs.register(VERIFY, run_verify_job, title=_("夜间台账校验"), tells=counter_labels)

@@ -9,8 +9,8 @@ from mulin.operations.django_setup import prepare
 
 
 def add_reindex_parser(commands: Any) -> None:
-    one = commands.add_parser("reindex", help="build the search index anew")
-    one.set_defaults(run=run_reindex_command)
+    parser = commands.add_parser("reindex", help="build the search index anew")
+    parser.set_defaults(run=run_reindex_command)
 
 
 def run_reindex_command(args: argparse.Namespace) -> int:  # noqa: ARG001

@@ -36,12 +36,14 @@ def load_server_reports() -> list[dict[str, Any]]:
     """Return every server's report; none while the store is unreachable, which has its own alarm."""
     if not servers.supports_multiple_servers():
         return []
+
     try:
         reports = [
             _load_server_status_report(file.name) for file in storage.list_files(FOLDER) if file.name.endswith(".json")
         ]
     except storage.StorageUnavailable:
         return []
+
     return [report for report in reports if "id" in report]
 
 

@@ -18,13 +18,13 @@ FILE_HEADER = "# Settings of Mulin. They hold its secret key. More in deploy/mul
 
 def get_settings_path() -> Path:
     """Return the settings file's path, existing or not; an environment-configured installation has its own."""
-    if named := os.environ.get("MULIN_SETTINGS"):
-        return Path(named)
-    here = Path(".mulin", NAME)
+    if configured_path := os.environ.get("MULIN_SETTINGS"):
+        return Path(configured_path)
+    local_path = Path(".mulin", NAME)
     if home := os.environ.get("MULIN_HOME"):
         return Path(home, NAME)
-    if os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY") or os.access(here, os.F_OK):
-        return here
+    if os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY") or os.access(local_path, os.F_OK):
+        return local_path
     return operating_system.get_settings_folder() / NAME
 
 
@@ -32,8 +32,8 @@ def read_settings_file(path: Path) -> dict[str, str]:
     """Read the variables of a file in systemd's EnvironmentFile format; empty if the file is missing."""
     if not os.access(path, os.F_OK):
         return {}
-    found = (LINE.fullmatch(line) for line in path.read_text(encoding="utf-8-sig").splitlines())
-    return {one[1]: _unquote(one[2]) for one in found if one}
+    matches = (LINE.fullmatch(line) for line in path.read_text(encoding="utf-8-sig").splitlines())
+    return {match[1]: _unquote(match[2]) for match in matches if match}
 
 
 def _unquote(text: str) -> str:
@@ -48,24 +48,27 @@ def _quote(text: str) -> str:
 
 def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
     """Set variables in the settings file atomically, keeping all other lines; a new file is owner-only."""
-    known = read_settings_file(path)
-    changed = {name: text for name, text in values.items() if known.get(name) != text}
-    if not changed:
+    stored_values = read_settings_file(path)
+    changes = {name: text for name, text in values.items() if stored_values.get(name) != text}
+    if not changes:
         return
+
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    before = path.stat() if path.exists() else None
-    lines = (path.read_text(encoding="utf-8-sig") if before else FILE_HEADER).splitlines()
-    lines = [line for line in lines if not ((one := LINE.fullmatch(line)) and one[1] in changed)]
-    lines += [f"{name}={_quote(text)}" for name, text in changed.items()]
-    part = path.with_name(f"{path.name}.part")
-    part.unlink(missing_ok=True)
-    with os.fdopen(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
-        if before:
-            operating_system.copy_owner_and_mode(before, file.fileno())
+    former_stat = path.stat() if path.exists() else None
+    lines = (path.read_text(encoding="utf-8-sig") if former_stat else FILE_HEADER).splitlines()
+    lines = [line for line in lines if not ((match := LINE.fullmatch(line)) and match[1] in changes)]
+    lines += [f"{name}={_quote(text)}" for name, text in changes.items()]
+
+    partial_path = path.with_name(f"{path.name}.part")
+    partial_path.unlink(missing_ok=True)
+    with os.fdopen(os.open(partial_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
+        if former_stat:
+            operating_system.copy_owner_and_mode(former_stat, file.fileno())
         file.write("\n".join(lines) + "\n")
         file.flush()
         os.fsync(file.fileno())
-    operating_system.replace_path(part, path)
+
+    operating_system.replace_path(partial_path, path)
 
 
 def load_settings_file() -> Path:

@@ -32,16 +32,24 @@ def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
     ImproperlyConfigured
         A setting is missing, unknown or unreadable, or the extra is not installed. No value is quoted.
     """
-    given = {name: text.strip() for name, text in environ.items() if name.startswith("MULIN_S3") and text.strip()}
-    if not given:
+    given_values = {
+        name: text.strip() for name, text in environ.items() if name.startswith("MULIN_S3") and text.strip()
+    }
+    if not given_values:
         return FILE_SYSTEM
-    if unknown := ", ".join(sorted(set(given) - set(S3_VARIABLES))):
+
+    if unknown_names := ", ".join(sorted(set(given_values) - set(S3_VARIABLES))):
         _raise_config_error(
-            f"设置项 {unknown} 不存在。", f"Unknown setting {unknown}. There are: {', '.join(S3_VARIABLES)}."
+            f"设置项 {unknown_names} 不存在。",
+            f"Unknown setting {unknown_names}. There are: {', '.join(S3_VARIABLES)}.",
         )
-    if missing := ", ".join(name for name in REQUIRED if name not in given):
-        _raise_config_error(f"对象存储配置不完整，缺少 {missing}。", f"The object store also needs {missing}.")
-    values = dict.fromkeys(S3_VARIABLES, "") | given
+
+    if missing_names := ", ".join(name for name in REQUIRED if name not in given_values):
+        _raise_config_error(
+            f"对象存储配置不完整，缺少 {missing_names}。", f"The object store also needs {missing_names}."
+        )
+
+    values = dict.fromkeys(S3_VARIABLES, "") | given_values
     values["MULIN_S3_PREFIX"] = values["MULIN_S3_PREFIX"].strip("/")
     _validate_s3_values(values)
     if not (find_spec("storages") and find_spec("boto3")):
@@ -49,6 +57,7 @@ def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
             "已配置对象存储，但未安装所需的库。请运行：pip install 'mulin[s3]'",
             "An object store is set, but its libraries are missing. Run: pip install 'mulin[s3]'",
         )
+
     return {
         "BACKEND": "mulin.core.storage.s3.ObjectStorage",
         "OPTIONS": {
@@ -65,20 +74,23 @@ def build_storage_settings(environ: Mapping[str, str]) -> dict[str, Any]:
 
 
 def _validate_s3_values(values: Mapping[str, str]) -> None:
-    wrong = [
+    invalid_settings = [
         (name, example)
-        for name, (form, example) in VALUE_PATTERNS.items()
-        if not re.fullmatch(form, values[name], re.ASCII)
+        for name, (pattern, example) in VALUE_PATTERNS.items()
+        if not re.fullmatch(pattern, values[name], re.ASCII)
     ]
     if not _is_valid_endpoint(values["MULIN_S3_ENDPOINT"]):
-        wrong.append(("MULIN_S3_ENDPOINT", "https://store.example.cn:8333"))
-    for name, example in wrong:
+        invalid_settings.append(("MULIN_S3_ENDPOINT", "https://store.example.cn:8333"))
+
+    for name, example in invalid_settings:
         _raise_config_error(f"{name} 格式有误，应如 {example}。", f"{name} cannot be used; write it like {example}.")
+
     for name in ("MULIN_S3_ACCESS_KEY", "MULIN_S3_SECRET_KEY"):
         if not re.fullmatch(r"[!-~]+", values[name]):
             _raise_config_error(
                 f"{name} 中含有空格或全角字符，请重新填写。", f"{name} holds a space or a non-ASCII character."
             )
+
     if values["MULIN_S3_CA_FILE"] and not Path(values["MULIN_S3_CA_FILE"]).is_file():
         _raise_config_error("MULIN_S3_CA_FILE 指定的文件不存在。", "MULIN_S3_CA_FILE names no file.")
 

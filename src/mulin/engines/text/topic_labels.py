@@ -24,7 +24,7 @@ _LONGEST = 8
 _STRONG = 0.1  # of the strongest character
 _COMMON = 0.2  # of the texts must share a piece
 _BAD_START = re.compile(r"[市区县](?![民场城长域])")  # the end of a district's name
-_FUNCTION_WORDS = frozenset("的了是在个也都就还很我你他")  # they join words and begin or end none that is a name
+_FUNCTION_WORDS = frozenset("的了是在个也都就还很我你他")  # a name never begins or ends with one of these
 _PLACE_SUFFIXES = "小区|新城|家园|花园|公寓|社区|街道|广场|公园|市场|学校|小学|中学|医院|[苑村镇]"
 _PLACE = re.compile(rf".+({_PLACE_SUFFIXES}|[组乡路街巷桥府园里楼栋])$|.+({_PLACE_SUFFIXES})")
 
@@ -51,50 +51,66 @@ def find_shared_phrases(
         Pieces of two to eight characters, the weightiest first, none inside an earlier one.
 
     """
-    felt = [_weigh_characters_by_topic_relevance(text, columns, centre) for text in texts]
-    left = list(texts)
-    chosen: list[str] = []
-    while len(chosen) < most:
-        piece = _pick_best_topic_phrase(left, felt, lone=not chosen)
-        if not piece:
+    character_weights = [_weigh_characters_by_topic_relevance(text, columns, centre) for text in texts]
+    remaining_texts = list(texts)
+    phrases: list[str] = []
+    while len(phrases) < most:
+        phrase = _pick_best_topic_phrase(remaining_texts, character_weights, lone=not phrases)
+        if not phrase:
             break
-        if not any(piece in other for other in chosen):
-            chosen.append(piece)
-        left = [text.replace(piece, "\n" * len(piece)) for text in left]
-    return chosen
+        if not any(phrase in earlier_phrase for earlier_phrase in phrases):
+            phrases.append(phrase)
+        # Mask the phrase without changing the length, so that the weights still line up with the text.
+        remaining_texts = [text.replace(phrase, "\n" * len(phrase)) for text in remaining_texts]
+
+    return phrases
 
 
-def _pick_best_topic_phrase(texts: Sequence[str], felt: Sequence[npt.NDArray[np.float64]], *, lone: bool) -> str:
+def _pick_best_topic_phrase(
+    texts: Sequence[str], character_weights: Sequence[npt.NDArray[np.float64]], *, lone: bool
+) -> str:
     """Return the phrase scoring highest by weight times log(variety of adjacent characters), or an empty one.
 
-    Where no piece has any variety all are fragments of one sentence: one of them is a name only if there is no other.
+    If no phrase has any variety, all are fragments of one sentence; one of them is returned only if `lone` is set.
     """
-    weight: dict[str, float] = {}
-    before: dict[str, set[str]] = {}
-    after: dict[str, set[str]] = {}
-    holders: Counter[str] = Counter()
-    for number, (text, strength) in enumerate(zip(texts, felt, strict=True)):
-        own: set[str] = set()
-        for start, end in _iter_phrase_candidates(text, strength):
-            piece = text[start:end]
-            if piece not in own:
-                own.add(piece)
-                weight[piece] = weight.get(piece, 0.0) + float(strength[start:end].sum())
-            edges = f"^{number}\n"  # the edge of a text, or of a piece taken before, is a neighbour of its own
-            before.setdefault(piece, set()).add(edges if start == 0 or text[start - 1] == "\n" else text[start - 1])
-            after.setdefault(piece, set()).add(edges if end == len(text) or text[end] == "\n" else text[end])
-        holders.update(own)
+    phrase_weights: dict[str, float] = {}
+    left_neighbours: dict[str, set[str]] = {}
+    right_neighbours: dict[str, set[str]] = {}
+    text_counts: Counter[str] = Counter()
+    for text_index, (text, weights) in enumerate(zip(texts, character_weights, strict=True)):
+        phrases_in_text: set[str] = set()
+        for start, end in _iter_phrase_candidates(text, weights):
+            phrase = text[start:end]
+            if phrase not in phrases_in_text:
+                phrases_in_text.add(phrase)
+                phrase_weights[phrase] = phrase_weights.get(phrase, 0.0) + float(weights[start:end].sum())
+            edge_marker = (
+                f"^{text_index}\n"  # the edge of a text, or of a piece taken before, is a neighbour of its own
+            )
+            left_neighbours.setdefault(phrase, set()).add(
+                edge_marker if start == 0 or text[start - 1] == "\n" else text[start - 1]
+            )
+            right_neighbours.setdefault(phrase, set()).add(
+                edge_marker if end == len(text) or text[end] == "\n" else text[end]
+            )
+
+        text_counts.update(phrases_in_text)
+
     enough = max(min(len(texts), 2), _COMMON * len(texts))
-    variety = {piece: min(len(before[piece]), len(after[piece])) for piece, count in holders.items() if count >= enough}
-    free = {piece: many for piece, many in variety.items() if many > 1}
-    score = {piece: weight[piece] * math.log(many) for piece, many in free.items()} or {
-        p: weight[p] for p in variety if lone
+    variety = {
+        phrase: min(len(left_neighbours[phrase]), len(right_neighbours[phrase]))
+        for phrase, count in text_counts.items()
+        if count >= enough
     }
-    return min(score, key=lambda piece: (-score[piece], piece), default="")
+    free = {phrase: many for phrase, many in variety.items() if many > 1}
+    score = {phrase: phrase_weights[phrase] * math.log(many) for phrase, many in free.items()} or {
+        p: phrase_weights[p] for p in variety if lone
+    }
+    return min(score, key=lambda phrase: (-score[phrase], phrase), default="")
 
 
-def _iter_phrase_candidates(text: str, felt: npt.NDArray[np.float64]) -> Iterator[tuple[int, int]]:
-    weak = felt <= _STRONG * felt.max()
+def _iter_phrase_candidates(text: str, weights: npt.NDArray[np.float64]) -> Iterator[tuple[int, int]]:
+    is_weak = weights <= _STRONG * weights.max()
     for start in range(len(text)):
         if (
             text[start] in _FUNCTION_WORDS
@@ -102,8 +118,9 @@ def _iter_phrase_candidates(text: str, felt: npt.NDArray[np.float64]) -> Iterato
             or (start and text[start - 1 : start + 1].isascii())
         ):
             continue
+
         for end in range(start + 1, min(start + _LONGEST, len(text)) + 1):
-            if weak[end - 1] or not text[end - 1].isalnum():
+            if is_weak[end - 1] or not text[end - 1].isalnum():
                 break
             if end - start > 1 and text[end - 1] not in _FUNCTION_WORDS and text[end - 1] != "一":
                 yield start, end
@@ -117,20 +134,22 @@ def guess_place_name(piece: str) -> str:
     >>> guess_place_name("桂花里小区"), guess_place_name("银杏苑电梯"), guess_place_name("捆绑销售")
     ('桂花里小区', '银杏苑', '')
     """
-    found = _PLACE.match(piece)
-    return found[0] if found else ""
+    match = _PLACE.match(piece)
+    return match[0] if match else ""
 
 
 def _weigh_characters_by_topic_relevance(
     text: str, columns: npt.NDArray[np.int64], centre: npt.NDArray[np.float64]
 ) -> npt.NDArray[np.float64]:
-    felt: npt.NDArray[np.float64] = np.zeros(max(len(text), 1), np.float64)
+    weights: npt.NDArray[np.float64] = np.zeros(max(len(text), 1), np.float64)
     if not len(columns):
-        return felt
-    for n in (2, 3):
-        hashed = hash_ngrams(extract_ngrams([text], [n])[0])
-        at = np.searchsorted(columns, hashed).clip(max=len(columns) - 1)
-        pull = np.where(columns[at] == hashed, centre[at], 0.0)
-        for offset in range(n):
-            felt[offset : offset + len(pull)] += pull
-    return felt
+        return weights
+
+    for ngram_size in (2, 3):
+        hashes = hash_ngrams(extract_ngrams([text], [ngram_size])[0])
+        positions = np.searchsorted(columns, hashes).clip(max=len(columns) - 1)
+        ngram_weights = np.where(columns[positions] == hashes, centre[positions], 0.0)
+        for offset in range(ngram_size):
+            weights[offset : offset + len(ngram_weights)] += ngram_weights
+
+    return weights

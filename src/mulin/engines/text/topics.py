@@ -117,34 +117,49 @@ def topics(
     """
     if not messages:
         return []
-    seen: dict[tuple[str, str], int] = {}
+
+    distinct_indices: dict[tuple[str, str], int] = {}
     # Identical messages are clustered as one, and only afterwards mapped back to their senders.
-    double = np.array([seen.setdefault((m.title, m.text), len(seen)) for m in messages], np.int64)
-    distinct = build_message_vectors([title for title, _ in seen], [text for _, text in seen])
-    group = _cluster_messages(distinct)[double]
-    vectors = distinct[double]
-    now = now or max(m.time for m in messages)
-    order = np.argsort(group, kind="stable")
-    hot: list[tuple[float, list[int], int]] = []
-    for part in np.split(order, np.flatnonzero(np.diff(group[order])) + 1):
-        members = part.tolist()
-        heat, people = _compute_topic_trending_score([messages[at] for at in members], now, half_life)
+    distinct_index_of_message = np.array(
+        [distinct_indices.setdefault((message.title, message.text), len(distinct_indices)) for message in messages],
+        np.int64,
+    )
+    distinct_vectors = build_message_vectors(
+        [title for title, _ in distinct_indices], [text for _, text in distinct_indices]
+    )
+
+    clusters = _cluster_messages(distinct_vectors)[distinct_index_of_message]
+    vectors = distinct_vectors[distinct_index_of_message]
+
+    now = now or max(message.time for message in messages)
+    order = np.argsort(clusters, kind="stable")
+    candidates: list[tuple[float, list[int], int]] = []
+
+    for cluster_members in np.split(order, np.flatnonzero(np.diff(clusters[order])) + 1):
+        members = cluster_members.tolist()
+        heat, people = _compute_topic_trending_score([messages[index] for index in members], now, half_life)
         if people >= fewest:
-            hot.append((heat, members, people))
-    hot.sort(key=lambda found: (-found[0], found[1]))
+            candidates.append((heat, members, people))
+
+    candidates.sort(key=lambda candidate: (-candidate[0], candidate[1]))  # by heat, then by members
     return [
         _summarise_message_cluster(messages, vectors, members, heat=heat, people=people, gazetteer=gazetteer)
-        for heat, members, people in hot[:most]
+        for heat, members, people in candidates[:most]
     ]
 
 
-def _compute_topic_trending_score(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple[float, int]:
+def _compute_topic_trending_score(
+    messages: Sequence[Message], now: datetime, half_life: timedelta
+) -> tuple[float, int]:
     """Return how many people wrote on a topic, both time-decayed and plain; future times count as now."""
-    latest: dict[str, datetime] = {}
-    for message in said:
-        latest[message.reporter] = max(message.time, latest.get(message.reporter, message.time))
-    ages = (max((now - time) / half_life, 0.0) for time in latest.values())
-    return round(sum(2.0**-age for age in ages), 6), len(latest)
+    last_time_by_reporter: dict[str, datetime] = {}
+    for message in messages:
+        last_time_by_reporter[message.reporter] = max(
+            message.time, last_time_by_reporter.get(message.reporter, message.time)
+        )
+
+    ages = (max((now - time) / half_life, 0.0) for time in last_time_by_reporter.values())
+    return round(sum(2.0**-age for age in ages), 6), len(last_time_by_reporter)
 
 
 def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
@@ -154,29 +169,32 @@ def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]
     )
 
 
-def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, group: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
+def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
     """Merge clusters of three or more messages whose centroids are similar, most similar first, up to the cap."""
-    sizes = np.bincount(group)
-    large = np.flatnonzero(sizes >= 3)
-    if len(large) < 2:
-        return group
-    inside = np.isin(group, large)
-    rows = np.searchsorted(large, group[inside])
-    among = scipy.sparse.csr_matrix(
-        (np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large), len(rows))
+    sizes = np.bincount(clusters)
+    large_clusters = np.flatnonzero(sizes >= 3)
+    if len(large_clusters) < 2:
+        return clusters
+
+    in_large_cluster = np.isin(clusters, large_clusters)
+    rows = np.searchsorted(large_clusters, clusters[in_large_cluster])
+    membership = scipy.sparse.csr_matrix(
+        (np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large_clusters), len(rows))
     )
-    sums = (among @ vectors[inside]).tocsr()
-    alike = build_neighbour_graph(
+    sums = (membership @ vectors[in_large_cluster]).tocsr()
+    similar_pairs = build_neighbour_graph(
         weight_and_normalize_rows(sums, np.ones(sums.shape[1], np.float32)), NEIGHBOURS, SAME_CENTRE
     ).tocoo()
-    leader = np.arange(len(sizes))
-    for at in np.lexsort((alike.col, alike.row, -alike.data)).tolist():
-        a = leader[large[alike.row[at]]]
-        b = leader[large[alike.col[at]]]
-        if a != b and sizes[a] + sizes[b] <= MAX_TOPIC_SIZE:
-            leader[leader == max(a, b)] = min(a, b)
-            sizes[min(a, b)] += sizes[max(a, b)]
-    return leader[group]
+
+    merged_into = np.arange(len(sizes))
+    for edge in np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data)).tolist():
+        first = merged_into[large_clusters[similar_pairs.row[edge]]]
+        second = merged_into[large_clusters[similar_pairs.col[edge]]]
+        if first != second and sizes[first] + sizes[second] <= MAX_TOPIC_SIZE:
+            merged_into[merged_into == max(first, second)] = min(first, second)
+            sizes[min(first, second)] += sizes[max(first, second)]
+
+    return merged_into[clusters]
 
 
 def _summarise_message_cluster(
@@ -189,33 +207,39 @@ def _summarise_message_cluster(
     gazetteer: Gazetteer | None,
 ) -> Topic:
     rows = vectors[members]
-    columns, at = np.unique(rows.indices.astype(np.int64), return_inverse=True)
-    centre = np.bincount(at, rows.data, len(columns)).astype(np.float64)
-    owner = np.repeat(np.arange(len(members)), np.diff(rows.indptr))
-    likeness = np.bincount(owner, rows.data * centre[at], len(members))
-    nearest = [members[i] for i in np.argsort(-likeness.round(9), kind="stable").tolist()]
-    place, words = _find_topic_place_and_keywords([messages[i] for i in nearest[:_READ]], columns, centre, gazetteer)
-    times = [messages[i].time for i in members]
-    return Topic(tuple(members), nearest[0], place, words, people, min(times), max(times), heat)
+    columns, column_of_entry = np.unique(rows.indices.astype(np.int64), return_inverse=True)
+    centre = np.bincount(column_of_entry, rows.data, len(columns)).astype(np.float64)
+
+    row_of_entry = np.repeat(np.arange(len(members)), np.diff(rows.indptr))
+    similarities = np.bincount(row_of_entry, rows.data * centre[column_of_entry], len(members))
+    nearest_members = [members[index] for index in np.argsort(-similarities.round(9), kind="stable").tolist()]
+
+    place, keywords = _find_topic_place_and_keywords(
+        [messages[index] for index in nearest_members[:_READ]], columns, centre, gazetteer
+    )
+    times = [messages[index].time for index in members]
+    return Topic(tuple(members), nearest_members[0], place, keywords, people, min(times), max(times), heat)
 
 
 def _find_topic_place_and_keywords(
-    said: Sequence[Message],
+    messages: Sequence[Message],
     columns: npt.NDArray[np.int64],
     centre: npt.NDArray[np.float64],
     gazetteer: Gazetteer | None,
 ) -> tuple[str, tuple[str, ...]]:
     """Return the place and the keywords of the messages nearest to a topic's centroid."""
-    texts = [normalize_without_spaces(message.title or message.text)[:_OPENING] for message in said]
-    pieces = find_shared_phrases(texts, columns, centre, 8)
+    texts = [normalize_without_spaces(message.title or message.text)[:_OPENING] for message in messages]
+    phrases = find_shared_phrases(texts, columns, centre, 8)
+
     place = ""
     if gazetteer:
-        named: Counter[str] = Counter()
-        for message in said:
+        place_counts: Counter[str] = Counter()
+        for message in messages:
             spans = places(f"{message.title}\n{message.text}", gazetteer)
-            named.update({place for span in spans for place in span.places})
-        best = min(named.items(), key=lambda item: (-item[1], item[0]), default=("", 0))
-        place = best[0] if 3 * best[1] >= len(said) else ""
+            place_counts.update({place for span in spans for place in span.places})
+        best = min(place_counts.items(), key=lambda item: (-item[1], item[0]), default=("", 0))
+        place = best[0] if 3 * best[1] >= len(messages) else ""
     else:
-        place = next((name for name in map(guess_place_name, pieces) if name), "")
-    return place, tuple(piece for piece in pieces if piece != place)[:5]
+        place = next((name for name in map(guess_place_name, phrases) if name), "")
+
+    return place, tuple(phrase for phrase in phrases if phrase != place)[:5]

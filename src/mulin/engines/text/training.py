@@ -15,8 +15,8 @@ from mulin.engines.text.quality import Quality, measure_categoriser_quality
 
 TITLE = ClassifierSettings(sizes=(1, 2), cost=1.0, reach=1.0, say=0.6)
 DETAIL = ClassifierSettings(sizes=(1, 2, 3), cost=0.5, reach=1.4)
-MIN_EXAMPLES_TO_MEASURE = 50  # examples of a kind, before it is said how good the model is on it
-MIN_EXAMPLES_FOR_MARGIN = 200  # and before a margin is published
+MIN_EXAMPLES_TO_MEASURE = 50  # fewer examples of a kind give no quality figure
+MIN_EXAMPLES_FOR_MARGIN = 200  # fewer examples give no margin
 _PIECE = 60  # characters: the opening and the end of a message's details are much like a title
 _PIECE_SHARE = np.float32(0.3)
 _WORD_SHARE = 0.3, 3.0  # of an example: among very many examples, and while there are few
@@ -41,44 +41,55 @@ class TrainingSet:
         shares: list[np.float32] = []
 
         def add_training_texts(part: Iterable[tuple[int, str]], share: np.float32) -> None:
-            for at, text in part:
+            for category, text in part:
                 if text:
                     texts.append(text)
-                    classes.append(at)
+                    classes.append(category)
                     shares.append(share)
 
-        used = np.flatnonzero(use).tolist()
-        add_training_texts(((int(self.classes[i]), self.titles[i]) for i in used), np.float32(1))
-        add_training_texts(((int(self.classes[i]), self.details[i]) for i in used), np.float32(1))
-        add_training_texts(self.words, np.float32(np.clip(_MANY / max(len(used), 1), *_WORD_SHARE)))
-        detail = NgramClassifier.train(
+        example_indices = np.flatnonzero(use).tolist()
+        add_training_texts(((int(self.classes[i]), self.titles[i]) for i in example_indices), np.float32(1))
+        add_training_texts(((int(self.classes[i]), self.details[i]) for i in example_indices), np.float32(1))
+        add_training_texts(self.words, np.float32(np.clip(_MANY / max(len(example_indices), 1), *_WORD_SHARE)))
+        detail_classifier = NgramClassifier.train(
             texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), DETAIL
         )
-        add_training_texts(((int(self.classes[i]), self.details[i][:_PIECE]) for i in used), _PIECE_SHARE)
-        add_training_texts(((int(self.classes[i]), self.details[i][-_PIECE:]) for i in used), _PIECE_SHARE)
-        title = NgramClassifier.train(
+
+        add_training_texts(((int(self.classes[i]), self.details[i][:_PIECE]) for i in example_indices), _PIECE_SHARE)
+        add_training_texts(((int(self.classes[i]), self.details[i][-_PIECE:]) for i in example_indices), _PIECE_SHARE)
+        title_classifier = NgramClassifier.train(
             texts, np.array(classes, np.int64), self.count, np.array(shares, np.float32), TITLE
         )
-        return title, detail
+        return title_classifier, detail_classifier
 
     def cross_validate(self) -> dict[str, Quality]:
         """Cross-validate, scoring each example with a model that saw neither it nor a duplicate of it."""
         # The fold comes from a hash of the text, so that duplicates always fall into the same fold.
-        fold = np.array(
+        folds = np.array(
             [zlib.crc32((t or d).encode()) % _FOLDS for t, d in zip(self.titles, self.details, strict=True)]
         )
-        values = np.zeros((3, len(self.classes), self.count), np.float32)
-        titled, detailed = (np.array([bool(text) for text in part], bool) for part in (self.titles, self.details))
-        for held in range(_FOLDS):
-            title, detail = self.train_classifiers(fold != held)
-            rows = np.flatnonzero(fold == held)
-            values[0, rows] = title.values([self.titles[i] for i in rows.tolist()])
-            values[1, rows] = detail.values([self.details[i] for i in rows.tolist()])
-        values[2] = values[0] + values[1]
-        found = {}
-        for kind, at, rows in (("title", 0, titled), ("detail", 1, detailed), ("both", 2, titled & detailed)):
+
+        # One layer of scores each for the title, the detail and both together.
+        scores = np.zeros((3, len(self.classes), self.count), np.float32)
+        has_title, has_detail = (np.array([bool(text) for text in part], bool) for part in (self.titles, self.details))
+
+        for held_out_fold in range(_FOLDS):
+            title_classifier, detail_classifier = self.train_classifiers(folds != held_out_fold)
+            rows = np.flatnonzero(folds == held_out_fold)
+            scores[0, rows] = title_classifier.values([self.titles[i] for i in rows.tolist()])
+            scores[1, rows] = detail_classifier.values([self.details[i] for i in rows.tolist()])
+
+        scores[2] = scores[0] + scores[1]
+
+        qualities = {}
+        for kind, layer, rows in (
+            ("title", 0, has_title),
+            ("detail", 1, has_detail),
+            ("both", 2, has_title & has_detail),
+        ):
             if rows.sum() >= MIN_EXAMPLES_TO_MEASURE:
-                quality = measure_categoriser_quality(values[at, rows], self.classes[rows])
-                unsure = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
-                found[kind] = quality if rows.sum() >= MIN_EXAMPLES_FOR_MARGIN else unsure
-        return found
+                quality = measure_categoriser_quality(scores[layer, rows], self.classes[rows])
+                quality_without_margin = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
+                qualities[kind] = quality if rows.sum() >= MIN_EXAMPLES_FOR_MARGIN else quality_without_margin
+
+        return qualities

@@ -57,8 +57,10 @@ class Ballot:
         document.validate_text("盖章处", self.seal, 12, needed=False)
         document.validate_phone(self.phone)
         document.validate_text_list("选项", self.options, 24, needed=True)
+
         if not OPTIONS[0] <= len(self.options) <= OPTIONS[1]:
             raise BadSheet("选项", "要有 2 到 6 个")
+
         for option in self.options:
             document.validate_text("选项", option, 24)
 

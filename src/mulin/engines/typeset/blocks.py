@@ -62,7 +62,7 @@ class Points:
 class Table:
     """A table block; `row_mm` is the minimum row height: 0 fits the text, 12 or more allows handwriting.
 
-    An empty cell of a row to write in is a place to write.
+    In a row high enough for handwriting, an empty cell is left to be filled in.
     """
 
     columns: Sequence[Column]
@@ -90,9 +90,10 @@ class Bars:
             raise BadSheet("图", "不能空着")
         if len(self.rows) > MOST_BARS:
             raise BadSheet("图", f"最多 {MOST_BARS} 条，现在有 {len(self.rows)} 条")
-        for name, percent, says in self.rows:
+
+        for name, percent, caption in self.rows:
             document.validate_text("图里的名字", name, 200)
-            document.validate_text("图里的话", says, 60, needed=False)
+            document.validate_text("图里的话", caption, 60, needed=False)
             if not 0 <= percent <= 100:
                 raise BadSheet("图", "要在 0 到 100 之间")
 
@@ -172,6 +173,7 @@ def validate_content_blocks(blocks: Sequence[Block]) -> None:
     """
     if not blocks or len(blocks) > MAX_BLOCKS:
         raise BadSheet("内容", f"要有 1 到 {MAX_BLOCKS} 段")
+
     for block in blocks:
         if isinstance(block, Heading):
             document.validate_text("小标题", block.text)
@@ -194,20 +196,21 @@ def serialize_content_blocks(blocks: Sequence[Block], across: int = TABLE_WIDTH_
 
 
 def _serialize_content_block(block: Block, across: int) -> list[TemplateData]:  # noqa: C901 - one case for each kind of block
-    made: TemplateData
+    serialized: TemplateData
     match block:
         case Heading(text):
-            made = {"kind": "heading", "text": join_lines_with_spaces(text)}
+            serialized = {"kind": "heading", "text": join_lines_with_spaces(text)}
         case Paragraph(text):
             return [{"kind": "paragraph", "text": part} for part in split_paragraphs([text])]
         case Facts(rows, large):
             facts = [[join_lines_with_spaces(name), split_paragraphs([value])] for name, value in rows]
-            made = {"kind": "facts", "rows": facts, "large": large}
+            serialized = {"kind": "facts", "rows": facts, "large": large}
         case Points(points):
-            made = {
+            serialized = {
                 "kind": "points",
                 "points": [
-                    {"text": join_lines_with_spaces(p.text), "note": split_paragraphs([p.note])} for p in points
+                    {"text": join_lines_with_spaces(point.text), "note": split_paragraphs([point.note])}
+                    for point in points
                 ],
             }
         case Bars(rows, note):
@@ -215,47 +218,53 @@ def _serialize_content_block(block: Block, across: int) -> list[TemplateData]:  
                 [
                     NarrowText(join_lines_with_spaces(name), TABLE_WIDTH_CHARS // 3),
                     percent,
-                    join_lines_with_spaces(says),
+                    join_lines_with_spaces(caption),
                 ]
-                for name, percent, says in rows
+                for name, percent, caption in rows
             ]
-            made = {"kind": "bars", "rows": bars, "note": join_lines_with_spaces(note)}
+            serialized = {"kind": "bars", "rows": bars, "note": join_lines_with_spaces(note)}
         case Framed(text, note, tone):
-            made = {"kind": "framed", "text": split_paragraphs([text]), "note": split_paragraphs([note]), "tone": tone}
-        case Signing(who):
-            made = {"kind": "signing", "who": [join_lines_with_spaces(each) for each in who]}
+            serialized = {
+                "kind": "framed",
+                "text": split_paragraphs([text]),
+                "note": split_paragraphs([note]),
+                "tone": tone,
+            }
+        case Signing(signers):
+            serialized = {"kind": "signing", "who": [join_lines_with_spaces(signer) for signer in signers]}
         case Faces(people):
-            made = {"kind": "faces", "people": [_serialize_contact(one) for one in people]}
+            serialized = {"kind": "faces", "people": [_serialize_contact(contact) for contact in people]}
         case Code(text):
-            made = {"kind": "code", "text": NarrowText(text.strip("\n"), CODE_WIDTH)}
+            serialized = {"kind": "code", "text": NarrowText(text.strip("\n"), CODE_WIDTH)}
         case Table():
-            made = _serialize_table(block, across)
-    return [made]
+            serialized = _serialize_table(block, across)
+
+    return [serialized]
 
 
-def _serialize_contact(one: Face) -> TemplateData:
-    lines = [join_lines_with_spaces(line) for line in one.lines if line]
+def _serialize_contact(contact: Face) -> TemplateData:
+    lines = [join_lines_with_spaces(line) for line in contact.lines if line]
     return {
-        "name": join_lines_with_spaces(one.name),
-        "role": join_lines_with_spaces(one.role),
+        "name": join_lines_with_spaces(contact.name),
+        "role": join_lines_with_spaces(contact.role),
         "lines": lines,
-        "photo": list(one.photo),
+        "photo": list(contact.photo),
     }
 
 
 def _serialize_table(table: Table, across: int) -> TemplateData:
-    total = sum(column.share for column in table.columns)
-    rooms = [max(MIN_COLUMN_CHARS, across * column.share // total) for column in table.columns]
+    total_share = sum(column.share for column in table.columns)
+    column_widths = [max(MIN_COLUMN_CHARS, across * column.share // total_share) for column in table.columns]
 
     def serialize_row_cells(row: Sequence[str]) -> list[NarrowText]:
-        return [NarrowText(join_lines_with_spaces(text), room) for text, room in zip(row, rooms, strict=True)]
+        return [NarrowText(join_lines_with_spaces(text), width) for text, width in zip(row, column_widths, strict=True)]
 
-    heads = serialize_row_cells([column.title for column in table.columns])
+    headings = serialize_row_cells([column.title for column in table.columns])
     return {
         "kind": "table",
         "columns": [
             {"title": title, "share": column.share, "align": column.align}
-            for title, column in zip(heads, table.columns, strict=True)
+            for title, column in zip(headings, table.columns, strict=True)
         ],
         "rows": [serialize_row_cells(row) for row in table.rows],
         "row_mm": table.row_mm,

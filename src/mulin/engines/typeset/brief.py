@@ -55,6 +55,7 @@ class Section:
         document.validate_choice("样子", self.way, tuple(CELLS_PER_ROW))
         if not 1 <= len(self.rows) <= MAX_ROWS:
             raise BadSheet("行", f"要有 1 到 {MAX_ROWS} 行")
+
         for row in self.rows:
             document.validate_text_list("行", row, LONGEST)
             if len(row) != CELLS_PER_ROW[self.way]:

@@ -59,8 +59,8 @@ class ElectionBallot:
     number: str
 
     def __post_init__(self) -> None:
-        for words in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
-            document.validate_text("选票上的字", words, 160)
+        for text in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
+            document.validate_text("选票上的字", text, 160)
         document.validate_text("怎么填", self.rule, 400)
         document.validate_alphanumeric_code("编号", self.number)
         if not 0 < sum(len(one.names) + one.blanks for one in self.contests) <= MOST_LINES:
@@ -74,13 +74,14 @@ class ElectionBallot:
     def content(self) -> TemplateData:
         """Return the election ballot's data for the typst template."""
         contests = []
-        before = 0
-        for one in self.contests:
+        names_so_far = 0
+        for contest in self.contests:
             names = [
-                [before + n, join_lines_with_spaces(name), join_lines_with_spaces(note)]
-                for n, (name, note) in enumerate(one.names, 1)
+                [names_so_far + position, join_lines_with_spaces(name), join_lines_with_spaces(note)]
+                for position, (name, note) in enumerate(contest.names, 1)
             ]
-            contests.append({"title": join_lines_with_spaces(one.title), "names": names, "blanks": one.blanks})
-            before += len(names)
-        words = ("election", "title", "vote", "rule", "write_in", "seal", "stub", "tear", "number")
-        return {"contests": contests, **{name: join_lines_with_spaces(getattr(self, name)) for name in words}}
+            contests.append({"title": join_lines_with_spaces(contest.title), "names": names, "blanks": contest.blanks})
+            names_so_far += len(names)
+
+        text_fields = ("election", "title", "vote", "rule", "write_in", "seal", "stub", "tear", "number")
+        return {"contests": contests, **{name: join_lines_with_spaces(getattr(self, name)) for name in text_fields}}

@@ -71,24 +71,27 @@ class FontBook:
         self.handle = typst.Fonts(
             include_system_fonts=system, include_embedded_fonts=False, font_paths=[str(path) for path in paths]
         )
-        self._faces: dict[str, list[tuple[int, str, int]]] = {}
+        self._faces: dict[str, list[tuple[int, str, int]]] = {}  # by family: (weight, path, index)
         for face in self.handle.fonts():
             if face.style == "normal" and face.path is not None:
                 self._faces.setdefault(face.family, []).append((face.weight, face.path, face.index))
+
         serif = self._find_installed_font_family(SERIF)
         sans = self._find_installed_font_family(SANS)
         if not (serif or sans):
             raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装宋体、微软雅黑或 fonts-noto-cjk，再试一次。")
-        plain = [name for name in (serif, sans) if name]
-        others = [name for name in FALLBACK_FAMILIES if name in self._faces]
-        mono = [name for name in (self._find_installed_font_family(MONO),) if name]
+
+        main_families = [name for name in (serif, sans) if name]
+        fallback_families = [name for name in FALLBACK_FAMILIES if name in self._faces]
+        mono_families = [name for name in (self._find_installed_font_family(MONO),) if name]
         self.chains: dict[str, list[str]] = {
-            "serif": plain + others,
-            "sans": plain[::-1] + others,
-            "mono": mono + plain[::-1] + others,
+            "serif": main_families + fallback_families,
+            "sans": main_families[::-1] + fallback_families,
+            "mono": mono_families + main_families[::-1] + fallback_families,
         }
-        self._plain = plain
-        self._others = others
+
+        self._plain = main_families
+        self._others = fallback_families
         self._known: dict[str, npt.NDArray[np.bool_]] = {}
         self._lock = threading.Lock()
 
@@ -103,11 +106,11 @@ class FontBook:
 
     def files(self, chain: str, weight: int = 400) -> list[tuple[str, int]]:
         """Return the file and face index of each font in a fallback chain, at the nearest weight."""
-        found = []
+        font_files = []
         for family in self.chains[chain]:
-            _, path, number = min(self._faces[family], key=lambda face: abs(face[0] - weight))
-            found.append((path, number))
-        return found
+            _, path, face_index = min(self._faces[family], key=lambda face: abs(face[0] - weight))
+            font_files.append((path, face_index))
+        return font_files
 
     def covers(self, text: str) -> npt.NDArray[np.bool_]:
         """Return, for each character of a text, whether some font in use has a glyph for it.
@@ -125,21 +128,21 @@ class FontBook:
         ndarray of bool, shape (len(text),)
 
         """
-        points = np.frombuffer(text.encode("utf-32-le", "surrogatepass"), dtype="<u4")
-        found = np.zeros(len(points), dtype=bool)
+        code_points = np.frombuffer(text.encode("utf-32-le", "surrogatepass"), dtype="<u4")
+        is_covered = np.zeros(len(code_points), dtype=bool)
         for family in self._plain + self._others:
-            if found.all():
+            if is_covered.all():
                 break
-            found |= self._get_font_family_glyph_coverage(family)[points]
-        return found
+            is_covered |= self._get_font_family_glyph_coverage(family)[code_points]
+        return is_covered
 
     def _get_font_family_glyph_coverage(self, family: str) -> npt.NDArray[np.bool_]:
         with self._lock:
             if family not in self._known:
                 faces = self._faces[family]
-                used = {min(faces, key=lambda face: abs(face[0] - weight)) for weight in (400, 700)}
+                regular_and_bold = {min(faces, key=lambda face: abs(face[0] - weight)) for weight in (400, 700)}
                 self._known[family] = np.logical_and.reduce(
-                    [_read_font_glyph_coverage(path, index) for _, path, index in used]
+                    [_read_font_glyph_coverage(path, index) for _, path, index in regular_and_bold]
                 )
             return self._known[family]
 

@@ -92,8 +92,9 @@ class Form:
         document.validate_text_list("说明", self.intro, 2_000, at_most=20)
         if not self.fields or len(self.fields) > 200:
             raise BadSheet("栏目", "要有 1 到 200 栏")
-        for item in self.fields:
-            validate_form_field(item)
+
+        for field in self.fields:
+            validate_form_field(field)
 
     @property
     def heading(self) -> str:
@@ -114,7 +115,7 @@ class Form:
             "numbered": self.numbered,
             "to": join_lines_with_spaces(self.to),
             "english": self.english,
-            "fields": [serialize_form_field(item) for item in self.fields],
+            "fields": [serialize_form_field(field) for field in self.fields],
         }
 
 
@@ -131,10 +132,10 @@ def validate_form_field(item: Field) -> None:
             document.validate_text_list("选项", options, at_most=60, needed=True)
             for option in options:
                 document.validate_text("选项", option)
-        case Space(label, mm, hint):
+        case Space(label, height_mm, hint):
             document.validate_text("栏名", label)
             document.validate_text("提示", hint, needed=False)
-            if not 10 <= mm <= 200:
+            if not 10 <= height_mm <= 200:
                 raise BadSheet("高度", "要在 10 到 200 毫米之间")
         case _:
             raise BadSheet("栏目", "只能是填写、选择或空框")
@@ -154,13 +155,13 @@ def serialize_form_field(item: Field) -> TemplateData:
             return {
                 "kind": "choice",
                 "label": join_lines_with_spaces(label),
-                "options": [join_lines_with_spaces(o) for o in options],
+                "options": [join_lines_with_spaces(option) for option in options],
                 "many": many,
             }
-        case Space(label, mm, hint):
+        case Space(label, height_mm, hint):
             return {
                 "kind": "space",
                 "label": join_lines_with_spaces(label),
-                "mm": mm,
+                "mm": height_mm,
                 "hint": join_lines_with_spaces(hint),
             }

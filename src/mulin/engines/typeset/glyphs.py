@@ -76,16 +76,17 @@ class TextSanitizer:
 
     def _replace_undrawable_characters(self, text: str) -> str:
         parts = []
-        for char, has in zip(text, self._book.covers(text), strict=True):
+        for char, has_glyph in zip(text, self._book.covers(text), strict=True):
             if (
                 char == "\n"
                 or char in ALLOWED_INVISIBLE
-                or (has and unicodedata.category(char) not in {"Cc", "Co", "Cs"})
+                or (has_glyph and unicodedata.category(char) not in {"Cc", "Co", "Cs"})
             ):
                 parts.append(char)
             else:
                 self._missing[char] = None
                 parts.append(f"〔U+{ord(char):04X}〕")
+
         return "".join(parts)
 
 
@@ -105,4 +106,5 @@ def _insert_line_break_points(text: str, room: int) -> str:
         if gap:
             parts.append(gap.group())
             position = gap.end()
+
     return "".join(parts)

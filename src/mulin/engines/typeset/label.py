@@ -24,16 +24,18 @@ def draw_barcode(code: str) -> SvgImage:
     """
     symbol = zxingcpp.create_barcode(code, zxingcpp.BarcodeFormat.Code128)
     image = memoryview(zxingcpp.write_barcode_to_image(symbol, scale=1, add_quiet_zones=False))  # type: ignore[arg-type]
-    wide = (image.shape or (0, 0))[1]
+    total_width = (image.shape or (0, 0))[1]
+
     x = 0
-    path = []
-    for light, run in groupby(image.tobytes()[:wide]):
+    bars = []
+    for is_light, run in groupby(image.tobytes()[:total_width]):
         width = len(list(run))
-        if not light:
-            path.append(f"M{x} 0h{width}v1h-{width}z")
+        if not is_light:
+            bars.append(f"M{x} 0h{width}v1h-{width}z")
         x += width
-    head = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {wide} 1" preserveAspectRatio="none">'
-    return SvgImage(f'{head}<path d="{"".join(path)}"/></svg>', wide)
+
+    svg_start = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {total_width} 1" preserveAspectRatio="none">'
+    return SvgImage(f'{svg_start}<path d="{"".join(bars)}"/></svg>', total_width)
 
 
 @dataclass(frozen=True, kw_only=True)

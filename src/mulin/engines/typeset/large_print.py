@@ -114,6 +114,7 @@ class LargePrint:
             raise BadSheet("字号", f"要在 {LEAST_POINTS} 到 {MOST_POINTS} 磅之间")
         if not self.blocks:
             raise BadSheet("正文", "不能空着")
+
         for block in self.blocks:
             _validate_large_print_block(block)
 
@@ -135,7 +136,7 @@ class LargePrint:
             "english": self.english,
             "points": self.points,
             "to": join_lines_with_spaces(self.to),
-            "blocks": [item for block in self.blocks for item in _serialize_large_print_block(block)],
+            "blocks": [part for block in self.blocks for part in _serialize_large_print_block(block)],
         }
 
 
@@ -168,13 +169,13 @@ def _serialize_large_print_block(block: Block) -> list[TemplateData]:
         case Paragraph(text):
             return [{"kind": "paragraph", "text": part} for part in split_paragraphs([text])]
         case Question(text, hint, options, lines):
-            asked = {
+            question = {
                 "text": join_lines_with_spaces(text),
                 "hint": join_lines_with_spaces(hint),
-                "options": [join_lines_with_spaces(one) for one in options],
+                "options": [join_lines_with_spaces(option) for option in options],
                 "lines": lines,
             }
-            return [{"kind": "question", **asked}]
+            return [{"kind": "question", **question}]
         case Steps(steps):
             return [
                 {

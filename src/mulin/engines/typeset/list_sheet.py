@@ -12,7 +12,7 @@ from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
-PRINTABLE_MM = {False: 174, True: 261}  # upright, lying
+PRINTABLE_MM = {False: 174, True: 261}  # portrait, landscape
 NUMBER_MM = 12
 EM_MM = 3.7  # the table's text size, 10.5 pt
 CELL_INSET_MM = 4
@@ -38,11 +38,13 @@ def validate_table_columns_and_rows(columns: Sequence[Column], rows: Sequence[Se
     """
     if not 1 <= len(columns) <= 12:
         raise BadSheet("列", "要有 1 到 12 列")
+
     for column in columns:
         document.validate_text("列名", column.title, 40)
         document.validate_choice("列的对齐", column.align, ("left", "center", "right"))
         if not 1 <= column.share <= 100:
             raise BadSheet("列宽", "要是 1 到 100 的份数")
+
     for row in rows:
         document.validate_text_list("行", row, 2_000)
         if len(row) != len(columns):
@@ -111,6 +113,7 @@ class ListSheet:
             raise BadSheet("行", "不能一行也没有")
         if self.link:
             document.validate_url_for_qr_code(self.link)
+
         document.validate_text("扫码", self.scan, 60, needed=False)
         document.validate_text("序号", self.number_head, 4, needed=False)
         if not 6 <= self.row_mm <= 60:
@@ -123,16 +126,19 @@ class ListSheet:
 
     def widths_mm(self) -> list[float]:
         """Return each column's width in millimetres; together they fill the page beside the row numbers."""
-        total = sum(column.share for column in self.columns)
-        return [(PRINTABLE_MM[self.lying] - NUMBER_MM) * column.share / total for column in self.columns]
+        total_share = sum(column.share for column in self.columns)
+        return [(PRINTABLE_MM[self.lying] - NUMBER_MM) * column.share / total_share for column in self.columns]
 
     def content(self) -> TemplateData:
         """Return the list's data for the typst template."""
         widths = self.widths_mm()
-        rooms = [max(1, int((mm - CELL_INSET_MM) / EM_MM)) for mm in widths]
+        widths_in_chars = [max(1, int((width_mm - CELL_INSET_MM) / EM_MM)) for width_mm in widths]
 
         def serialize_row_cells(row: Sequence[str]) -> list[NarrowText]:
-            return [NarrowText(join_lines_with_spaces(text), room) for text, room in zip(row, rooms, strict=True)]
+            return [
+                NarrowText(join_lines_with_spaces(text), width)
+                for text, width in zip(row, widths_in_chars, strict=True)
+            ]
 
         return {
             "title": join_lines_with_spaces(self.title),
@@ -142,8 +148,8 @@ class ListSheet:
             "intro": split_paragraphs(self.intro),
             "number_mm": NUMBER_MM,
             "columns": [
-                {"title": title, "mm": mm, "align": column.align}
-                for title, mm, column in zip(
+                {"title": title, "mm": width_mm, "align": column.align}
+                for title, width_mm, column in zip(
                     serialize_row_cells([c.title for c in self.columns]), widths, self.columns, strict=True
                 )
             ],

@@ -53,17 +53,20 @@ def draw_qr_code(text: str) -> SvgImage:
         size = len(text.encode())
     except UnicodeEncodeError as error:
         raise BadSheet("二维码", "内容里有不能编码的字符") from error
+
     if not 0 < size <= 200:
         raise BadSheet("二维码", f"内容要在 1 到 200 个字节之间，现在是 {size} 个")
+
     matrix = segno.make(text, error="m", micro=False).matrix
     side = len(matrix)
     path = []
     for y, row in enumerate(matrix):
         x = 0
-        for dark, run in groupby(row):
+        for is_dark, run in groupby(row):
             width = len(list(run))
-            if dark:
+            if is_dark:
                 path.append(f"M{x} {y}h{width}v1h-{width}z")
             x += width
+
     drawing = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {side} {side}"><path d="{"".join(path)}"/></svg>'
     return SvgImage(drawing, side)

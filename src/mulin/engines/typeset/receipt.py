@@ -87,6 +87,7 @@ class Slip:
         document.validate_alphanumeric_code("密码", self.secret)
         if len(self.secret) != SECRET_LENGTH or not self.secret.isalnum():
             raise BadSheet("密码", "要正好 8 个字母或数字")
+
         document.validate_text("社区", self.community)
         document.validate_text("下一步", self.next_step, 80, needed=False)
         document.validate_text("事由", self.about, 60, needed=False)
@@ -108,14 +109,17 @@ class Slip:
 
     def content(self) -> TemplateData:
         """Return the receipt's data for the typst template."""
-        said = format_chinese_date(self.recorded) + "收到并登记"
+        dates_line = format_chinese_date(self.recorded) + "收到并登记"
         if self.heard != self.recorded:
-            said = f"{format_chinese_date(self.heard)}收到，{format_short_chinese_date(self.recorded, self.heard)}登记"
+            dates_line = (
+                f"{format_chinese_date(self.heard)}收到，{format_short_chinese_date(self.recorded, self.heard)}登记"
+            )
+
         return {
             "number": self.number,
             "secret": [self.secret[:4], self.secret[4:]],
             "community": join_lines_with_spaces(self.community),
-            "said": said,
+            "said": dates_line,
             "answer_by": format_short_chinese_date(self.answer_by, self.recorded),
             "answer_weekday": format_chinese_weekday(self.answer_by),
             "next_step": join_lines_with_spaces(self.next_step),

@@ -71,6 +71,7 @@ class Record:
         document.validate_phone(self.phone)
         if self.link:
             document.validate_url_for_qr_code(self.link)
+
         blocks.validate_content_blocks(self.blocks)
 
     @property

@@ -138,12 +138,12 @@ def sheet(
     (b'%PDF-', 1, ('U+20000',))
 
     """
-    chosen = book or FontBook.of_machine()
-    compiler, missing = _build_typst_compiler(name, data, chosen, look)
+    font_book = book or FontBook.of_machine()
+    compiler, missing = _build_typst_compiler(name, data, font_book, look)
     pdf = cast("bytes", compiler.compile(format="pdf", pdf_standards=PDF_STANDARD))
     pages = int(compiler.query("<end>", field="value", one=True))
     if pages > LARGE_RUN or (isinstance(data, Sequence) and len(data) > LARGE_RUN):
-        _flush_typst_cache(chosen)
+        _flush_typst_cache(font_book)
     return Sheet(pdf=pdf, pages=pages, missing=missing)
 
 
@@ -160,8 +160,8 @@ def pictures(
     Parameters and errors are those of `sheet`; `ppi` is the resolution in pixels per inch.
     """
     compiler, _ = _build_typst_compiler(name, data, book or FontBook.of_machine(), look)
-    drawn = cast("bytes | list[bytes]", compiler.compile(format="png", ppi=ppi))
-    return [drawn] if isinstance(drawn, bytes) else drawn
+    images = cast("bytes | list[bytes]", compiler.compile(format="png", ppi=ppi))
+    return [images] if isinstance(images, bytes) else images
 
 
 def marks(name: DocumentKind, data: Piece | Sequence[Piece], *, book: FontBook | None = None) -> list[dict[str, Any]]:
@@ -175,8 +175,8 @@ def marks(name: DocumentKind, data: Piece | Sequence[Piece], *, book: FontBook |
 
     """
     compiler, _ = _build_typst_compiler(name, data, book or FontBook.of_machine())
-    found: list[dict[str, Any]] = json.loads(compiler.query("<mark>", field="value"))
-    return found
+    markers: list[dict[str, Any]] = json.loads(compiler.query("<mark>", field="value"))
+    return markers
 
 
 def _flush_typst_cache(book: FontBook) -> None:
@@ -190,16 +190,16 @@ def _build_typst_compiler(
     name: str, data: Piece | Sequence[Piece], book: FontBook, look: Look | None = None
 ) -> tuple[typst.Compiler, tuple[str, ...]]:
     pieces = _validate_document_batch(name, data)
-    first = pieces[0]
-    ink = TextSanitizer(book, first.room)
+    first_piece = pieces[0]
+    sanitizer = TextSanitizer(book, first_piece.room)
     content = {
         "fonts": book.chains,
         "look": asdict(look) if look else {},
-        "title": ink.make_printable(first.heading),
-        "pieces": [_make_template_data_printable(each.content(), ink) for each in pieces],
+        "title": sanitizer.make_printable(first_piece.heading),
+        "pieces": [_make_template_data_printable(piece.content(), sanitizer) for piece in pieces],
     }
     compiler = typst.Compiler(
-        str(TEMPLATES / f"{first.template}.typ"),
+        str(TEMPLATES / f"{first_piece.template}.typ"),
         root=str(TEMPLATES),
         font_paths=book.handle,
         # Content goes in as JSON data and never as markup, so nothing a person types can become typst code.
@@ -207,33 +207,37 @@ def _build_typst_compiler(
         package_path=str(TEMPLATES),  # holds no package, and nothing is fetched
         package_cache_path=str(TEMPLATES),
     )
-    return compiler, ink.missing
+    return compiler, sanitizer.missing
 
 
 def _validate_document_batch(name: str, data: Piece | Sequence[Piece]) -> list[Piece]:
     if name not in DOCUMENT_CLASSES:
         raise BadSheet("纸的种类", "只能是 " + "、".join(DOCUMENT_CLASSES))
+
     pieces = list(data) if isinstance(data, list | tuple) else [data]
     if not pieces:
         raise BadSheet("内容", "一张也没有")
-    kind = DOCUMENT_CLASSES[name]
-    if not all(type(each) is kind for each in pieces):
-        raise BadSheet("内容", f"“{name}”只收 {kind.__name__}")
-    if len({(getattr(each, "paper", ""), getattr(each, "lying", False)) for each in pieces}) > 1:
+
+    document_class = DOCUMENT_CLASSES[name]
+    if not all(type(piece) is document_class for piece in pieces):
+        raise BadSheet("内容", f"“{name}”只收 {document_class.__name__}")
+    if len({(getattr(piece, "paper", ""), getattr(piece, "lying", False)) for piece in pieces}) > 1:
         raise BadSheet("纸张", "一批里要用同一种纸")
+
     return pieces
 
 
-def _make_template_data_printable(value: Any, ink: TextSanitizer) -> Any:
+def _make_template_data_printable(value: Any, sanitizer: TextSanitizer) -> Any:
     """Make every string in the template data printable, leaving drawings as they are."""
     if isinstance(value, str):
-        return ink.make_printable(value)
+        return sanitizer.make_printable(value)
     if isinstance(value, NarrowText):
-        return ink.make_printable(value.text, value.room)
+        return sanitizer.make_printable(value.text, value.room)
     if isinstance(value, SvgImage):
         return value._asdict()
     if isinstance(value, list):
-        return [_make_template_data_printable(each, ink) for each in value]
+        return [_make_template_data_printable(child, sanitizer) for child in value]
     if isinstance(value, dict):
-        return {key: _make_template_data_printable(each, ink) for key, each in value.items()}
+        return {key: _make_template_data_printable(child, sanitizer) for key, child in value.items()}
+
     return value

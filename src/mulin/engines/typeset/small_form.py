@@ -61,8 +61,9 @@ class SmallForm:
             form.validate_form_field(field)
             if isinstance(field, Choice) and len(field.label + "".join(field.options)) > MOST_CHOICE:
                 raise BadSheet(field.label, f"一行最多 {MOST_CHOICE} 个字")
-        taken = sum(field.lines if isinstance(field, Blank) else 1 for field in self.fields)
-        if not 1 <= taken <= MOST_LINES:
+
+        line_count = sum(field.lines if isinstance(field, Blank) else 1 for field in self.fields)
+        if not 1 <= line_count <= MOST_LINES:
             raise BadSheet("栏目", f"要有 1 到 {MOST_LINES} 行")
 
     @property

@@ -17,7 +17,7 @@ MAX_NOTES = 20_000  # entries
 MARGIN_ROOM = 10  # characters of the margin's 9 points
 LONGEST = 20_000
 TEXT_ROOM = 28  # characters of a line
-TOGETHER = 20  # so many lines go to the next page rather than apart
+TOGETHER = 20  # a note of up to this many lines is kept on one page
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -131,8 +131,12 @@ class Volume:
             "places": self._build_diary_place_index(),
         }
 
-    def _format_month(self, first: date) -> str:
-        return f"{MONTHS[first.month - 1]} {first.year}" if self.english else f"{first.year}年{first.month}月"
+    def _format_month(self, first_day: date) -> str:
+        return (
+            f"{MONTHS[first_day.month - 1]} {first_day.year}"
+            if self.english
+            else f"{first_day.year}年{first_day.month}月"
+        )
 
     def _serialize_diary_day(self, day: date, notes: Iterable[Noted]) -> TemplateData:
         name = format_english_date(day) if self.english else f"{day.month}月{day.day}日　{format_chinese_weekday(day)}"
@@ -140,10 +144,13 @@ class Volume:
 
     def _build_diary_place_index(self) -> list[TemplateData]:
         """Return each place with the numbers of its notes, in natural order: 2-101 before 12-101."""
-        at: dict[str, list[int]] = {}
+        note_numbers_by_place: dict[str, list[int]] = {}
         for number, note in enumerate(self.notes):
-            at.setdefault(join_lines_with_spaces(note.place), []).append(number)
-        return [{"name": name, "notes": at[name]} for name in sorted(at, key=natural_sort_key)]
+            note_numbers_by_place.setdefault(join_lines_with_spaces(note.place), []).append(number)
+        return [
+            {"name": place, "notes": note_numbers_by_place[place]}
+            for place in sorted(note_numbers_by_place, key=natural_sort_key)
+        ]
 
 
 def _get_diary_note_date(note: Noted) -> date:
@@ -156,7 +163,7 @@ def _estimate_line_count(texts: Iterable[str], room: int) -> int:
 
 
 def _serialize_diary_note(note: Noted) -> TemplateData:
-    body = [note.text, *(part for added in note.later for part in added)]
+    body = [note.text, *(part for addition in note.later for part in addition)]
     return {
         "whole": max(_estimate_line_count(body, TEXT_ROOM), _estimate_line_count(note.margin, MARGIN_ROOM)) <= TOGETHER,
         "time": note.time,

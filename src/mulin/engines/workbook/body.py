@@ -39,13 +39,13 @@ class TableBody:
     """A table's row numbers, grouped by the role of each row."""
 
     entries: list[int] = field(default_factory=list)
-    free: list[int] = field(default_factory=list)
+    free: list[int] = field(default_factory=list)  # empty or prefilled rows that can take an entry
     examples: list[int] = field(default_factory=list)
     totals: list[int] = field(default_factory=list)
     sections: dict[int, str] = field(default_factory=dict)
     repeated_heads: list[int] = field(default_factory=list)
-    printed: dict[int, Value] = field(default_factory=dict)
-    open_ended: bool = False
+    printed: dict[int, Value] = field(default_factory=dict)  # by column: what the free rows already contain
+    open_ended: bool = False  # nothing below the table limits its length
     unsure_example: bool = False
     second_table: bool = False
 
@@ -73,7 +73,7 @@ class _RowClassifier:
         self.columns = columns
         self.serials = serials
         self.body = TableBody()
-        self.ruled = any(grid.is_ruled(heads.bottom + down, columns) for down in (1, 2, 3))
+        self.ruled = any(grid.is_ruled(heads.bottom + offset, columns) for offset in (1, 2, 3))
         self.signature = self.read_row_signature(heads.rows[0])
         self.started = False
 
@@ -100,27 +100,30 @@ class _RowClassifier:
         if texts:
             first, *second = map(remove_spaces_nfkc, texts[:2])  # the first may be the name of a group
             return bool(_TOTAL.fullmatch(first)) or (len(texts) == 2 and second[0] in {"合计", "小计"})
+
         for column in self.columns:
             if self.grid.sheet.has_formula(row, column):
-                found = re.fullmatch(rf"SUM\({REFERENCE}\)", self.grid.sheet.read_cell(row, column).formula)
-                if found and not found["sheet"] and parse_cell_range(found["range"]).bottom < row:
+                match = re.fullmatch(rf"SUM\({REFERENCE}\)", self.grid.sheet.read_cell(row, column).formula)
+                if match and not match["sheet"] and parse_cell_range(match["range"]).bottom < row:
                     return True
+
         return False
 
     def is_banner(self, row: int, content: dict[int, Value]) -> bool:
         """Return whether a row has a single text merged across most of the table."""
         area = self.grid.find_area(row, min(content))
-        covered = sum(area.left <= column <= area.right for column in self.columns)
-        return len(content) == 1 and covered > 1 and 2 * covered > len(self.columns)
+        covered_columns = sum(area.left <= column <= area.right for column in self.columns)
+        return len(content) == 1 and covered_columns > 1 and 2 * covered_columns > len(self.columns)
 
     def is_footer_row(self, row: int, content: dict[int, Value]) -> bool:
-        first = remove_spaces_nfkc(str(next(iter(content.values()))))
-        if _FOOTER_TEXT.match(first) or self.is_banner(row, content):
+        first_text = remove_spaces_nfkc(str(next(iter(content.values()))))
+        if _FOOTER_TEXT.match(first_text) or self.is_banner(row, content):
             return True
         if 2 * len(content) > len(self.columns) or self.grid.is_ruled(row, self.columns):
             return False
-        numbered = any(str(self.grid.read_row(row).get(column, "")).isdigit() for column in self.serials)
-        return not numbered and (self.ruled or (len(content) == 1 and len(first) > 20))
+
+        has_serial_number = any(str(self.grid.read_row(row).get(column, "")).isdigit() for column in self.serials)
+        return not has_serial_number and (self.ruled or (len(content) == 1 and len(first_text) > 20))
 
     def is_new_table(self, row: int) -> bool:
         """Return whether a row looks like the header of another table."""
@@ -141,12 +144,14 @@ class _RowClassifier:
                 body.repeated_heads += range(row, row + height)
             elif self.is_total(row, content):
                 body.totals.append(row)
-                partial = any("小计" in remove_spaces_nfkc(str(one)) for one in content.values())
-                if (self.started or body.free) and not partial and not self.table_continues_below(row):
+                is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
+                if (self.started or body.free) and not is_subtotal and not self.table_continues_below(row):
                     return row + 1
             elif not (self.classify_filled_row(row, content) if content else self.classify_empty_row(row)):
                 return row
+
             row += height
+
         return row
 
     def classify_filled_row(self, row: int, content: dict[int, Value]) -> bool:
@@ -157,6 +162,7 @@ class _RowClassifier:
             self.body.entries.append(row)
             self.started = True
             return True
+
         text = remove_spaces_nfkc(str(next(iter(content.values()))))
         if (
             self.is_banner(row, content)
@@ -166,6 +172,7 @@ class _RowClassifier:
         ):
             self.body.sections[row] = text
             return True
+
         return not self.started and (self.table_continues_below(row) or _is_instruction_row(self.grid, row, text))
 
     def classify_empty_row(self, row: int) -> bool:
@@ -190,42 +197,59 @@ class _RowClassifier:
     def mark_example_rows(self, notes: str) -> None:
         """Mark the leading example rows; an unmarked row among real entries is never taken for an example."""
         entries = self.body.entries
-        suspects = []
-        announced = bool(re.search("[示样范]例", notes))
+        suspect_rows = []
+        notes_mention_example = bool(re.search("[示样范]例", notes))
         for row in entries[:MOST_EXAMPLES]:
             content = self.read_content(row)
             texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
-            red = all(self.grid.sheet.read_style(row, column).red for column in content)
-            invented = any(_DUMMY_VALUE.search(text) for text in texts)
-            named = row == entries[0] and _FIRST_IS_EXAMPLE.search(notes) and len(entries) == 1
-            if named or any(_EXAMPLE_MARKER.fullmatch(text) for text in texts) or (red + invented + announced >= 2):
+            is_red = all(self.grid.sheet.read_style(row, column).red for column in content)
+            has_dummy_value = any(_DUMMY_VALUE.search(text) for text in texts)
+            is_declared_example = row == entries[0] and _FIRST_IS_EXAMPLE.search(notes) and len(entries) == 1
+            if (
+                is_declared_example
+                or any(_EXAMPLE_MARKER.fullmatch(text) for text in texts)
+                or (is_red + has_dummy_value + notes_mention_example >= 2)
+            ):
                 self.body.examples.append(row)
-            elif red or invented:
-                suspects.append(row)
+            elif is_red or has_dummy_value:
+                suspect_rows.append(row)
             else:
                 break
-        if len(self.body.examples) + len(suspects) == len(entries):
-            self.body.examples += suspects
-        self.body.unsure_example = bool(suspects) or (announced and not self.body.examples and 0 < len(entries) <= 2)
+
+        if len(self.body.examples) + len(suspect_rows) == len(entries):
+            self.body.examples += suspect_rows
+
+        self.body.unsure_example = bool(suspect_rows) or (
+            notes_mention_example and not self.body.examples and 0 < len(entries) <= 2
+        )
 
     def mark_prefilled_rows(self) -> None:
         """Treat rows as free to fill if they only repeat the same few values, such as the sub-district's name."""
         body = self.body
-        contents = Counter(tuple(self.read_content(row).items()) for row in body.entries)
-        content, count = contents.most_common(1)[0] if contents else ((), 0)
-        heads = {
+        content_counts = Counter(tuple(self.read_content(row).items()) for row in body.entries)
+        common_content, count = content_counts.most_common(1)[0] if content_counts else ((), 0)
+
+        headings = {
             column: remove_spaces_nfkc(self.grid.read_text(self.heads.rows[-1], column)) for column in self.columns
         }
-        naming = {column for column, head in heads.items() if re.search("姓名|身份证|编号", head)}
-        same = [row for row in body.entries if tuple(self.read_content(row).items()) == content]
-        repeated = count > 1 and 2 * len(content) < len(self.columns)
-        placing = (
-            naming and len(body.entries) == 1 and all(_PLACE.search(heads.get(column, "")) for column, _ in content)
+        identity_columns = {column for column, heading in headings.items() if re.search("姓名|身份证|编号", heading)}
+        matching_rows = [row for row in body.entries if tuple(self.read_content(row).items()) == common_content]
+
+        is_repeated = count > 1 and 2 * len(common_content) < len(self.columns)
+        only_names_place = (
+            identity_columns
+            and len(body.entries) == 1
+            and all(_PLACE.search(headings.get(column, "")) for column, _ in common_content)
         )
-        if (repeated or placing) and same[-1] == body.entries[-1] and naming.isdisjoint(dict(content)):
-            body.free = sorted([*body.free, *same])
-            body.printed = dict(content)
-            body.entries = sorted({*body.entries} - {*same})
+        if (
+            (is_repeated or only_names_place)
+            and matching_rows[-1] == body.entries[-1]
+            and identity_columns.isdisjoint(dict(common_content))
+        ):
+            body.free = sorted([*body.free, *matching_rows])
+            body.printed = dict(common_content)
+            body.entries = sorted({*body.entries} - {*matching_rows})
+
         for column, value in self.grid.read_row(body.free[0]).items() if body.free else ():
             if isinstance(value, str) and is_placeholder_text(value):
                 body.printed[column] = value
@@ -246,31 +270,41 @@ def classify_table_body_rows(
     examples: Sequence[int] | None,
 ) -> TableBody:
     """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
-    scanner = _RowClassifier(grid, heads, columns, serials)
-    body = scanner.body
-    end = scanner.classify_rows_from(heads.bottom + 1)
-    below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
-    while page := next((row for row in below if scanner.is_repeated_header(row)), 0):  # the next printed page
-        names = [row for row in below if row < page and _is_title_of_second_table(grid, row, heads)]
-        if names:
-            bands = {row: _read_section_heading(grid, row) for row in (heads.top - 1, names[-1])}
-            if not all(bands.values()):
+    classifier = _RowClassifier(grid, heads, columns, serials)
+    body = classifier.body
+    end = classifier.classify_rows_from(heads.bottom + 1)
+    rows_below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
+
+    while next_header_row := next(
+        (row for row in rows_below if classifier.is_repeated_header(row)), 0
+    ):  # the next printed page
+        title_rows = [
+            row for row in rows_below if row < next_header_row and _is_title_of_second_table(grid, row, heads)
+        ]
+        if title_rows:
+            section_headings = {row: _read_section_heading(grid, row) for row in (heads.top - 1, title_rows[-1])}
+            if not all(section_headings.values()):
                 break
-            body.sections |= bands  # one list, with its heads repeated for each age band or grid
-        end = scanner.classify_rows_from(page)
-        below = [row for row in below if row >= end]
-    body.second_table = any(scanner.is_new_table(row) or scanner.is_repeated_header(row) for row in below)
+            body.sections |= section_headings  # one list, with its heads repeated for each age band or grid
+        end = classifier.classify_rows_from(next_header_row)
+        rows_below = [row for row in rows_below if row >= end]
+
+    body.second_table = any(classifier.is_new_table(row) or classifier.is_repeated_header(row) for row in rows_below)
     if examples is None:
-        around = [*range(1, heads.bottom + 1), *below[:20]]
-        scanner.mark_example_rows(" ".join(str(value) for row in around for value in grid.read_row(row).values()))
+        surrounding_rows = [*range(1, heads.bottom + 1), *rows_below[:20]]
+        classifier.mark_example_rows(
+            " ".join(str(value) for row in surrounding_rows for value in grid.read_row(row).values())
+        )
     else:
         body.examples = [row for row in body.entries if row in examples]
+
     body.entries = [row for row in body.entries if row not in body.examples]
-    scanner.mark_prefilled_rows()
+    classifier.mark_prefilled_rows()
+
     last_entry = max(body.entries, default=0)
     body.free = [row for row in body.free if row > last_entry and not grid.is_hidden(row)]
     body.open_ended = (
-        not scanner.ruled and not below and all(row < max([last_entry, *body.free]) for row in body.totals)
+        not classifier.ruled and not rows_below and all(row < max([last_entry, *body.free]) for row in body.totals)
     )
     return body
 
@@ -288,5 +322,12 @@ def _read_section_heading(grid: SheetView, row: int) -> str:
 def _is_title_of_second_table(grid: SheetView, row: int, heads: TableHeader) -> bool:
     """Return whether a row between two tables with the same header gives the second its own title."""
     texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
-    above = {remove_spaces_nfkc(text) for one in range(1, heads.top) for text in grid.list_texts(one).values()}
-    return len(texts) == 1 and texts[0] not in above and len(texts[0]) <= 20 and not re.search("[续页。]|:", texts[0])
+    texts_above_header = {
+        remove_spaces_nfkc(text) for upper_row in range(1, heads.top) for text in grid.list_texts(upper_row).values()
+    }
+    return (
+        len(texts) == 1
+        and texts[0] not in texts_above_header
+        and len(texts[0]) <= 20
+        and not re.search("[续页。]|:", texts[0])
+    )

@@ -61,28 +61,29 @@ class Workbook:
         self._root = self.package.parse(self._part)
         try:
             self.sheets = list(self._read_worksheets())
-        except (ValueError, TypeError, KeyError, AttributeError) as error:  # numbers and names that are none
+        except (ValueError, TypeError, KeyError, AttributeError) as error:  # malformed numbers and names
             raise BadWorkbookError("not-xlsx") from error
+
         if not self.sheets:
             raise BadWorkbookError("not-xlsx")
 
     def _read_worksheets(self) -> Iterator[Sheet]:
         package = self.package
-        related = partial(self.package.list_related, self._part)
+        list_related = partial(self.package.list_related, self._part)
         strings = [
-            read_xlsx_string_text(one)
-            for part in related("sharedStrings").values()
-            for one in package.parse(part).iterchildren("*")
+            read_xlsx_string_text(string_element)
+            for part in list_related("sharedStrings").values()
+            for string_element in package.parse(part).iterchildren("*")
         ]
-        styles = next((package.parse(part) for part in related("styles").values()), etree.Element("none"))
-        shared = SharedParts(
+        styles = next((package.parse(part) for part in list_related("styles").values()), etree.Element("none"))
+        shared_parts = SharedParts(
             strings, StyleTable(styles), EPOCHS[read_bool_attribute(self._root.find(f"{MAIN}workbookPr"), "date1904")]
         )
-        parts = related("worksheet")
-        for listed in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet"):
-            if part := parts.get(listed.get(RELATIONSHIP_ID)):
-                hidden = listed.get("state", "visible") != "visible"
-                sheet = Sheet(listed.get("name"), part, package.parse(part), shared, hidden=hidden)
+        parts = list_related("worksheet")
+        for sheet_element in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet"):
+            if part := parts.get(sheet_element.get(RELATIONSHIP_ID)):
+                hidden = sheet_element.get("state", "visible") != "visible"
+                sheet = Sheet(sheet_element.get("name"), part, package.parse(part), shared_parts, hidden=hidden)
                 _validate_worksheet_cell_values(sheet)
                 yield sheet
 
@@ -100,6 +101,7 @@ class Workbook:
                 for rule in part.iter("{*}dataValidation")
                 for area in (rule.get("sqref") or rule.findtext(f"{EXCEL_2006}sqref", "")).split()
             ]
+
         return [(rule, area) for rule, area in self._rules[sheet] if area.contains_cell(row, column)]
 
     def list_choices(self, sheet: Sheet, row: int, column: int) -> list[str]:
@@ -111,30 +113,37 @@ class Workbook:
 
     def _read_dropdown_choices(self, sheet: Sheet, source: str) -> list[str]:
         if source.startswith('"'):
-            return [one.strip() for one in source[1:-1].replace('""', '"').split(",") if one.strip()]
+            return [choice.strip() for choice in source[1:-1].replace('""', '"').split(",") if choice.strip()]
+
         reference = re.fullmatch(REFERENCE, self._resolve_defined_name(sheet, source.removeprefix("=")))
         holder = reference and (
             self.find_sheet(unquote_sheet_name(reference["sheet"])) if reference["sheet"] else sheet
         )
         if not reference or not holder:
             return []
+
         values = (
             holder.read_raw(*cell)
             for cell in iter_existing_cells_in_range(holder, parse_cell_range(reference["range"]))
         )
-        return [f"{one:f}" if isinstance(one, Decimal) else str(one) for one in values if one not in {None, ""}]
+        return [
+            f"{choice:f}" if isinstance(choice, Decimal) else str(choice)
+            for choice in values
+            if choice not in {None, ""}
+        ]
 
     def _resolve_defined_name(self, sheet: Sheet, name: str) -> str:
         """Return what a name stands for on a sheet: the sheet's own name rules, then the workbook's."""
         sheet_names = [element.get("name") for element in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet")]
         owner, _mark, bare_name = name.rpartition("!")
         scope = unquote_sheet_name(owner) if unquote_sheet_name(owner) in sheet_names else sheet.name
-        meanings = {
+
+        definitions = {
             element.get("localSheetId"): element.text or ""
             for element in self._root.iter(f"{MAIN}definedName")
             if element.get("name", "").casefold() == bare_name.casefold()
         }
-        return str(meanings.get(str(sheet_names.index(scope)), meanings.get(None, name)))
+        return str(definitions.get(str(sheet_names.index(scope)), definitions.get(None, name)))
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
         """Insert empty copies of a row below it, moving later rows down and growing ranges that end in that row.
@@ -149,6 +158,7 @@ class Workbook:
             return
         if sheet.protected or max(sheet.extent.bottom, after) + count > LAST_ROW:
             raise CellRefusedError("locked" if sheet.protected else "too-long", format_cell_reference(after + 1, 1))
+
         self._rules.clear()
         try:
             apply_row_insertion(self.package, self._root, self.sheets, sheet, RowInsertion(sheet.name, after, count))
@@ -163,29 +173,33 @@ class Workbook:
         if settings is None:
             settings = etree.Element(f"{MAIN}calcPr")
             [*self._root.iterchildren(*(f"{MAIN}{tag}" for tag in BEFORE_CALCULATION))][-1].addnext(settings)
+
         settings.set("fullCalcOnLoad", "1")
         for sheet in self.sheets:
             for dimension in sheet.root.iterfind(f"{MAIN}dimension"):
                 dimension.set("ref", str(sheet.extent))
+
         self._clear_unused_shared_strings()
-        copies = {sheet.part: sheet.copies for sheet in self.sheets if sheet.copies}
-        for one in copies.values():
-            one.model.addnext(etree.PI(ADDED_ROWS_MARKER))
-        data = self.package.save({part: one.serialize() for part, one in copies.items()})
-        for one in copies.values():
-            one.model.getparent().remove(one.model.getnext())
+        copies_by_part = {sheet.part: sheet.copies for sheet in self.sheets if sheet.copies}
+        for copied_rows in copies_by_part.values():
+            copied_rows.model.addnext(etree.PI(ADDED_ROWS_MARKER))
+
+        data = self.package.save({part: copied_rows.serialize() for part, copied_rows in copies_by_part.items()})
+        for copied_rows in copies_by_part.values():
+            copied_rows.model.getparent().remove(copied_rows.model.getnext())
+
         return Saved(data, uncomputed)
 
     def _clear_unused_shared_strings(self) -> None:
         """Empty the shared strings that no cell uses any more, so that a removed name does not stay in the file."""
-        used = {
+        used_numbers = {
             int(number)
             for sheet in self.sheets
             for number in sheet.data.xpath("*/*[@t='s']/m:v/text()", namespaces={"m": MAIN[1:-1]}, smart_strings=False)
         }
         for part in self.package.list_related(self._part, "sharedStrings").values():
             for number, string in enumerate(self.package.parse(part).iterchildren("*")):
-                if number not in used:
+                if number not in used_numbers:
                     string[:] = [etree.Element(f"{MAIN}t")]
 
 

@@ -34,13 +34,14 @@ class _Calculation:
     def __init__(self, sheet: Sheet, others: dict[str, _Calculation], budget: list[int]) -> None:
         self.sheet = sheet
         self.others = others
-        self.budget = budget
+        self.budget = budget  # cells left to read; a one-item list, so that all sheets share it
         self.listed = {(row, column): formula for row, column, formula in sheet.list_formulas()}
         self.formulas: dict[tuple[int, int], tuple[Element, int]] = {}  # with the row that the element stands in
         if copies := sheet.copies:
             for row in copies.values:
                 for column, formula in copies.formulas.items():
                     self.formulas[row, column] = (formula, copies.after)
+
         self.formulas.update({key: (formula, key[0]) for key, formula in self.listed.items()})
         self.compiled: dict[Element, Callable[[int], Result] | None] = {}
         self.results: dict[tuple[int, int], RawValue] = {}
@@ -53,49 +54,53 @@ class _Calculation:
 
     def read_one(self, sheet: str, row: int, column: int) -> RawValue:
         """Return one cell's value, computing its formula if it has one."""
-        holder = self.get_sheet_calculation(sheet) if sheet else self
+        calculation = self.get_sheet_calculation(sheet) if sheet else self
         return (
-            holder.compute_cell((row, column))
-            if (row, column) in holder.formulas
-            else holder.sheet.read_raw(row, column)
+            calculation.compute_cell((row, column))
+            if (row, column) in calculation.formulas
+            else calculation.sheet.read_raw(row, column)
         )
 
     def read_all(self, sheet: str, area: Area) -> Iterator[RawValue]:
         """Yield the values of an area's cells that exist in the file."""
-        holder = self.get_sheet_calculation(sheet) if sheet else self
-        for row, column in iter_existing_cells_in_range(holder.sheet, area):
+        calculation = self.get_sheet_calculation(sheet) if sheet else self
+        for row, column in iter_existing_cells_in_range(calculation.sheet, area):
             self.budget[0] -= 1
             if self.budget[0] < 0:
                 raise NoResultError
-            yield holder.read_one("", row, column)
+            yield calculation.read_one("", row, column)
 
     def compute_cell(self, key: tuple[int, int]) -> Result:
         if key not in self.results:
             self.results[key] = None  # a formula that refers to itself finds no result
-            formula, row = self.formulas[key]
+            formula, formula_row = self.formulas[key]
             if formula not in self.compiled:
-                plain = formula.get("t", "normal") == "normal"
-                self.compiled[formula] = compile_formula(formula.text or "", row, self) if plain else None
+                is_normal = formula.get("t", "normal") == "normal"
+                self.compiled[formula] = compile_formula(formula.text or "", formula_row, self) if is_normal else None
             if compute := self.compiled[formula]:
-                self.results[key] = compute(key[0] - row)
+                self.results[key] = compute(key[0] - formula_row)
+
         if (result := self.results[key]) is None:
             raise NoResultError
+
         return result
 
     def store_results(self) -> Iterator[str]:
         """Compute and store each formula's result, yielding the references of the cells left without one."""
-        for key in sorted(self.formulas):  # from the top, so that a chain of rows needs no deep recursion
+        for position in sorted(self.formulas):  # from the top, so that a chain of rows needs no deep recursion
             with suppress(NoResultError):
-                self.compute_cell(key)
-            result = self.results[key]
-            if key in self.listed:
-                clear_cell(cell := self.listed[key].getparent())
+                self.compute_cell(position)
+
+            result = self.results[position]
+            if position in self.listed:
+                clear_cell(cell := self.listed[position].getparent())
                 if result is not None:
                     store_cell_value(cell, result)
             elif self.sheet.copies:
-                self.sheet.copies.values[key[0]][key[1]] = result
+                self.sheet.copies.values[position[0]][position[1]] = result
+
             if result is None:
-                yield f"{self.sheet.name}!{format_cell_reference(*key)}"
+                yield f"{self.sheet.name}!{format_cell_reference(*position)}"
 
 
 def recompute_all_formulas(sheets: list[Sheet]) -> list[str]:

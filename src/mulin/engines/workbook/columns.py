@@ -30,12 +30,14 @@ def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int
     """Return a column's header text; a header centred over several unmerged columns is read from the first."""
     if (text := grid.read_text(row, column)) or row == heads.rows[-1]:
         return text
-    lowest = heads.rows[-1]
+
+    lowest_row = heads.rows[-1]
     for left in range(column, heads.left - 1, -1):
-        if not grid.read_text(lowest, left) or grid.find_area(lowest, left).top <= row:
+        if not grid.read_text(lowest_row, left) or grid.find_area(lowest_row, left).top <= row:
             break
         if text := grid.read_text(row, left):
             return "" if grid.sheet.find_merge(row, left) else text
+
     return ""
 
 
@@ -43,9 +45,12 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
     """Build a table's columns from its header rows; a header merged over several columns yields only the first."""
     columns = []
     for number in range(heads.left, heads.right + 1):
-        lowest = next((row for row in reversed(heads.rows) if grid.read_text(row, number)), 0)
-        if (lowest and grid.find_area(lowest, number).left < number) or (not lowest and number > heads.left):
+        lowest_row = next((row for row in reversed(heads.rows) if grid.read_text(row, number)), 0)
+        if (lowest_row and grid.find_area(lowest_row, number).left < number) or (
+            not lowest_row and number > heads.left
+        ):
             continue
+
         texts = list(dict.fromkeys(filter(None, (_read_header_text(grid, heads, row, number) for row in heads.rows))))
         parts = [hints.split_column_heading_and_notes(text) for text in texts]
         asides = [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
@@ -58,21 +63,22 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
                 label=" / ".join("".join(text.split()) for text in texts),
                 hint=" ".join(dict.fromkeys(filter(None, [*(hint for _, hint, _ in parts), *asides]))),
                 required=any(starred for _, _, starred in parts)
-                or bool(lowest and grid.sheet.read_style(*grid.find_area(lowest, number)[:2]).red),
+                or bool(lowest_row and grid.sheet.read_style(*grid.find_area(lowest_row, number)[:2]).red),
                 hidden=grid.widths.get(number) == 0,
                 reserved=bool(names and _SIGNED.search(names[-1])),
                 serial=len(names) == 1 and bool(_SERIAL.fullmatch(names[0])),
             )
         )
+
     return columns
 
 
 def _read_cell_comments(book: Workbook, grid: SheetView) -> dict[str, str]:
     parts = book.package.list_related(grid.sheet.part, "comments").values()
     return {
-        one.get("ref"): read_xlsx_string_text(one)
+        comment.get("ref"): read_xlsx_string_text(comment)
         for part in parts
-        for one in book.package.parse(part).iter(f"{MAIN}comment")
+        for comment in book.package.parse(part).iter(f"{MAIN}comment")
     }
 
 
@@ -81,23 +87,31 @@ def _read_allowed_value_lists(book: Workbook, grid: SheetView) -> dict[str, tupl
     lists = {}
     for sheet in book.sheets:
         if sheet is not grid.sheet and re.search("字典|代码|编码|选项|码表|数据源", sheet.name):
-            other = SheetView(sheet)
-            for column, head in other.read_row(1).items():
-                entries = (other.read_text(row, column).strip() for row in range(2, min(other.last, 500) + 1))
-                lists[hints.split_column_heading_and_notes(str(head))[0]] = tuple(dict.fromkeys(filter(None, entries)))
+            lookup_grid = SheetView(sheet)
+            for column, header_text in lookup_grid.read_row(1).items():
+                entries = (
+                    lookup_grid.read_text(row, column).strip() for row in range(2, min(lookup_grid.last, 500) + 1)
+                )
+                lists[hints.split_column_heading_and_notes(str(header_text))[0]] = tuple(
+                    dict.fromkeys(filter(None, entries))
+                )
     return lists
 
 
 def _find_notes_about_column(column: Column, others: Sequence[Column], sentences: Sequence[str]) -> list[str]:
     """Return the passages of a form's notes from a column's heading up to the next clause on another column."""
-    picked = []
-    names = [re.escape(one.heading) for one in others if len(one.heading) > 1 and one.heading not in column.heading]
+    passages = []
+    other_headings = [
+        re.escape(other.heading) for other in others if len(other.heading) > 1 and other.heading not in column.heading
+    ]
     for sentence in sentences:
         for head in column.heads:
             if len(head) > 1 and head in sentence:
                 rest = sentence[sentence.index(head) + len(head) :]
-                picked.append(re.split(rf"[,;]\s*[“\"]?(?:{'|'.join(names)})", rest)[0] if names else rest)
-    return picked
+                passages.append(
+                    re.split(rf"[,;]\s*[“\"]?(?:{'|'.join(other_headings)})", rest)[0] if other_headings else rest
+                )
+    return passages
 
 
 class _ColumnDescriber:
@@ -118,6 +132,7 @@ class _ColumnDescriber:
     def find_date_pattern(self, column: Column, said: Sequence[str]) -> str:
         if not hints.DATE_HEADING.search("".join(column.heads)):
             return ""
+
         general = [one for one in self.sentences if _GENERAL_DATE_RULE.search(one)]
         told = [one[found.start() :] for one in (*said, *general) if (found := _FORMAT_INSTRUCTION.search(one))]
         told = [one for one in told if not hints.find_form_as_of_date([one])]
@@ -130,66 +145,79 @@ class _ColumnDescriber:
         pattern = next(filter(None, map(hints.infer_date_pattern, [column.hint, *told, *typed])), "")
         if column.date_format:
             return pattern if pattern.isalpha() else ""
+
         return pattern or ("YYYY年MM月" if column.heading.endswith("年月") else "")
 
     def describe_column(self, column: Column, others: Sequence[Column]) -> Column:
         grid = self.grid
         number = column.number
         row = self.rows[-1]
-        rules = [rule for one in {self.rows[0], row} for rule, _ in self.book.list_rules(grid.sheet, one, number)]
-        comments = [self.comments.get(format_cell_reference(head, number), "") for head in self.heads.rows]
+        rules = [
+            rule
+            for sample_row in {self.rows[0], row}
+            for rule, _ in self.book.list_rules(grid.sheet, sample_row, number)
+        ]
+
+        comments = [self.comments.get(format_cell_reference(header_row, number), "") for header_row in self.heads.rows]
         texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
         hint = " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
-        plain = ";".join(hints.split_sentences([hint]))
-        said = _find_notes_about_column(column, others, self.sentences)
-        example = next((grid.read_row(one).get(number) for one in self.body.examples), None)
+        hint_sentences = ";".join(hints.split_sentences([hint]))
+        column_notes = _find_notes_about_column(column, others, self.sentences)
+
+        example = next((grid.read_row(sample_row).get(number) for sample_row in self.body.examples), None)
         printed = self.body.printed.get(number)
+
         boxes = [word for slot in find_fillable_text_spans(str(printed or "")) for word, _ in slot.boxes]
-        listed = (
+        offered_choices = (
             boxes
             or self.book.list_choices(grid.sheet, row, number)
             or self.book.list_choices(grid.sheet, self.rows[0], number)
         )
-        choices = tuple(listed or self.code_lists.get(column.heading, ()))
+        choices = tuple(offered_choices or self.code_lists.get(column.heading, ()))
         codes = {}
         spoken = [
-            hints.parse_choices_from_column_hint(one)
-            for one in (plain, *(one for one in said if re.match('[”"]?栏?(?::|请?填|请?选)', one)))
+            hints.parse_choices_from_column_hint(sample_row)
+            for sample_row in (
+                hint_sentences,
+                *(sample_row for sample_row in column_notes if re.match('[”"]?栏?(?::|请?填|请?选)', sample_row)),
+            )
         ]
-        for words, coded in spoken:
-            if words and (not choices or {*coded.values()} == {*choices}):
+        for words, codes_by_word in spoken:
+            if words and (not choices or {*codes_by_word.values()} == {*choices}):
                 choices = words
-                codes = coded
-        limits = [hints.parse_length_limit(one) for one in (hint, *said)]
+                codes = codes_by_word
+
+        limits = [hints.parse_length_limit(sample_row) for sample_row in (hint, *column_notes)]
         for rule in rules:
-            most = rule.findtext("{*}formula2") or rule.findtext("{*}formula1") or ""
+            limit = rule.findtext("{*}formula2") or rule.findtext("{*}formula1") or ""
             if (
                 rule.get("type") == "textLength"
-                and most.isdigit()
+                and limit.isdigit()
                 and not re.match("greater|not", rule.get("operator", ""))
             ):
-                limits.append(int(most) - (rule.get("operator") == "lessThan"))
+                limits.append(int(limit) - (rule.get("operator") == "lessThan"))
+
         column = replace(
             column,
             hint=hint,
-            required=column.required or bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, said)),
+            required=column.required or bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, column_notes)),
             choices=choices,
             codes=codes,
-            formula=all(grid.sheet.has_formula(one, number) for one in (self.body.free[:1] or self.rows)),
-            locked=all(grid.is_locked(one, number) for one in self.rows),
-            tick=(any(map(hints.TICK.search, (column.label, hint, *said))) and not boxes)
+            formula=all(grid.sheet.has_formula(sample_row, number) for sample_row in (self.body.free[:1] or self.rows)),
+            locked=all(grid.is_locked(sample_row, number) for sample_row in self.rows),
+            tick=(any(map(hints.TICK.search, (column.label, hint, *column_notes))) and not boxes)
             or bool({str(example).strip(), *choices} & {"√", "✓", "✔"}),
             longest=min(filter(None, limits), default=None),
             date_format=grid.sheet.read_style(row, number).date or any(rule.get("type") == "date" for rule in rules),
             example=example,
             printed=printed,
-            has_dropdown=bool(listed) and not boxes,
+            has_dropdown=bool(offered_choices) and not boxes,
         )
-        return replace(column, date_pattern=self.find_date_pattern(column, said))
+        return replace(column, date_pattern=self.find_date_pattern(column, column_notes))
 
 
-def _hint_says_required(said: str) -> bool:
-    return bool(_REQUIRED.search(re.split("[,;]", said)[0]))
+def _hint_says_required(note: str) -> bool:
+    return bool(_REQUIRED.search(re.split("[,;]", note)[0]))
 
 
 def add_hints_and_choices_to_columns(

@@ -23,7 +23,7 @@ def escape_cell_text(text: str) -> str:
 
 def unescape_cell_text(text: str) -> str:
     """Decode the `_xHHHH_` escapes in an XLSX cell's stored text."""
-    return ESCAPE.sub(lambda found: chr(int(found[1], 16)), text) if "_x" in text else text
+    return ESCAPE.sub(lambda match: chr(int(match[1], 16)), text) if "_x" in text else text
 
 
 def serialize_cell_value(value: str | Decimal | bool) -> tuple[str, str]:  # noqa: FBT001 - a cell's value, not a switch
@@ -64,19 +64,21 @@ class CopiedRows:
         return re.sub(r"<(/?)", rf"<\1{self.model.prefix}:", text) if self.model.prefix else text
 
     def _serialize_rows(self) -> Iterator[str]:
-        formulas = {column: build_formula_copier(one.text or "") for column, one in self.formulas.items()}
-        plain = [
+        formulas = {column: build_formula_copier(element.text or "") for column, element in self.formulas.items()}
+        default_columns = [
             (column, format_column_letters(column), f'" s="{style}"') for column, style in sorted(self.styles.items())
         ]
-        opening = self._format_row_attributes(0)
+        default_attributes = self._format_row_attributes(0)
         is_special = _SPECIAL.search
+
         for row, values in self.values.items():
             number = str(row)
-            columns = plain
+            columns = default_columns
             if row in self.restyled:
                 styles = sorted((self.styles | self.restyled[row]).items())
                 columns = [(column, format_column_letters(column), f'" s="{style}"') for column, style in styles]
-            yield f'<row r="{number}"{self._format_row_attributes(row) if row in self.heights else opening}>'
+
+            yield f'<row r="{number}"{self._format_row_attributes(row) if row in self.heights else default_attributes}>'
             for column, letter, style in columns:
                 value = values.get(column)
                 if column in formulas:
@@ -91,6 +93,7 @@ class CopiedRows:
                     yield f'<c r="{letter}{number}{style} t="inlineStr"><is>{text}</is></c>'
                 else:
                     yield f'<c r="{letter}{number}{style} t="inlineStr"><is><t>{value}</t></is></c>'
+
             yield "</row>"
 
     def _serialize_formula(self, row: int, column: int, text: str) -> str:

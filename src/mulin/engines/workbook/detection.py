@@ -44,17 +44,19 @@ LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 
 def _find_form_title(fields: Sequence[FormCell]) -> str:
-    texts = [" ".join(one.text.split()) for one in fields if not one.framed or one is fields[0]]
+    texts = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
     texts = [re.sub(r"^附[件表]?\s*[\d一二三四五六七八九十-]*\s*[:：]?\s*", "", text) for text in texts]
-    named = [text for text in texts if text and len(text) <= 60 and not re.search("[:：。]", text)]
-    title = next((text for text in named if re.search("表|册|单|账|书", text)), named[0] if named else "")
+    candidates = [text for text in texts if text and len(text) <= 60 and not re.search("[:：。]", text)]
+    title = next(
+        (text for text in candidates if re.search("表|册|单|账|书", text)), candidates[0] if candidates else ""
+    )
     return re.sub(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])", "", title)
 
 
 def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Document:
-    blanks = tuple(place.blank for place in find_fillable_form_fields(fields))
+    blanks = tuple(location.blank for location in find_fillable_form_fields(fields))
     title = _find_form_title(fields)
-    notes = tuple(one.text.strip() for one in fields if "。" in one.text)
+    notes = tuple(cell.text.strip() for cell in fields if "。" in cell.text)
     return Document(title, blanks, notes, hints.find_form_as_of_date(notes), sheet, tuple(list_labelled_texts(fields)))
 
 
@@ -67,24 +69,35 @@ def _read_single_person_sheet(book: Workbook, grid: SheetView) -> Document:
     """Read a sheet that is a form for one person, with the drop-down of each of its blanks."""
     cells = list_single_person_form_cells(grid)
     blanks = []
-    for place in find_fillable_form_fields(cells):
-        choices = () if place.fields[0].text.strip() else book.list_choices(grid.sheet, *place.fields[0].area[:2])
-        blanks.append(replace(place.blank, choices=tuple(choices)) if choices else place.blank)
+    for location in find_fillable_form_fields(cells):
+        choices = () if location.fields[0].text.strip() else book.list_choices(grid.sheet, *location.fields[0].area[:2])
+        blanks.append(replace(location.blank, choices=tuple(choices)) if choices else location.blank)
     return replace(_build_single_person_form(cells, grid.sheet.name), blanks=tuple(blanks))
 
 
 def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     """Return whether a sheet is a form for one person: labels such as 姓名, each beside an empty cell."""
-    places = find_fillable_form_fields(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
-    own = [one for one in places if not one.blank.line and one.fields[0].framed and len(one.blank.heads) == 1]
-    personal = [one.fields[0].area for one in own if _PERSONAL.fullmatch(one.blank.heading)]
+    locations = find_fillable_form_fields(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
+    framed_blanks = [
+        location
+        for location in locations
+        if not location.blank.line and location.fields[0].framed and len(location.blank.heads) == 1
+    ]
+    personal_areas = [
+        location.fields[0].area for location in framed_blanks if _PERSONAL.fullmatch(location.blank.heading)
+    ]
     if heads is None:
-        return len(places) > 1
-    row = sorted(one.fields[0].area.left for one in own if one.fields[0].area.top == heads.top)
-    if len(row) == len(grid.list_texts(heads.top)) > 1 and len({one.fields[0].area.top for one in own}) > 1:
+        return len(locations) > 1
+
+    row = sorted(location.fields[0].area.left for location in framed_blanks if location.fields[0].area.top == heads.top)
+    if (
+        len(row) == len(grid.list_texts(heads.top)) > 1
+        and len({location.fields[0].area.top for location in framed_blanks}) > 1
+    ):
         return True  # what looks like heads is a row of labels, each with its cell
-    beside = [area for area in personal if area.left > 1 and grid.read_text(area.top, area.left - 1)]
-    return len({area.top for area in beside}) > 1 and beside[0].top <= heads.bottom + 1
+
+    labelled_areas = [area for area in personal_areas if area.left > 1 and grid.read_text(area.top, area.left - 1)]
+    return len({area.top for area in labelled_areas}) > 1 and labelled_areas[0].top <= heads.bottom + 1
 
 
 def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
@@ -93,59 +106,61 @@ def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[
 
 
 def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
-    inside = {*layout.free_rows, *layout.example_rows, *(row.number for row in (*layout.rows, *layout.total_rows))}
+    table_rows = {*layout.free_rows, *layout.example_rows, *(row.number for row in (*layout.rows, *layout.total_rows))}
     top, bottom = layout.head_rows
-    rows = [row for row in sorted(grid.sheet.cells) if row not in inside and not top <= row <= bottom]
+    rows = [row for row in sorted(grid.sheet.cells) if row not in table_rows and not top <= row <= bottom]
     return [row for row in rows if grid.read_row(row)][:MAX_HEADER_ROW]
 
 
 def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
     values = {}
     results = {}
-    continued = []
-    empty = []
+    continued_columns = []
+    empty_columns = []
     for column in columns:
         area = grid.find_area(number, column.number)
         value = grid.read_row(area.top).get(area.left) if area.left == column.number else None
         if value is not None and not is_placeholder_value(value):
             values[column.number] = value
-            continued += [column.number] if area.top < number else []
+            continued_columns += [column.number] if area.top < number else []
         elif grid.sheet.has_formula(number, column.number):
             results[column.number] = grid.sheet.read_cell(number, column.number).value
         elif area[:2] == (number, column.number) and not column.reserved:
-            empty.append(column.number)
-    taking = tuple(one for one in empty if not grid.is_locked(number, one))
-    return Row(number, values, taking, results=results, continued=tuple(continued))
+            empty_columns.append(column.number)
+
+    open_columns = tuple(column_number for column_number in empty_columns if not grid.is_locked(number, column_number))
+    return Row(number, values, open_columns, results=results, continued=tuple(continued_columns))
 
 
 def _find_row_label_columns(
     grid: SheetView, heads: TableHeader, body: TableBody, columns: Sequence[Column]
 ) -> tuple[list[int], int]:
     """Return the leading columns that label the rows of a statistics table, and the units-of-measure column."""
-    labels: list[int] = []
-    unit = 0
+    label_columns: list[int] = []
+    unit_column = 0
     by_number = {column.number: column for column in columns}
     for number in range(heads.left, heads.right + 1):
         column = by_number.get(number)
         texts = [hints.remove_spaces_nfkc(text) for row in body.entries if (text := grid.read_text(row, number))]
         if texts and all(UNIT.fullmatch(text) for text in texts):
-            unit = number
+            unit_column = number
         elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF.pattern}", column.heading)):
             continue
         elif any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts) or (
-            texts and column and column.heading in _NUMBERED and not labels
+            texts and column and column.heading in _NUMBERED and not label_columns
         ):
-            labels.append(number)
-        elif column and labels:
+            label_columns.append(number)
+        elif column and label_columns:
             break
-    return labels, unit
+
+    return label_columns, unit_column
 
 
 def _label_statistics_table_rows(
     grid: SheetView, body: TableBody, rows: Sequence[Row], labels: Sequence[int], unit: int
 ) -> list[Row]:
     """Label a statistics table's rows; one that is indented or says 其中 (of which) nests under the one above."""
-    named: list[Row] = []
+    labelled_rows: list[Row] = []
     above: list[tuple[int, tuple[str, ...]]] = []  # the rows that a further one may stand under, with their depth
     for row in rows:
         texts = list(dict.fromkeys(filter(None, (grid.read_text(row.number, column) for column in labels))))
@@ -171,15 +186,19 @@ def _label_statistics_table_rows(
         )
         heads = (*(hints.split_column_heading_and_notes(text)[0] for text in section), *heads)
         figures = tuple(one for one in row.open if one > max(labels))
-        named.append(replace(row, heads=heads, unit=measure, label=" / ".join(texts), open=figures))
-    return named
+        labelled_rows.append(replace(row, heads=heads, unit=measure, label=" / ".join(texts), open=figures))
+
+    return labelled_rows
 
 
-def _treat_all_zero_table_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[Row]:
+def _treat_all_zero_table_as_empty(grid: SheetView, rows: list[Row], last_label_column: int) -> list[Row]:
     """Treat a statistics table's figures as empty cells if all of them are 0."""
-    figures = [{c: one for c, one in row.values.items() if c > edge and not isinstance(one, str)} for row in rows]
+    figures = [
+        {c: one for c, one in row.values.items() if c > last_label_column and not isinstance(one, str)} for row in rows
+    ]
     if any(one != 0 for found in figures for one in found.values()):
         return rows
+
     return [
         replace(
             row,
@@ -210,8 +229,10 @@ def _read_statistics_table(
         )
         named = _label_statistics_table_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
         rows += [one for one in named if len(halves) == 1 or grid.read_text(one.number, labels[0] + half)]
+
     if numbering:
         rows = [replace(one, heads=tuple(numbering.format(x) if x.isdigit() else x for x in one.heads)) for one in rows]
+
     totals = [_read_table_row_values(grid, number, columns) for number in summing]
     totals = [replace(one, heads=("合计",), open=tuple(c for c in one.open if c > edge)) for one in totals]
     further = {label + half for label in labels for half in halves[1:]}
@@ -221,28 +242,35 @@ def _read_statistics_table(
 def _read_table_layout(
     book: Workbook, grid: SheetView, heads: TableHeader, examples: Sequence[int] | None, kind: TableKind | None
 ) -> Layout:
-    named = build_columns_from_headers(grid, heads)
-    if not named:
+    header_columns = build_columns_from_headers(grid, heads)
+    if not header_columns:
         raise BadWorkbookError("no-table")
-    bare, lists = parts.split_side_by_side_lists(named)
+
+    list_columns, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
     body = classify_table_body_rows(
-        grid, heads, [one.number for one in bare], {one.number for one in bare if one.serial}, examples
+        grid,
+        heads,
+        [heading.number for heading in list_columns],
+        {heading.number for heading in list_columns if heading.serial},
+        examples,
     )
-    named, lists = (named, ()) if body.entries else (bare, lists)
-    rows = [_read_table_row_values(grid, number, named) for number in body.entries]
-    totals = [_read_table_row_values(grid, number, named) for number in body.totals]
-    labels, unit = _find_row_label_columns(grid, heads, body, named)
-    paths = ["".join(column.heads) for column in named]
-    identifying = any(
-        _IDENTIFYING.search(one) and not _STAFF.search(one) and not re.search("[数量率]$", one) for one in paths
+    header_columns, side_by_side_lists = (header_columns, ()) if body.entries else (list_columns, side_by_side_lists)
+    rows = [_read_table_row_values(grid, number, header_columns) for number in body.entries]
+    totals = [_read_table_row_values(grid, number, header_columns) for number in body.totals]
+    label_columns, unit_column = _find_row_label_columns(grid, heads, body, header_columns)
+    full_headings = ["".join(column.heads) for column in header_columns]
+    identifies_people = any(
+        _IDENTIFYING.search(heading) and not _STAFF.search(heading) and not re.search("[数量率]$", heading)
+        for heading in full_headings
     )
     if not rows:
         kind = "blank"
-    elif not labels or (kind or ("rows" if identifying else "counts")) != "counts":
+    elif not label_columns or (kind or ("rows" if identifies_people else "counts")) != "counts":
         kind = "rows"
     else:
         kind = "counts"
-        (rows, totals, named) = _read_statistics_table(grid, body, named, labels, unit)
+        (rows, totals, header_columns) = _read_statistics_table(grid, body, header_columns, label_columns, unit_column)
+
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
         "example": body.unsure_example,
@@ -257,24 +285,25 @@ def _read_table_layout(
         free_rows=tuple(body.free),
         example_rows=tuple(body.examples),
         total_rows=tuple(totals),
-        label_columns=tuple(labels) if kind == "counts" else (),
+        label_columns=tuple(label_columns) if kind == "counts" else (),
         protected=grid.sheet.protected,
         open_ended=body.open_ended,
-        panels=(0,) if rows else parts.find_repeated_column_group_offsets(named),
-        parts=() if kind == "counts" else lists or parts.find_table_sections(body),
-        doubts=tuple(doubt for doubt, holds in doubts.items() if holds),
+        panels=(0,) if rows else parts.find_repeated_column_group_offsets(header_columns),
+        parts=() if kind == "counts" else side_by_side_lists or parts.find_table_sections(body),
+        doubts=tuple(doubt for doubt, applies in doubts.items() if applies),
     )
-    around = grid.list_fields(_list_rows_outside_table(grid, layout))
-    title = _find_form_title([one for one in around if one.area.top < heads.top])
-    texts = [one.text.strip() for one in around if one.area.top not in body.repeated_heads]
+
+    outer_cells = grid.list_fields(_list_rows_outside_table(grid, layout))
+    title = _find_form_title([heading for heading in outer_cells if heading.area.top < heads.top])
+    texts = [heading.text.strip() for heading in outer_cells if heading.area.top not in body.repeated_heads]
     notes = tuple(
         dict.fromkeys(
             text for text in texts if text and hints.remove_spaces_nfkc(text) != hints.remove_spaces_nfkc(title)
         )
     )
-    told = [*notes, *_read_instruction_worksheets(book, grid)]
+    instructions = [*notes, *_read_instruction_worksheets(book, grid)]
     columns = add_hints_and_choices_to_columns(
-        book, grid, heads, body, columns=named[: len(named) // len(layout.panels)], notes=told
+        book, grid, heads, body, columns=header_columns[: len(header_columns) // len(layout.panels)], notes=instructions
     )
     return replace(
         layout,
@@ -282,20 +311,24 @@ def _read_table_layout(
         columns=columns,
         notes=notes,
         blanks=tuple(
-            replace(one.blank, reserved=True) if grid.is_locked(*one.fields[0].area[:2]) else one.blank
-            for one in find_fillable_form_fields(around)
+            replace(heading.blank, reserved=True) if grid.is_locked(*heading.fields[0].area[:2]) else heading.blank
+            for heading in find_fillable_form_fields(outer_cells)
         ),
-        day=hints.find_form_as_of_date([*told, title, *(column.label for column in columns)]),
-        nothing=hints.find_nothing_to_report_symbol(told),
+        day=hints.find_form_as_of_date([*instructions, title, *(column.label for column in columns)]),
+        nothing=hints.find_nothing_to_report_symbol(instructions),
     )
 
 
 def _read_instruction_worksheets(book: Workbook, grid: SheetView) -> list[str]:
     """Return the rows of the workbook's instruction sheets, each joined into one text."""
-    others = [
+    instruction_grids = [
         SheetView(sheet) for sheet in book.sheets if sheet is not grid.sheet and re.search("说明|须知", sheet.name)
     ]
-    return ["：".join(one.list_texts(row).values()) for one in others for row in range(1, min(one.last, 100) + 1)]
+    return [
+        "：".join(other_grid.list_texts(row).values())
+        for other_grid in instruction_grids
+        for row in range(1, min(other_grid.last, 100) + 1)
+    ]
 
 
 def detect_sheet_layout(
@@ -314,6 +347,7 @@ def detect_sheet_layout(
     found = [one for one in found if not _AUXILIARY_SHEET_NAME.search(one[0].sheet.name)] or found
     if not found:
         raise BadWorkbookError("no-table")
+
     grid, heads = next((one for one in found if one[1] and one[1].sure), found[0])
     if head_rows:
         if not 1 <= head_rows[0] <= head_rows[1] <= grid.last:
@@ -321,6 +355,7 @@ def detect_sheet_layout(
         heads = build_table_header(grid, *head_rows)
     elif heads is None or (kind is None and _is_single_person_form(grid, heads)):
         return _read_single_person_sheet(book, grid)
+
     layout = _read_table_layout(book, grid, heads, example_rows, kind)
     layout = replace(layout, tables=tuple(candidate.sheet.name for candidate, _heads in found))
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(found) > 1 else layout
@@ -402,5 +437,5 @@ def read_form(
         return detect_sheet_layout(book, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
     except BadWorkbookError:
         raise
-    except ValueError as error:  # a range or a width that is none
+    except ValueError as error:  # a malformed range or width
         raise BadWorkbookError("not-xlsx") from error

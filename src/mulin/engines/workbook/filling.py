@@ -75,9 +75,9 @@ def fill_sheet(
     update = update or ListUpdate()
     if layout.extension == "docx":
         workbook = build_workbook_of_tables(list_word_sheets(OfficePackage(data)))
-        as_sheet = dataclasses.replace(layout, extension="xlsx")
+        sheet_layout = dataclasses.replace(layout, extension="xlsx")
         filled = fill_sheet(
-            workbook, as_sheet, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replace, update=update
+            workbook, sheet_layout, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replace, update=update
         )
         return dataclasses.replace(
             filled, files=[copy_sheet_into_document(data, layout.sheet, file) for file in filled.files]
@@ -86,37 +86,41 @@ def fill_sheet(
     files: list[bytes] = []
     problems: list[Problem] = []
     uncomputed: list[str] = []
-    added = done = 0
+    rows_added = rows_written = 0
     # A protected form cannot grow, so the rows that do not fit go into further copies of the file.
-    while not files or done < len(rows):
-        copy = TableWriter(data, layout)
-        copy.fill_blanks(list_fillable_fields_outside_table(copy.grid, layout) if blanks else [], blanks or {})
-        _prepare_table(copy, update, clear=replace or (bool(files) and layout.kind == "rows"))
+    while not files or rows_written < len(rows):
+        writer = TableWriter(data, layout)
+        writer.fill_blanks(list_fillable_fields_outside_table(writer.grid, layout) if blanks else [], blanks or {})
+        _prepare_table(writer, update, clear=replace or (bool(files) and layout.kind == "rows"))
+
         if rows:
-            copy.split_merges()
+            writer.split_merges()
         if parts:
-            copy.write_parts(rows, parts)
+            writer.write_parts(rows, parts)
         elif rows:
-            copy.ensure_free_rows(len(rows) - done)
-        count = len(rows) if parts else copy.write_rows(rows, done)
+            writer.ensure_free_rows(len(rows) - rows_written)
+        row_count = len(rows) if parts else writer.write_rows(rows, rows_written)
+
         if not files:
-            copy.write_cells(cells or {})
-            copy.write_cells(update.changed, overwrite=True)
-        elif not count:
+            writer.write_cells(cells or {})
+            writer.write_cells(update.changed, overwrite=True)
+        elif not row_count:
             break
-        saved = copy.save()
+
+        saved = writer.save()
         files.append(saved.data)
-        problems = problems + copy.problems
+        problems = problems + writer.problems
         uncomputed = uncomputed or saved.uncomputed
-        added = added + copy.added
-        done += count
+        rows_added = rows_added + writer.added
+        rows_written += row_count
+
     problems += [
         Problem("locked", "", column, index, value)
-        for index in range(done, len(rows))
+        for index in range(rows_written, len(rows))
         for column, value in rows[index].items()
         if value is not None
     ]
-    return Filled(files, problems, uncomputed, added)
+    return Filled(files, problems, uncomputed, rows_added)
 
 
 def _prepare_table(writer: TableWriter, update: ListUpdate, *, clear: bool) -> None:
@@ -137,27 +141,28 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
     if layout.extension == "docx":  # tracked changes and comments may hold the rows too
         return None if layout.rows or len(layout.tables) > 1 else data
 
-    copy = TableWriter(data, layout)
+    writer = TableWriter(data, layout)
     if not layout.rows:
-        return None if _has_other_filled_tables(copy.book, layout) else data
+        return None if _has_other_filled_tables(writer.book, layout) else data
     # Pivot caches, charts and embedded files can hold their own copies of the rows, which clearing cells misses.
-    if any(word in name for name in copy.book.package.parts for word in _PARTS_WITH_DATA_COPIES):
+    if any(word in name for name in writer.book.package.parts for word in _PARTS_WITH_DATA_COPIES):
         return None
-    if _has_other_filled_tables(copy.book, layout):
+    if _has_other_filled_tables(writer.book, layout):
         return None
-    erase_links_and_comments(copy.book.package, copy.sheet, set(copy.kept))
-    copy.clear_existing_rows(forced=True)
-    return copy.save().data
+
+    erase_links_and_comments(writer.book.package, writer.sheet, set(writer.kept))
+    writer.clear_existing_rows(forced=True)
+    return writer.save().data
 
 
 def _has_other_filled_tables(book: Workbook, layout: Layout) -> bool:
     """Return whether a second table or another worksheet, even a hidden one, may hold people's names."""
     for sheet in book.sheets:
         try:
-            other = None if sheet.name == layout.sheet else detect_sheet_layout(book, sheet.name)
+            other_layout = None if sheet.name == layout.sheet else detect_sheet_layout(book, sheet.name)
         except BadWorkbookError:
             continue
-        if isinstance(other, Layout) and other.kind == "rows":
+        if isinstance(other_layout, Layout) and other_layout.kind == "rows":
             return True
     return "second-table" in layout.doubts
 
@@ -176,21 +181,26 @@ def fill_document(data: bytes, values: Mapping[str, Answer]) -> Filled:
         form = read_form(data)
         if not isinstance(form, Document):
             raise BadWorkbookError("no-table")
+
         writer = FormWriter(data, form.sheet)
         writer.fill_blanks(find_fillable_form_fields(list_single_person_form_cells(writer.grid)), values)
         saved = writer.save()
         return Filled([saved.data], writer.problems, saved.uncomputed)
 
-    file = WordFile(package)
-    edits, problems = plan_edits_to_fill_form(find_fillable_form_fields(file.fields), values)
-    if file.protected:
-        return Filled([data], [Problem("locked", key, 0, None, str(one)) for key, one in values.items() if one])
-    meant = {key: apply_text_edits(passage.plain, edits.get(key, [])) for key, passage in file.passages.items()}
+    word_file = WordFile(package)
+    edits, problems = plan_edits_to_fill_form(find_fillable_form_fields(word_file.fields), values)
+    if word_file.protected:
+        return Filled([data], [Problem("locked", key, 0, None, str(value)) for key, value in values.items() if value])
+
+    expected_texts = {
+        key: apply_text_edits(passage.plain, edits.get(key, [])) for key, passage in word_file.passages.items()
+    }
     for key, changes in edits.items():
-        file.passages[key].edit(changes)
-    filled = file.package.save()
-    again = WordFile(OfficePackage(filled)).passages
-    for key, text in meant.items():
-        if key not in again or again[key].plain.split() != NOT_XML.sub("", text).split():
+        word_file.passages[key].edit(changes)
+    saved_data = word_file.package.save()
+
+    saved_passages = WordFile(OfficePackage(saved_data)).passages
+    for key, text in expected_texts.items():
+        if key not in saved_passages or saved_passages[key].plain.split() != NOT_XML.sub("", text).split():
             raise ReadBackError(key)
-    return Filled([filled], problems)
+    return Filled([saved_data], problems)

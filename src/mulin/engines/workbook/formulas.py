@@ -70,6 +70,7 @@ class FormulaCall(NamedTuple):
 
 class _FormulaParser:
     def __init__(self, formula: str) -> None:
+        # Reversed, so that `pop()` takes the next token.
         self.tokens = [*_TOKEN.finditer(formula)][::-1]
 
     def peek(self) -> str:
@@ -84,32 +85,37 @@ class _FormulaParser:
 
     def parse_expression(self, least: int = 1) -> Any:
         left = self.parse_operand()
-        while (rank := PRECEDENCE.get(self.peek(), 0)) >= least:
-            left = FormulaCall(self.tokens.pop()["sign"], [left, self.parse_expression(rank + 1)])
+        while (precedence := PRECEDENCE.get(self.peek(), 0)) >= least:
+            left = FormulaCall(self.tokens.pop()["sign"], [left, self.parse_expression(precedence + 1)])
         return left
 
     def parse_operand(self) -> Any:
         if not self.tokens:
             raise NoResultError
+
         token = self.tokens.pop()
         if token["text"]:
             return token["text"][1:-1].replace('""', '"')
+
         if token["reference"]:
             return CellReference(
                 unquote_sheet_name(token["sheet"] or ""),
                 parse_cell_range(token["range"]),
                 detect_relative_rows_in_range(token["range"]),
             )
+
         if token["number"]:
             return Decimal(token["number"])
         if token["sign"] == "-":
             return FormulaCall("-", [Decimal(0), self.parse_expression(UNARY_PRECEDENCE)])
         if not token["call"] and token["sign"] != "(":
             raise NoResultError
+
         arguments = [] if self.peek() == ")" else [self.parse_expression()]
         while token["call"] and self.peek() == ",":
             self.tokens.pop()
             arguments.append(self.parse_expression())
+
         self.expect(")")
         return FormulaCall(token["call"] or "(", arguments)
 
@@ -129,6 +135,7 @@ def _coerce_cell_value_to_text(value: RawValue) -> str:
 def _evaluate_formula_comparison(sign: str, left: RawValue, right: RawValue) -> bool:
     if isinstance(left, Decimal) and isinstance(right, Decimal):
         return bool(COMPARISONS[sign](left, right))
+
     texts = isinstance(left, str) or isinstance(right, str)
     empty = "" if texts else Decimal(0)
     sides = (empty if left is None else left, empty if right is None else right)
@@ -136,8 +143,10 @@ def _evaluate_formula_comparison(sign: str, left: RawValue, right: RawValue) -> 
         alike = type(sides[0]) is type(sides[1])
         same = alike and (str(sides[0]).casefold() == str(sides[1]).casefold() if texts else sides[0] == sides[1])
         return same == (sign == "=")
+
     if not all(isinstance(side, Decimal) for side in sides):
         raise NoResultError
+
     return bool(COMPARISONS[sign](*sides))
 
 
@@ -177,7 +186,7 @@ RANGE_FUNCTIONS: dict[str, Callable[[Iterator[RawValue]], RawValue]] = {
 }
 
 
-CompiledExpression = Callable[[int], RawValue]  # gives a value for the formula copied so many rows down
+CompiledExpression = Callable[[int], RawValue]  # returns the value of the formula when it is copied `down` rows lower
 
 
 def _raise_formula_not_computable(_down: int) -> RawValue:
@@ -198,13 +207,13 @@ class _FormulaCompiler:
             moves = node.moving[0]
             if (top, left, moves) != (bottom, right, node.moving[1]):
                 return _raise_formula_not_computable
-            return lambda down: read(node.sheet, top + down * moves, left)
+            return lambda row_offset: read(node.sheet, top + row_offset * moves, left)
         return self.compile_call(node.name, node.arguments) if isinstance(node, FormulaCall) else lambda _down: node
 
     def compile_range_argument(self, node: Any) -> Callable[[int], Iterator[RawValue]]:
         if not isinstance(node, CellReference):
-            step = self.compile(node)
-            return lambda down: iter([_coerce_cell_value_to_number(step(down))])
+            evaluate = self.compile(node)
+            return lambda down: iter([_coerce_cell_value_to_number(evaluate(down))])
 
         def read_range_values(down: int) -> Iterator[RawValue]:
             top, bottom = sorted((node.area.top + down * node.moving[0], node.area.bottom + down * node.moving[1]))
@@ -214,30 +223,34 @@ class _FormulaCompiler:
 
     def compile_call(self, name: str, arguments: list[Any]) -> CompiledExpression:
         if name in RANGE_FUNCTIONS:
-            spreads = [self.compile_range_argument(one) for one in arguments]
-            return lambda down: RANGE_FUNCTIONS[name](value for spread in spreads for value in spread(down))
-        steps = [self.compile(one) for one in arguments]
+            range_readers = [self.compile_range_argument(argument) for argument in arguments]
+            return lambda down: RANGE_FUNCTIONS[name](
+                value for read_range in range_readers for value in read_range(down)
+            )
+
+        operands = [self.compile(argument) for argument in arguments]
 
         def evaluate_excel_if_function(down: int) -> RawValue:
-            if isinstance(condition := steps[0](down), str):
+            if isinstance(condition := operands[0](down), str):
                 raise NoResultError
-            return steps[1 if condition else 2](down)
+            return operands[1 if condition else 2](down)
 
         if name in COMPARISONS:
-            return lambda down: _evaluate_formula_comparison(name, steps[0](down), steps[1](down))
+            return lambda down: _evaluate_formula_comparison(name, operands[0](down), operands[1](down))
         if name in ARITHMETIC:
             return lambda down: Decimal(
                 ARITHMETIC[name](
-                    _coerce_cell_value_to_number(steps[0](down)), _coerce_cell_value_to_number(steps[1](down))
+                    _coerce_cell_value_to_number(operands[0](down)), _coerce_cell_value_to_number(operands[1](down))
                 )
             )
-        if function := SCALAR_FUNCTIONS.get((name, len(steps))):
-            return lambda down: function(*[step(down) for step in steps])
-        others: dict[tuple[str, int], CompiledExpression] = {
+        if function := SCALAR_FUNCTIONS.get((name, len(operands))):
+            return lambda down: function(*[operand(down) for operand in operands])
+
+        special_functions: dict[tuple[str, int], CompiledExpression] = {
             ("IF", 3): evaluate_excel_if_function,
             ("ROW", 0): lambda down: Decimal(self.row + down),
         }
-        return others.get((name, len(steps)), _raise_formula_not_computable)
+        return special_functions.get((name, len(operands)), _raise_formula_not_computable)
 
 
 def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int], str | Decimal | bool]:
@@ -257,13 +270,13 @@ def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int
     parser = _FormulaParser(formula)
     try:
         tree = parser.parse_expression()
-        step = _raise_formula_not_computable if parser.tokens else _FormulaCompiler(row, reader).compile(tree)
+        evaluate = _raise_formula_not_computable if parser.tokens else _FormulaCompiler(row, reader).compile(tree)
     except (NoResultError, RecursionError):
-        step = _raise_formula_not_computable
+        evaluate = _raise_formula_not_computable
 
     def evaluate_formula_at_row_offset(down: int) -> str | Decimal | bool:
         try:
-            result = step(down)
+            result = evaluate(down)
         except (ArithmeticError, RecursionError) as error:
             raise NoResultError from error
         return Decimal(0) if result is None else result

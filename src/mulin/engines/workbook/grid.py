@@ -36,6 +36,7 @@ class SheetView:
                         value = int(value)
                     if not formula and value is not None and (not isinstance(value, str) or value.strip()):
                         values[column] = value
+
         return self._values[row]
 
     def find_area(self, row: int, column: int) -> Area:
@@ -95,6 +96,7 @@ class SheetView:
                             framed,
                         )
                     )
+
         return fields
 
 

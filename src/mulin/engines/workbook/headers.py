@@ -58,21 +58,22 @@ def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
 
 def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | None) -> int:
     """Return how many texts of a row are headings that forms commonly have, or that the caller knows."""
-    bare = [split_column_heading_and_notes(text)[0] for text in list_heading_candidates(grid, row).values()]
+    headings = [split_column_heading_and_notes(text)[0] for text in list_heading_candidates(grid, row).values()]
     return sum(
-        bool(_COMMON_HEADING.fullmatch(one) or (knows and knows(one))) and not _SURROUNDING_LABEL.fullmatch(one)
-        for one in bare
+        bool(_COMMON_HEADING.fullmatch(heading) or (knows and knows(heading)))
+        and not _SURROUNDING_LABEL.fullmatch(heading)
+        for heading in headings
     )
 
 
 def _is_column_number_row(grid: SheetView, row: int) -> bool:
     """Return whether a row numbers the columns: 甲 1 2 3, or (1) (2) (3)."""
     texts = [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
-    found = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _STUB.fullmatch(text)]
-    numbers = [int(one[1]) for one in found if one]
-    if texts and texts[0] == "甲" and all(found):
+    matches = [_COLUMN_NUMBER.fullmatch(text) for text in texts if not _STUB.fullmatch(text)]
+    numbers = [int(match[1]) for match in matches if match]
+    if texts and texts[0] == "甲" and all(matches):
         return True
-    return len(numbers) == len(found) >= 2 and len(texts) >= 3 and numbers == list(range(1, len(numbers) + 1))
+    return len(numbers) == len(matches) >= 2 and len(texts) >= 3 and numbers == list(range(1, len(numbers) + 1))
 
 
 def _is_machine_field_name_row(grid: SheetView, row: int) -> bool:
@@ -83,54 +84,71 @@ def _is_machine_field_name_row(grid: SheetView, row: int) -> bool:
 
 def _is_column_hint_row(grid: SheetView, row: int) -> bool:
     texts = [remove_spaces_nfkc(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
-    units = sum(bool(UNIT.fullmatch(text)) for text in texts)
-    hints = sum(bool(_EXPLAINS.search(text)) for text in texts)
-    return len(texts) > 1 and (2 * hints >= len(texts) or units >= max(2, len(texts) - 1))
+    unit_count = sum(bool(UNIT.fullmatch(text)) for text in texts)
+    hint_count = sum(bool(_EXPLAINS.search(text)) for text in texts)
+    return len(texts) > 1 and (2 * hint_count >= len(texts) or unit_count >= max(2, len(texts) - 1))
 
 
 def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
     labels = list_heading_candidates(grid, row)
     texts = grid.list_texts(row)
-    around = sum(
+    surrounding_count = sum(
         bool(_SURROUNDING_LABEL.fullmatch(split_column_heading_and_notes(text)[0])) for text in labels.values()
     )
-    if len(labels) - around < 2 or _is_column_hint_row(grid, row):
+    if len(labels) - surrounding_count < 2 or _is_column_hint_row(grid, row):
         return 0
-    ruled = grid.is_ruled(row, [area.left for area in labels])
-    score = len(labels) - around + 2 * count_known_headings(grid, row, knows) - (len(texts) - len(labels)) + 2 * ruled
+
+    is_ruled = grid.is_ruled(row, [area.left for area in labels])
+    score = (
+        len(labels)
+        - surrounding_count
+        + 2 * count_known_headings(grid, row, knows)
+        - (len(texts) - len(labels))
+        + 2 * is_ruled
+    )
     return max(score, 1) / (4 if _is_machine_field_name_row(grid, row) or grid.is_hidden(row) else 1)
 
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:
     """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell."""
-    upper = grid.list_texts(row)
-    lower = grid.list_texts(row + 1)
-    own = {area: text for area, text in lower.items() if area.top > row}
+    upper_texts = grid.list_texts(row)
+    lower_texts = grid.list_texts(row + 1)
+    new_texts = {area: text for area, text in lower_texts.items() if area.top > row}
     labels = list_heading_candidates(grid, row)
-    if any(area.bottom > row for area in labels) and (own or len(labels) > 1):
+    if any(area.bottom > row for area in labels) and (new_texts or len(labels) > 1):
         return True
+
     if (
         not labels
-        or len(own) < 2
-        or len(labels) < len(upper)
-        or any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(one)) for one in upper.values())
+        or len(new_texts) < 2
+        or len(labels) < len(upper_texts)
+        or any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values())
     ):
         return False
+
     if any(
-        looks_like_data_not_heading(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text) for text in own.values()
+        looks_like_data_not_heading(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text)
+        for text in new_texts.values()
     ):
         return False
-    left = min(area.left for area in lower)
-    right = max(area.right for area in lower)
-    if len(upper) == 1 and (
-        any(2 * (one.right - one.left) >= right - left for one in upper) or min(upper).left <= left
+
+    left = min(area.left for area in lower_texts)
+    right = max(area.right for area in lower_texts)
+    if len(upper_texts) == 1 and (
+        any(2 * (area.right - area.left) >= right - left for area in upper_texts) or min(upper_texts).left <= left
     ):
         return False  # a title
-    if len(upper) > 2 and max(area.right for area in own) <= min(upper).right:
+
+    if len(upper_texts) > 2 and max(area.right for area in new_texts) <= min(upper_texts).right:
         return False  # the two labels of a count table's first row, under one head
-    divided = any(sum(area.left <= one.left <= area.right for one in own) > 1 for area in upper)
-    unheaded = any(not grid.read_text(row, area.left) for area in own)
-    return divided or (unheaded and not grid.read_text(row + 1, min(area.left for area in upper)))
+
+    divides_upper_cell = any(
+        sum(area.left <= lower_area.left <= area.right for lower_area in new_texts) > 1 for area in upper_texts
+    )
+    has_cell_without_head = any(not grid.read_text(row, area.left) for area in new_texts)
+    return divides_upper_cell or (
+        has_cell_without_head and not grid.read_text(row + 1, min(area.left for area in upper_texts))
+    )
 
 
 def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:
@@ -144,9 +162,11 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
     rows = tuple(row for row in range(top, bottom + 1) if not is_explanatory_row(row)) or (top,)
     while is_explanatory_row(bottom + 1):
         bottom += 1
+
     hint_rows = tuple(
         row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_column_hint_row(grid, row)
     )
+
     areas = [area for row in rows for area in grid.list_texts(row)]
     left = min((area.left for area in areas), default=1)
     right = max((area.right for area in areas), default=0)
@@ -160,15 +180,18 @@ def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: in
     scores = {
         row: _score_as_header_row(grid, row, knows) for row in range(start, min(grid.last, start + MAX_HEADER_ROW) + 1)
     }
-    best = max(scores.values(), default=0)
-    if not best:
+    best_score = max(scores.values(), default=0)
+    if not best_score:
         return None
-    top = bottom = next(row for row, score in scores.items() if score >= 0.6 * best)
+
+    top = bottom = next(row for row, score in scores.items() if score >= 0.6 * best_score)
     while top > start and _header_continues_below(grid, top - 1):
         top -= 1
+
     while bottom - top < 6 and _header_continues_below(grid, bottom):
         bottom += 1
-    known = sum(count_known_headings(grid, row, knows) for row in range(top, bottom + 1))
+
+    known_count = sum(count_known_headings(grid, row, knows) for row in range(top, bottom + 1))
     columns = [area.left for area in grid.list_texts(bottom)]
-    framed = grid.is_ruled(bottom, columns) and (top == 1 or not grid.is_ruled(top - 1, columns))
-    return build_table_header(grid, top, bottom, sure=known >= 2 or framed)
+    is_framed = grid.is_ruled(bottom, columns) and (top == 1 or not grid.is_ruled(top - 1, columns))
+    return build_table_header(grid, top, bottom, sure=known_count >= 2 or is_framed)

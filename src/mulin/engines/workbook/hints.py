@@ -61,21 +61,27 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
     hints: list[str] = []
 
     def extract_bracketed_note(found: re.Match[str]) -> str:
-        inner = remove_spaces_nfkc(found[1])
-        if _QUALIFIER.fullmatch(inner):
-            return inner
-        if asides or _PLACES.fullmatch(inner) or _BOUND.fullmatch(inner):
-            return f"({inner})"
+        note = remove_spaces_nfkc(found[1])
+        if _QUALIFIER.fullmatch(note):
+            return note
+        if asides or _PLACES.fullmatch(note) or _BOUND.fullmatch(note):
+            return f"({note})"
         hints.append(" ".join(found[1].split()))
         return ""
 
-    plain = unicodedata.normalize("NFKC", text).strip()
-    bare = _BRACKETS.sub(extract_bracketed_note, plain)
-    if (code := _CODE.search(bare)) and code.start() and parse_numbered_choice_list(bare[code.start() :]):
-        bare, hints = bare[: code.start()], [*hints, " ".join(bare[code.start() :].split())]
-    bare = _NUMBERING.sub("", remove_spaces_nfkc(bare).strip(f"{_STARS}:"))
-    starred = any(star in plain[:2] + plain[-2:] or f"{star}(" in remove_spaces_nfkc(plain) for star in _STARS)
-    return bare or remove_spaces_nfkc(plain).strip(_STARS), " ".join(hints), starred
+    normalized = unicodedata.normalize("NFKC", text).strip()
+    heading = _BRACKETS.sub(extract_bracketed_note, normalized)
+    if (
+        (first_code := _CODE.search(heading))
+        and first_code.start()
+        and parse_numbered_choice_list(heading[first_code.start() :])
+    ):
+        heading, hints = heading[: first_code.start()], [*hints, " ".join(heading[first_code.start() :].split())]
+    heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
+    starred = any(
+        star in normalized[:2] + normalized[-2:] or f"{star}(" in remove_spaces_nfkc(normalized) for star in _STARS
+    )
+    return heading or remove_spaces_nfkc(normalized).strip(_STARS), " ".join(hints), starred
 
 
 def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
@@ -106,11 +112,13 @@ def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str
         if codes[0][1] == "-" and not re.search("代码|编码|数字|序号", hint):
             return tuple(f"{code}-{word}" for code, _, word in codes), {}
         return tuple(word for _, _, word in codes), {word: code for code, _, word in codes}
+
     for part in re.split(r"[ ,;。]", re.sub('[“”"]', "", hint)):
         words = re.split("[/、或]", re.sub(r"^.*(?:填写?|选择|可选|:)", "", part))
-        listed = len(words) > 1 and all(re.fullmatch(r"[\u4e00-\u9fff]{1,8}", word) for word in words)
-        if listed and not re.search("^如|^含|包括|等$|到", part) and not any(map(NO_CHOICE.match, words)):
+        is_word_list = len(words) > 1 and all(re.fullmatch(r"[\u4e00-\u9fff]{1,8}", word) for word in words)
+        if is_word_list and not re.search("^如|^含|包括|等$|到", part) and not any(map(NO_CHOICE.match, words)):
             return tuple(words), {}
+
     return (), {}
 
 
@@ -124,17 +132,21 @@ def infer_date_pattern(text: str) -> str:
 
     """
     text = unicodedata.normalize("NFKC", text).upper().replace("×", "X")
-    if found := _PATTERN.search(text):
+    if match := _PATTERN.search(text):
         letters = iter("YMD")
-        return re.sub("X+", lambda run: next(letters) * len(run[0]), found[0])
-    if not (found := _SAMPLE.search(text)):
+        return re.sub("X+", lambda run: next(letters) * len(run[0]), match[0])
+    if not (match := _SAMPLE.search(text)):
         return "YYYYMMDD" if re.search("[8八]位", text) else "YYYYMM" if re.search("[6六]位", text) else ""
-    first, month, second, day, last, month_word, packed_month, packed_day = found.groups("")
+
+    year_separator, month, month_separator, day, day_suffix, month_suffix, packed_month, packed_day = match.groups("")
     if packed_month:
         return "YYYYMMDD" if packed_day else "YYYYMM"
-    short = 1 in {len(month), len(day)} or (first == "年" and "0" not in {month[0], day[:1]})
-    width = 1 if short else 2
-    return f"YYYY{first}{'M' * width}{month_word}" + (f"{second}{'D' * width}{last}" if day else "")
+
+    is_unpadded = 1 in {len(month), len(day)} or (year_separator == "年" and "0" not in {month[0], day[:1]})
+    width = 1 if is_unpadded else 2
+    return f"YYYY{year_separator}{'M' * width}{month_suffix}" + (
+        f"{month_separator}{'D' * width}{day_suffix}" if day else ""
+    )
 
 
 def format_date_by_pattern(day: date, pattern: str) -> str:
@@ -145,32 +157,33 @@ def format_date_by_pattern(day: date, pattern: str) -> str:
 
 def parse_length_limit(text: str) -> int | None:
     """Return the maximum number of characters that a hint allows, or None."""
-    found = _LIMIT.search(remove_spaces_nfkc(text))
-    return int(found[1] or found[2]) if found else None
+    match = _LIMIT.search(remove_spaces_nfkc(text))
+    return int(match[1] or match[2]) if match else None
 
 
 def split_sentences(notes: Iterable[str]) -> list[str]:
     """Split a form's notes into sentences, in NFKC (half-width) form."""
     texts = (unicodedata.normalize("NFKC", note) for note in notes)
     return [
-        one.strip()
+        sentence.strip()
         for text in texts
-        for one in re.split(r"[。\n]|;(?!\s*\d+[-=]?\w{1,6}(?:[;。]|$))", text)
-        if one.strip()
+        for sentence in re.split(r"[。\n]|;(?!\s*\d+[-=]?\w{1,6}(?:[;。]|$))", text)
+        if sentence.strip()
     ]
 
 
 def find_form_as_of_date(texts: Iterable[str]) -> date | None:
     """Return the date as of which a form counts ages and figures, ignoring submission deadlines."""
     for text in map(remove_spaces_nfkc, texts):
-        for found in _COUNTED_TO.finditer(text):
-            if _HAND_IN.search(text[: found.start()]):
+        for match in _COUNTED_TO.finditer(text):
+            if _HAND_IN.search(text[: match.start()]):
                 continue
             with suppress(ValueError):
-                year = int(found[1] or found[4])
-                month = int(found[2] or 12)
-                following = date(year + month // 12, month % 12 + 1, 1)
-                return date(year, month, int(found[3])) if found[3] else date.fromordinal(following.toordinal() - 1)
+                year = int(match[1] or match[4])
+                month = int(match[2] or 12)
+                next_month = date(year + month // 12, month % 12 + 1, 1)
+                return date(year, month, int(match[3])) if match[3] else date.fromordinal(next_month.toordinal() - 1)
+
     return None
 
 

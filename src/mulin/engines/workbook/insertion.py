@@ -24,24 +24,30 @@ def apply_row_insertion(
     package: OfficePackage, book: Element, sheets: Sequence[Sheet], sheet: Sheet, insertion: RowInsertion
 ) -> None:
     """Insert rows into one sheet, and shift the references, merges and drawings that they affect."""
-    for other in sheets:
-        other.materialize_copied_rows()
-        _shift_formula_references(package, other, insertion)
-    for name in book.iter(f"{MAIN}definedName"):
-        name.text = insertion.move_formula(name.text or "", sheet="")
+    for any_sheet in sheets:
+        any_sheet.materialize_copied_rows()
+        _shift_formula_references(package, any_sheet, insertion)
+
+    for defined_name in book.iter(f"{MAIN}definedName"):
+        defined_name.text = insertion.move_formula(defined_name.text or "", sheet="")
+
     _shift_rows_down(sheet, insertion)
     _shift_merged_areas(sheet, insertion)
     _shift_cell_range_attributes(sheet.root, insertion)
     _shift_drawing_anchors(sheet.root, insertion)
     for page_break in sheet.root.iterfind(f"{MAIN}rowBreaks/{MAIN}brk"):  # it stands below the row that it names
         page_break.set("id", str(insertion.move_row(int(page_break.get("id", 0)) + 1) - 1))
+
     for kind in ("table", "comments", "threadedComment"):
         for part in package.list_related(sheet.part, kind).values():
             _shift_cell_range_attributes(package.parse(part), insertion)
+
     for part in package.list_related(sheet.part, "drawing").values():
         _shift_drawing_anchors(package.parse(part), insertion)
+
     for part in package.list_related(sheet.part, "vmlDrawing").values():
         package.parts[part] = move_comment_boxes(package.parts[part], insertion.move_row)
+
     sheet.index_cells()
     sheet.add_copies(insertion.after, insertion.count)
     sheet.index_merges()
@@ -50,6 +56,7 @@ def apply_row_insertion(
 def _shift_formula_references(package: OfficePackage, sheet: Sheet, insertion: RowInsertion) -> None:
     for row, _column, formula in sheet.list_formulas():
         formula.text = insertion.move_formula(formula.text or "", sheet=sheet.name, row=row)
+
     drawings = package.list_related(sheet.part, "drawing").values()
     charts = [package.parse(chart) for drawing in drawings for chart in package.list_related(drawing, "chart").values()]
     for root in (sheet.root, *charts):
@@ -77,12 +84,14 @@ def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
     merges = sheet.root.find(f"{MAIN}mergeCells")
     if merges is None:
         return
+
     for merge in list(merges):
         area = parse_cell_range(merge.get("ref"))
         merge.set("ref", str(insertion.move_area(area, stretch=False)))
         if area.top == area.bottom == insertion.after:
             for row in range(area.top + 1, area.top + insertion.count + 1):
                 etree.SubElement(merges, merge.tag, ref=str(area._replace(top=row, bottom=row)))
+
     merges.set("count", str(len(merges)))
 
 
@@ -90,10 +99,10 @@ def _shift_cell_range_attributes(root: Element, insertion: RowInsertion) -> None
     """Shift drop-downs, conditional formats, filters, tables, links and comments; the first four also grow."""
 
     def shift_cell_range_list(areas: str, *, stretch: bool) -> str:
-        return " ".join(str(insertion.move_area(parse_cell_range(one), stretch=stretch)) for one in areas.split())
+        return " ".join(str(insertion.move_area(parse_cell_range(area), stretch=stretch)) for area in areas.split())
 
     parts = (part for part in root.iterchildren("*") if part.tag not in {f"{MAIN}sheetData", f"{MAIN}mergeCells"})
-    for element in (root, *(one for part in parts for one in part.iter("*"))):
+    for element in (root, *(descendant for part in parts for descendant in part.iter("*"))):
         if element.tag == f"{EXCEL_2006}sqref":
             element.text = shift_cell_range_list(element.text or "", stretch=True)
         elif element.get("sqref") and element.tag != f"{MAIN}selection":
@@ -116,9 +125,10 @@ def move_comment_boxes(drawing: bytes, move_row: Callable[[int], int]) -> bytes:
     def move_comment_box_anchor(found: re.Match[bytes]) -> bytes:
         numbers = [int(number) for number in found[2].split(b",")]
         distance = move_row(numbers[2] + 1) - numbers[2] - 1  # drawings count rows from 0
+        # The third and seventh numbers of an anchor are its top and bottom row.
         numbers[2] += distance
         numbers[6] += distance
         return found[1] + ", ".join(map(str, numbers)).encode()
 
-    moved = _VML_ROW.sub(lambda found: found[1] + b"%d" % (move_row(int(found[2]) + 1) - 1), drawing)
-    return _VML_ANCHOR.sub(move_comment_box_anchor, moved)
+    with_moved_rows = _VML_ROW.sub(lambda match: match[1] + b"%d" % (move_row(int(match[2]) + 1) - 1), drawing)
+    return _VML_ANCHOR.sub(move_comment_box_anchor, with_moved_rows)

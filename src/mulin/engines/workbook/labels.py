@@ -57,8 +57,8 @@ class BlankLocation(NamedTuple):
 def _is_form_field_label(field: FormCell) -> bool:
     text = remove_spaces_nfkc(field.text)
     slots = find_fillable_text_spans(field.text)
-    alone = len(slots) == 1 and text.endswith(":") and text.count(":") == 1
-    return 0 < len(text) <= 40 and (alone or not slots) and not _UNIT_OR_HINT_ONLY.fullmatch(text)
+    only_slot_is_final_colon = len(slots) == 1 and text.endswith(":") and text.count(":") == 1
+    return 0 < len(text) <= 40 and (only_slot_is_final_colon or not slots) and not _UNIT_OR_HINT_ONLY.fullmatch(text)
 
 
 def _build_fillable_field_location(
@@ -69,21 +69,25 @@ def _build_fillable_field_location(
     heads = [head for head in heads[:-1] if not _OWN.fullmatch(head)] + heads[-1:]
     text = fields[0].text
     hint = " ".join(hint for _, hint, _ in parts if hint)
-    before = text[: slot.start] if slot.kind == "date" else ""
-    signed = RESERVED.search(before) or (not slot.label and _SEAL.search(before))
-    sealed = _SEAL.fullmatch(heads[-1].removeprefix("单位")) or (slot.kind == "date" and _SEAL.search("".join(labels)))
+
+    text_before_date = text[: slot.start] if slot.kind == "date" else ""
+    is_signed = RESERVED.search(text_before_date) or (not slot.label and _SEAL.search(text_before_date))
+    is_sealed = _SEAL.fullmatch(heads[-1].removeprefix("单位")) or (
+        slot.kind == "date" and _SEAL.search("".join(labels))
+    )
+
     pattern = infer_date_pattern(hint) or ("YYYY年M月" if heads[-1].endswith("年月") else "")
-    unit = _UNIT_AFTER_BLANK.match(text, slot.end)
+    unit_match = _UNIT_AFTER_BLANK.match(text, slot.end)
     blank = Blank(
         key=f"{fields[0].key}@{slot.start}",
         heads=tuple(dict.fromkeys(heads)),
         kind=slot.kind,
         choices=tuple(word for word, _ in slot.boxes),
         hint=hint,
-        reserved=bool(RESERVED.search(remove_spaces_nfkc("".join(labels))) or signed or sealed),
+        reserved=bool(RESERVED.search(remove_spaces_nfkc("".join(labels))) or is_signed or is_sealed),
         line=line,
         in_table=fields[0].framed,
-        unit=unit[1] if unit else "",
+        unit=unit_match[1] if unit_match else "",
         date_pattern=pattern if DATE_HEADING.search(heads[-1]) else "",
     )
     return BlankLocation(blank, fields, slot)
@@ -94,9 +98,10 @@ class _BlankFinder:
 
     def __init__(self, fields: Sequence[FormCell]) -> None:
         self.rows: dict[int, list[FormCell]] = {}
-        for field in sorted(fields, key=lambda one: one.area.left):
+        for field in sorted(fields, key=lambda cell: cell.area.left):
             for row in range(field.area.top, field.area.bottom + 1):
                 self.rows.setdefault(row, []).append(field)
+
         self.labels = {field.key for field in fields if _is_form_field_label(field)}
         self.section = ""
         self.person = ""
@@ -104,16 +109,19 @@ class _BlankFinder:
         self.line = 0
 
     def is_empty_table_row(self, row: int) -> bool:
-        own = [one for one in self.rows.get(row, ()) if one.area.top == row]
-        return len(own) > 1 and all(one.framed and not one.text.strip(" \n\u30001234567890") for one in own)
+        row_cells = [cell for cell in self.rows.get(row, ()) if cell.area.top == row]
+        return len(row_cells) > 1 and all(
+            cell.framed and not cell.text.strip(" \n\u30001234567890") for cell in row_cells
+        )
 
     def find_blanks_in_row(self, row: int) -> Iterator[BlankLocation]:
         fields = self.rows[row]
-        own = [one for one in fields if one.area.top == row]
+        row_cells = [cell for cell in fields if cell.area.top == row]
         self.person = ""
         if self.heads and self.is_empty_table_row(row):
-            yield from self.find_blanks_in_subtable_row(row, own)
+            yield from self.find_blanks_in_subtable_row(row, row_cells)
             return
+
         self.heads = {}
         self.line = 0
         if (
@@ -122,17 +130,21 @@ class _BlankFinder:
             and (fields[0].framed or ":" not in remove_spaces_nfkc(fields[0].text))
         ):
             text = fields[0].text
-            titled = fields[0].framed or _OTHER_PERSON.search(text) or re.match(r"\s*[一二三四五六七八九十]、", text)
-            self.section = text if titled and not remove_spaces_nfkc(text).endswith(("表", ":")) else ""
+            is_section_title = (
+                fields[0].framed or _OTHER_PERSON.search(text) or re.match(r"\s*[一二三四五六七八九十]、", text)
+            )
+            self.section = text if is_section_title and not remove_spaces_nfkc(text).endswith(("表", ":")) else ""
             if ":" not in remove_spaces_nfkc(text):
                 return
+
         if (
-            len(own) > 1
-            and all(one.key in self.labels and one.framed for one in own)
+            len(row_cells) > 1
+            and all(cell.key in self.labels and cell.framed for cell in row_cells)
             and self.is_empty_table_row(row + 1)
         ):
-            self.heads = {(one.area.left, one.area.right): one.text for one in own}
+            self.heads = {(cell.area.left, cell.area.right): cell.text for cell in row_cells}
             return
+
         for position, field in enumerate(fields):
             if field.area.top == row:
                 yield from self.find_blanks_in_cell(fields, position)
@@ -140,27 +152,36 @@ class _BlankFinder:
     def find_blanks_in_subtable_row(self, row: int, own: list[FormCell]) -> Iterator[BlankLocation]:
         """Yield the fields to fill in a nested table's row; several such rows are taken to describe other people."""
         self.line += 1
-        first = self.rows[row][0]
-        group = first.text if first.area.top < row else self.section
-        several = self.line > 1 or self.is_empty_table_row(row + 1)
-        if several and _OWN.fullmatch(split_column_heading_and_notes(group)[0]):
+        first_cell = self.rows[row][0]
+        group = first_cell.text if first_cell.area.top < row else self.section
+        has_several_rows = self.line > 1 or self.is_empty_table_row(row + 1)
+        if has_several_rows and _OWN.fullmatch(split_column_heading_and_notes(group)[0]):
             group = "其他人员"
+
         for field in own:
             if (head := self.heads.get((field.area.left, field.area.right))) and not field.text.strip():
                 slot = TextSlot(0, len(field.text), "", "text")
-                yield _build_fillable_field_location((field,), slot, [group, head], self.line if several else 0)
+                yield _build_fillable_field_location(
+                    (field,), slot, [group, head], self.line if has_several_rows else 0
+                )
 
     def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
         field = fields[position]
-        following = fields[position + 1 :]
+        following_cells = fields[position + 1 :]
         beside = field.framed and position > 0 and fields[position - 1].key in self.labels
         label = fields[position - 1].text if beside else ""
-        grouped = position > 1 and all(one.key in self.labels for one in fields[:2])
+        grouped = position > 1 and all(cell.key in self.labels for cell in fields[:2])
         spanning = fields[0].area.bottom > fields[0].area.top
         grouped = grouped and (spanning or fields[2].key not in self.labels)
         groups = [self.section if field.framed or _OTHER_PERSON.search(self.section) else "", fields[0].text * grouped]
-        if field.key in self.labels and following and following[0].framed and following[0].key not in self.labels:
+        if (
+            field.key in self.labels
+            and following_cells
+            and following_cells[0].framed
+            and following_cells[0].key not in self.labels
+        ):
             return
+
         slots = find_fillable_text_spans(field.text)
         cells = (field,)
         if (
@@ -169,25 +190,28 @@ class _BlankFinder:
             and (not field.text.strip() or _UNIT_OR_HINT_ONLY.fullmatch(remove_spaces_nfkc(field.text)))
         ):
             slots = [TextSlot(0, 0 if field.text.strip() else len(field.text), "", "text")]
-            empty = next((number for number, one in enumerate(following) if one.text.strip()), len(following))
-            if empty + 1 >= FEWEST_DIGIT_CELLS:
-                cells = (field, *following[:empty])  # type: ignore[assignment]
+            empty_count = next(
+                (number for number, cell in enumerate(following_cells) if cell.text.strip()), len(following_cells)
+            )
+            if empty_count + 1 >= FEWEST_DIGIT_CELLS:
+                cells = (field, *following_cells[:empty_count])  # type: ignore[assignment]
             if re.search(f"{RESERVED.pattern}|{_SEAL.pattern}", field.text):
                 label += "（签字）"
+
         for slot in slots:
             heading = split_column_heading_and_notes(slot.label or label)[0]
             person = self.person if _DETAIL.fullmatch(heading) else ""
-            if other := _OTHER_PERSON.search(heading):
-                self.person = other[0]
-            place = _build_fillable_field_location(cells, slot, [*groups, person, label, slot.label])
-            if place.blank.heading or slot.kind == "boxes":
-                yield place
+            if person_match := _OTHER_PERSON.search(heading):
+                self.person = person_match[0]
+            location = _build_fillable_field_location(cells, slot, [*groups, person, label, slot.label])
+            if location.blank.heading or slot.kind == "boxes":
+                yield location
 
 
 def find_fillable_form_fields(fields: Sequence[FormCell]) -> list[BlankLocation]:
     """Return the fields to be filled in (blanks) of a form, in reading order."""
-    reader = _BlankFinder(fields)
-    return [place for row in sorted(reader.rows) for place in reader.find_blanks_in_row(row)]
+    finder = _BlankFinder(fields)
+    return [location for row in sorted(finder.rows) for location in finder.find_blanks_in_row(row)]
 
 
 def list_labelled_texts(fields: Sequence[FormCell]) -> list[tuple[str, str]]:
@@ -212,21 +236,23 @@ def plan_edits_to_fill_form(
     """
     edits: dict[str, list[TextEdit]] = {}
     problems = []
-    by_key = {place.blank.key: place for place in places}
+    locations_by_key = {location.blank.key: location for location in places}
     for key, value in values.items():
-        blank, fields, slot = by_key[key]
+        blank, fields, slot = locations_by_key[key]
         if value is None or not (text := format_answer_text(value)):
             continue
+
         if blank.reserved:
             problems.append(Problem("locked", key, 0, None, text))
         elif len(fields) > 1 and len(text) <= len(fields):
-            edits |= {one.key: [TextEdit(0, len(one.text), sign)] for one, sign in zip(fields, text, strict=False)}
+            edits |= {cell.key: [TextEdit(0, len(cell.text), char)] for cell, char in zip(fields, text, strict=False)}
         elif len(fields) > 1:
             problems.append(Problem("too-long", key, 0, None, text))
         elif not fields[0].text.strip():
             edits[fields[0].key] = [TextEdit(slot.start, slot.end, format_answer_text(value, blank.date_pattern))]
-        elif (made := build_edits_to_fill_span(fields[0].text, slot, value, blank.date_pattern)) is None:
+        elif (span_edits := build_edits_to_fill_span(fields[0].text, slot, value, blank.date_pattern)) is None:
             problems.append(Problem("not-a-choice", key, 0, None, text))
         else:
-            edits.setdefault(fields[0].key, []).extend(made)
+            edits.setdefault(fields[0].key, []).extend(span_edits)
+
     return edits, problems

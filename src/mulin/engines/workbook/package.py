@@ -35,19 +35,23 @@ class OfficePackage:
     def __init__(self, data: bytes) -> None:
         if not data.startswith(b"PK"):
             raise BadWorkbookError(detect_non_zip_format(data))
+
         try:
             with zipfile.ZipFile(io.BytesIO(data)) as file:
-                listed = [one for one in file.infolist() if not one.is_dir()]
+                members = [member for member in file.infolist() if not member.is_dir()]
                 # Check the unpacked size before reading anything: a small ZIP can expand enormously.
-                fits = sum(one.file_size for one in listed) <= MOST_UNPACKED
-                self.parts = {one.filename: file.read(one) for one in listed} if fits else {}
+                is_small_enough = sum(member.file_size for member in members) <= MOST_UNPACKED
+                self.parts = {member.filename: file.read(member) for member in members} if is_small_enough else {}
         except (zipfile.BadZipFile, zlib.error, EOFError, RuntimeError, ValueError) as error:
             raise BadWorkbookError("not-xlsx") from error
-        if not fits:
+
+        if not is_small_enough:
             raise BadWorkbookError("too-large")
-        types = self.parts.get(CONTENT_TYPES, b"")
-        if b"macroEnabled" in types or any(name.endswith("vbaProject.bin") for name in self.parts):
+
+        content_types = self.parts.get(CONTENT_TYPES, b"")
+        if b"macroEnabled" in content_types or any(name.endswith("vbaProject.bin") for name in self.parts):
             raise BadWorkbookError("macro")
+
         self._trees: dict[str, Element] = {}
 
     @property
@@ -67,6 +71,7 @@ class OfficePackage:
             if root.getroottree().docinfo.doctype:
                 raise BadWorkbookError("not-xlsx")
             self._trees[name] = root
+
         return self._trees[name]
 
     def list_related(self, name: str, kind: str = "") -> dict[str, str]:
@@ -74,6 +79,7 @@ class OfficePackage:
         folder = posixpath.dirname(name)
         if _get_ooxml_relationships_path(name) not in self.parts:
             return {}
+
         found = {
             one.get("Id"): posixpath.normpath(posixpath.join("/", folder, one.get("Target", ""))).lstrip("/")
             for one in self.parse(_get_ooxml_relationships_path(name))
@@ -83,32 +89,37 @@ class OfficePackage:
 
     def remove_related(self, name: str, kind: str) -> None:
         """Delete the ZIP parts of one kind that a part links to, with their relationships and content types."""
-        for key, target in self.list_related(name, kind).items():
+        for relationship_id, target in self.list_related(name, kind).items():
             del self.parts[target]
             for root, attribute, value in (
-                (self.parse(_get_ooxml_relationships_path(name)), "Id", key),
+                (self.parse(_get_ooxml_relationships_path(name)), "Id", relationship_id),
                 (self.parse(CONTENT_TYPES), "PartName", f"/{target}"),
             ):
-                root[:] = [one for one in root if one.get(attribute) != value]
+                root[:] = [child for child in root if child.get(attribute) != value]
 
     def remove_link(self, name: str, link: Element) -> None:
         """Delete the outside address that a part's hyperlink stood for, unless another link of the part has it."""
-        key = link.get(RELATIONSHIP_ID)
-        if key and not any(other.get(RELATIONSHIP_ID) == key for other in self.parse(name).iter(link.tag)):
+        relationship_id = link.get(RELATIONSHIP_ID)
+        if relationship_id and not any(
+            other.get(RELATIONSHIP_ID) == relationship_id for other in self.parse(name).iter(link.tag)
+        ):
             relationships = self.parse(_get_ooxml_relationships_path(name))
-            relationships[:] = [link for link in relationships if link.get("Id") != key]
+            relationships[:] = [
+                relationship for relationship in relationships if relationship.get("Id") != relationship_id
+            ]
 
     def save(self, gaps: Mapping[str, str] | None = None) -> bytes:
         """Return the package as deterministic ZIP bytes; `gaps` holds the XML for each part's `ADDED_ROWS_MARKER`."""
-        out = io.BytesIO()
-        with zipfile.ZipFile(out, "w") as file:
+        buffer = io.BytesIO()
+        with zipfile.ZipFile(buffer, "w") as file:
             for name, data in self.parts.items():
                 root = self._trees.get(name)
-                changed = None if root is None else etree.tostring(root, encoding="UTF-8", standalone=True)
-                if changed and gaps and name in gaps:
-                    changed = changed.replace(etree.tostring(etree.PI(ADDED_ROWS_MARKER)), gaps[name].encode(), 1)
-                file.writestr(zipfile.ZipInfo(name), changed or data, zipfile.ZIP_DEFLATED, compresslevel=3)
-        return out.getvalue()
+                xml = None if root is None else etree.tostring(root, encoding="UTF-8", standalone=True)
+                if xml and gaps and name in gaps:
+                    xml = xml.replace(etree.tostring(etree.PI(ADDED_ROWS_MARKER)), gaps[name].encode(), 1)
+                file.writestr(zipfile.ZipInfo(name), xml or data, zipfile.ZIP_DEFLATED, compresslevel=3)
+
+        return buffer.getvalue()
 
 
 def detect_non_zip_format(data: bytes) -> RefusalReason:
@@ -116,10 +127,15 @@ def detect_non_zip_format(data: bytes) -> RefusalReason:
     if data.startswith(COMPOUND_FILE):
         streams: dict[str, RefusalReason] = {"EncryptedPackage": "encrypted", "Workbook": "xls", "WordDocument": "doc"}
         return next((reason for name, reason in streams.items() if name.encode("utf-16-le") in data), "xls")
-    start = data[:4096].lower()
-    if any(sign in start for sign in (b"{\\rtf", b"word.document", b"wordml", b"office:word")):
+
+    first_bytes = data[:4096].lower()
+    if any(marker in first_bytes for marker in (b"{\\rtf", b"word.document", b"wordml", b"office:word")):
         return "doc"
-    return "xls" if any(sign in start for sign in (b"office:spreadsheet", b"office:excel", b"<table")) else "not-xlsx"
+    return (
+        "xls"
+        if any(marker in first_bytes for marker in (b"office:spreadsheet", b"office:excel", b"<table"))
+        else "not-xlsx"
+    )
 
 
 def _get_ooxml_relationships_path(name: str) -> str:

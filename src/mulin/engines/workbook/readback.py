@@ -40,16 +40,21 @@ def _read_saved_cell_value(cell: Element, strings: list[str]) -> str | Decimal |
     return strings[int(first.text)] if kind == "s" else Decimal(first.text) if kind in {"n", "b"} else str(first.text)
 
 
-def _matches_expected_value(stored: str | Decimal | None, meant: Value, epoch: datetime) -> bool:
-    if isinstance(meant, str):
-        return (stored or "") == NOT_XML.sub("", meant)
-    if not isinstance(meant, date):
-        return stored == (meant if meant is None else Decimal(int(meant) if isinstance(meant, bool) else str(meant)))
+def _matches_expected_value(stored: str | Decimal | None, expected: Value, epoch: datetime) -> bool:
+    if isinstance(expected, str):
+        return (stored or "") == NOT_XML.sub("", expected)
+    if not isinstance(expected, date):
+        return stored == (
+            expected if expected is None else Decimal(int(expected) if isinstance(expected, bool) else str(expected))
+        )
     if not isinstance(stored, Decimal):
-        return stored == format_date_as_text(meant)
+        return stored == format_date_as_text(expected)
+
     moment = epoch + timedelta(seconds=round(stored * 86_400))
     return (
-        moment == meant.replace(tzinfo=None, microsecond=0) if isinstance(meant, datetime) else moment.date() == meant
+        moment == expected.replace(tzinfo=None, microsecond=0)
+        if isinstance(expected, datetime)
+        else moment.date() == expected
     )
 
 
@@ -65,37 +70,43 @@ def check_saved_worksheet_values(data: bytes, sheet: Sheet, meant: ExpectedCells
     try:
         package = OfficePackage(data)
         parts = package.list_related(package.main, "sharedStrings").values()
-        strings = [read_xlsx_string_text(one) for part in parts for one in package.parse(part).iterchildren("*")]
+        strings = [
+            read_xlsx_string_text(element) for part in parts for element in package.parse(part).iterchildren("*")
+        ]
         _check_worksheet_xml_values(package.parts[sheet.part], strings, sheet.shared.epoch, meant)
     except (BadWorkbookError, InvalidOperation, LookupError, etree.LxmlError) as error:
         raise ReadBackError(sheet.name) from error
 
 
-def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime, meant: ExpectedCells) -> None:
-    last = 0
-    unseen = {row for row, values in meant.items() if any(one is not None for one in values.values())}
+def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime, expected: ExpectedCells) -> None:
+    last_number = 0
+    unseen_rows = {row for row, values in expected.items() if any(value is not None for value in values.values())}
     rows = etree.iterparse(io.BytesIO(part), tag=ROW, resolve_entities=False)
     for _event, row in rows:
-        name = row.get("r")
-        if (number := int(name)) <= last:
+        number_text = row.get("r")
+        if (number := int(number_text)) <= last_number:
             raise ReadBackError(f"A{number}")
-        last = number
-        unseen.discard(number)
-        cells = {cell.get("r"): cell for cell in row.iterchildren(CELL)} if number in meant else {}
-        for column, value in meant.get(number, {}).items():
-            cell = cells.get(format_column_letters(column) + name)
+
+        last_number = number
+        unseen_rows.discard(number)
+        cells = {cell.get("r"): cell for cell in row.iterchildren(CELL)} if number in expected else {}
+        for column, value in expected.get(number, {}).items():
+            cell = cells.get(format_column_letters(column) + number_text)
             stored = None if cell is None else _read_saved_cell_value(cell, strings)
             if stored != value and not _matches_expected_value(stored, value, epoch):
-                raise ReadBackError(format_column_letters(column) + name)
-        # lxml frees at once only what nothing points to
+                raise ReadBackError(format_column_letters(column) + number_text)
+
+        # lxml frees an element at once only if nothing refers to it.
         cells = {}
         cell = None
         row.clear()  # the tree of a long list would take hundreds of megabytes
-    if unseen:
-        raise ReadBackError(f"A{min(unseen)}")
+
+    if unseen_rows:
+        raise ReadBackError(f"A{min(unseen_rows)}")
+
     for merge in rows.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell"):
         area = parse_cell_range(merge.get("ref"))
-        for number in range(area.top, min(area.bottom, last) + 1):
-            for column, value in meant.get(number, {}).items():
+        for number in range(area.top, min(area.bottom, last_number) + 1):
+            for column, value in expected.get(number, {}).items():
                 if value is not None and area.contains_cell(number, column) and (number, column) != area[:2]:
                     raise ReadBackError(f"{format_column_letters(column)}{number}")

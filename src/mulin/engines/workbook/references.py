@@ -158,9 +158,9 @@ def build_formula_copier(formula: str) -> Callable[[int], str]:
         rows.append(int(corner["row"]))
         return corner[0].removesuffix(corner["row"]) + "{}"
 
-    braced = formula.replace("{", "{{").replace("}", "}}")
+    escaped_formula = formula.replace("{", "{{").replace("}", "}}")
     template = _rewrite_formula_cell_references(
-        braced,
+        escaped_formula,
         lambda _sheet, text: ":".join(map(replace_relative_row_with_placeholder, _split_cell_range_corners(text))),
     )
     return lambda down: template.format(*[min(LAST_ROW, row + down) for row in rows])
@@ -168,8 +168,8 @@ def build_formula_copier(formula: str) -> Callable[[int], str]:
 
 def detect_relative_rows_in_range(text: str) -> tuple[bool, bool]:
     """Return whether the first and the last row of a range move when its formula is copied down."""
-    moving = [bool(corner["row"]) and not corner["fixed_row"] for corner in _split_cell_range_corners(text)]
-    return moving[0], moving[-1]
+    is_relative = [bool(corner["row"]) and not corner["fixed_row"] for corner in _split_cell_range_corners(text)]
+    return is_relative[0], is_relative[-1]
 
 
 @dataclass(frozen=True)
@@ -206,12 +206,13 @@ class RowInsertion:
         def shift_cell_reference(named: str, text: str) -> str:
             if (named or sheet).casefold() != self.sheet.casefold():
                 return text
+
             corners = _split_cell_range_corners(text)
             grows = len(corners) == 2 and (corners[1]["fixed_row"] or not in_copied_row)
-            limits = (self.after + 1, self.after if grows else self.after + 1)
+            first_moving_rows = (self.after + 1, self.after if grows else self.after + 1)
             return ":".join(
-                _shift_cell_range_corner(corner, self.count if int(corner["row"] or 0) >= limit else 0)
-                for corner, limit in zip(corners, limits, strict=False)
+                _shift_cell_range_corner(corner, self.count if int(corner["row"] or 0) >= first_moving_row else 0)
+                for corner, first_moving_row in zip(corners, first_moving_rows, strict=False)
             )
 
         return _rewrite_formula_cell_references(formula, shift_cell_reference)

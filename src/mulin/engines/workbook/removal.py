@@ -48,28 +48,28 @@ def require_movable_rows(package: OfficePackage, sheet: Sheet, rows: Collection[
 
 def move_rows(package: OfficePackage, sheet: Sheet, moves: Mapping[int, int], fixed_columns: Collection[int]) -> None:
     """Move rows with their formats, formulas, links and comments; the cells of `fixed_columns` stay."""
-    changed = {old: new for old, new in moves.items() if old != new}
-    formats = {row: {name: sheet.rows[row].get(name) for name in _ROW_FORMAT} for row in changed}
-    listed = range(min(moves), max(moves) + 1)
+    real_moves = {old_row: new_row for old_row, new_row in moves.items() if old_row != new_row}
+    formats = {row: {name: sheet.rows[row].get(name) for name in _ROW_FORMAT} for row in real_moves}
+    list_rows = range(min(moves), max(moves) + 1)
 
-    for old, new in changed.items():
-        cells = {column: cell for column, cell in sheet.cells[old].items() if column not in fixed_columns}
+    for old_row, new_row in real_moves.items():
+        cells = {column: cell for column, cell in sheet.cells[old_row].items() if column not in fixed_columns}
         for column, cell in cells.items():
-            cell.set("r", format_cell_reference(new, column))
+            cell.set("r", format_cell_reference(new_row, column))
             for formula in cell.iterfind(FORMULA):
-                formula.text = move_formula_in_list(formula.text or "", new - old, listed)
+                formula.text = move_formula_in_list(formula.text or "", new_row - old_row, list_rows)
                 if formula.get("ref"):
                     formula.set("ref", cell.get("r"))
 
-        cells |= {column: cell for column, cell in sheet.cells[new].items() if column in fixed_columns}
-        row = sheet.rows[new]
+        cells |= {column: cell for column, cell in sheet.cells[new_row].items() if column in fixed_columns}
+        row = sheet.rows[new_row]
         # The cells that this row held are either moved already, or still known to `sheet.cells`.
         row[:] = [*(cells[column] for column in sorted(cells)), *(child for child in row if child.tag != CELL)]
-        for name, value in formats[old].items():
+        for name, value in formats[old_row].items():
             row.attrib.pop(name, None)
             row.attrib.update({name: value} if value else {})
 
-    _move_links_and_comments(package, sheet, changed)
+    _move_links_and_comments(package, sheet, real_moves)
     sheet.index_cells()
 
 
@@ -88,19 +88,19 @@ def _move_links_and_comments(package: OfficePackage, sheet: Sheet, moves: Mappin
 
 def move_merges(sheet: Sheet, moves: Mapping[int, int], surviving: Mapping[Area, Sequence[int]]) -> None:
     """Move the merges of moved rows; one that ran down several rows covers those of them that stay."""
-    dissolved = set()
+    single_cells = set()
     for merge in sheet.root.findall(f"{MAIN}mergeCells/{MAIN}mergeCell"):
         area = parse_cell_range(merge.get("ref"))
         if area not in surviving:
             continue
 
         rows = surviving[area] or [area.top]
-        moved = area._replace(top=moves[rows[0]], bottom=moves[rows[-1]])
-        merge.set("ref", str(moved))
-        if moved[:2] == moved[2:]:
-            dissolved.add(moved)
+        moved_area = area._replace(top=moves[rows[0]], bottom=moves[rows[-1]])
+        merge.set("ref", str(moved_area))
+        if moved_area[:2] == moved_area[2:]:
+            single_cells.add(moved_area)
 
-    sheet.unmerge(dissolved)
+    sheet.unmerge(single_cells)
     sheet.index_merges()
 
 

@@ -65,7 +65,7 @@ class SharedParts:
 
 def read_xlsx_string_text(element: Element) -> str:
     """Return the text of a shared or inline string, without its phonetic guides."""
-    text = "".join(one.text or "" for one in element.iter(TEXT) if one.getparent().tag != f"{MAIN}rPh")
+    text = "".join(run.text or "" for run in element.iter(TEXT) if run.getparent().tag != f"{MAIN}rPh")
     return unescape_cell_text(text)
 
 
@@ -91,8 +91,8 @@ class Sheet:
         self.rows: dict[int, Element] = {}
         self.cells: dict[int, dict[int, Element]] = {}
         self._column_styles = [
-            (int(one.get("min")), int(one.get("max")), one.get("style"))
-            for one in root.iterfind(f"{MAIN}cols/{MAIN}col[@style]")
+            (int(column.get("min")), int(column.get("max")), column.get("style"))
+            for column in root.iterfind(f"{MAIN}cols/{MAIN}col[@style]")
         ]
         self._merges: dict[int, list[Area]] = {}
         self.copies: CopiedRows | None = None
@@ -113,21 +113,22 @@ class Sheet:
             self.rows[number] = row
             self.cells[number] = {}
             for cell in row.iterchildren(CELL):
-                if name := cell.get("r"):
-                    column = parse_column_letters(name.rstrip("0123456789"))
+                if reference := cell.get("r"):
+                    column = parse_column_letters(reference.rstrip("0123456789"))
                 else:
                     column += 1
                     cell.set("r", format_cell_reference(number, column))
                 self.cells[number][column] = cell
+
         self.index_merges()
 
     def index_merges(self) -> None:
         """Rebuild the index of merged areas by row."""
         self._merges = {}
-        last = max(max(self.rows, default=0), self.copies.last if self.copies else 0)
+        last_row = max(max(self.rows, default=0), self.copies.last if self.copies else 0)
         for area in self.merges:
-            for covered in range(area.top, min(area.bottom, max(last, area.top)) + 1):
-                self._merges.setdefault(covered, []).append(area)
+            for row in range(area.top, min(area.bottom, max(last_row, area.top)) + 1):
+                self._merges.setdefault(row, []).append(area)
 
     def add_copies(self, after: int, count: int) -> None:
         """Add copies of a row, without its values, directly below it; those rows must not exist in the file."""
@@ -153,11 +154,13 @@ class Sheet:
 
     def _expand_shared_formulas(self) -> None:
         """Give each cell of a shared formula its own text, because inserted rows change them differently."""
-        shared = [
+        shared_formulas = [
             (row, column, formula) for row, column, formula in self.list_formulas() if formula.get("t") == "shared"
         ]
-        masters = {formula.get("si"): (row, column, formula.text) for row, column, formula in shared if formula.text}
-        for row, column, formula in shared:
+        masters = {
+            formula.get("si"): (row, column, formula.text) for row, column, formula in shared_formulas if formula.text
+        }
+        for row, column, formula in shared_formulas:
             top, left, text = masters[formula.get("si")]
             formula.text = copy_formula(text, row - top, column - left)
             for attribute in ("t", "si", "ref"):
@@ -166,14 +169,14 @@ class Sheet:
     def list_formulas(self) -> Iterator[tuple[int, int, Element]]:
         """Yield the row, column and XML element of each formula, from the top."""
         for formula in self.data.iter(FORMULA):
-            name = formula.getparent().get("r")
-            letters = name.rstrip("0123456789")
-            yield int(name[len(letters) :]), parse_column_letters(letters), formula
+            reference = formula.getparent().get("r")
+            letters = reference.rstrip("0123456789")
+            yield int(reference[len(letters) :]), parse_column_letters(letters), formula
 
     @property
     def merges(self) -> list[Area]:
         """Return the sheet's merged areas."""
-        return [parse_cell_range(one.get("ref")) for one in self.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell")]
+        return [parse_cell_range(merge.get("ref")) for merge in self.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell")]
 
     @property
     def extent(self) -> Area:
@@ -198,7 +201,7 @@ class Sheet:
     def unmerge(self, areas: set[Area]) -> None:
         """Split merged areas into their cells."""
         for merges in self.root.findall(f"{MAIN}mergeCells") if areas else ():
-            merges[:] = [one for one in merges.iterchildren("*") if parse_cell_range(one.get("ref")) not in areas]
+            merges[:] = [merge for merge in merges.iterchildren("*") if parse_cell_range(merge.get("ref")) not in areas]
             merges.set("count", str(len(merges)))
             if not len(merges):  # Excel repairs a file with an empty list
                 self.root.remove(merges)
@@ -223,19 +226,23 @@ class Sheet:
             if column not in self.copies.styles:
                 self.copies.styles[column] = self._get_style_index(self.copies.after, column)
             return self.copies.styles[column]
+
         if (cell := self.cells.get(row, {}).get(column)) is not None:
             return int(cell.get("s", 0))
         if read_bool_attribute(self.rows.get(row), "customFormat"):
             return int(self.rows[row].get("s", 0))
+
         return next((int(style) for first, last, style in self._column_styles if first <= column <= last), 0)
 
     def read_raw(self, row: int, column: int) -> RawValue:
         """Return a cell's stored value, with a date as its serial number."""
         if row in self._copied:
             return self._copied[row].get(column)
+
         cell = self.cells.get(row, {}).get(column)
         if cell is None or not len(cell):
             return None
+
         kind = cell.get("t", "n")
         text = cell.findtext(VALUE)
         if kind == "inlineStr":
@@ -244,6 +251,7 @@ class Sheet:
             return "" if kind == "str" and text is not None else None
         if kind == "s":
             return self.shared.strings[int(text)]
+
         return Decimal(text) if kind == "n" else text == "1" if kind == "b" else str(text)
 
     def read_cell(self, row: int, column: int) -> Cell:
@@ -254,8 +262,8 @@ class Sheet:
         formula = "" if element is None or not len(element) else element.findtext(FORMULA, "")
         if self.copies and row in self._copied:
             formula = self.copies.read_formula(row, column)
-        shown = self._excel_serial_to_date(value) if style.date and isinstance(value, Decimal) else value
-        return Cell(shown, formula, self.protected and style.locked, style.ruled, style.red, style.date)
+        displayed_value = self._excel_serial_to_date(value) if style.date and isinstance(value, Decimal) else value
+        return Cell(displayed_value, formula, self.protected and style.locked, style.ruled, style.red, style.date)
 
     def _excel_serial_to_date(self, number: Decimal) -> date | Decimal:
         try:
@@ -274,11 +282,13 @@ class Sheet:
     def _get_or_create_cell(self, row: int, column: int) -> Element:
         if (cell := self.cells.get(row, {}).get(column)) is not None:
             return cell
+
         style = self._get_style_index(row, column)
         self._get_or_create_row(row)
         cell = self.cells[row][column] = etree.Element(CELL, r=format_cell_reference(row, column))
         if style:
             cell.set("s", str(style))
+
         _insert_xml_element_in_order(self.rows[row], self.cells[row], column)
         return cell
 
@@ -297,23 +307,26 @@ class Sheet:
             raise CellRefusedError("merged", format_cell_reference(row, column))
         if self.has_formula(row, column):
             raise CellRefusedError("formula", format_cell_reference(row, column))
+
         if not isinstance(value, str):
-            raw = self._convert_to_xlsx_cell_value(row, column, value)
+            raw_value = self._convert_to_xlsx_cell_value(row, column, value)
         elif len(value) > LONGEST_TEXT:
             raise CellRefusedError("too-long", format_cell_reference(row, column))
         else:
-            raw = value or None
+            raw_value = value or None
+
         if self.copies and row in self._copied:
             if column not in self.copies.styles:
-                self._get_style_index(row, column)
-            self._copied[row][column] = raw
+                self._get_style_index(row, column)  # registers the column, so that the copied rows get a cell in it
+            self._copied[row][column] = raw_value
             return
+
         clear_cell(cell := self._get_or_create_cell(row, column))
-        if isinstance(raw, str):
+        if isinstance(raw_value, str):
             cell.set("t", "inlineStr")
-            etree.SubElement(etree.SubElement(cell, INLINE), TEXT, PRESERVE).text = escape_cell_text(raw)
-        elif raw is not None:
-            store_cell_value(cell, raw)
+            etree.SubElement(etree.SubElement(cell, INLINE), TEXT, PRESERVE).text = escape_cell_text(raw_value)
+        elif raw_value is not None:
+            store_cell_value(cell, raw_value)
 
     def _convert_to_xlsx_cell_value(self, row: int, column: int, value: Value) -> RawValue:
         if not isinstance(value, date):
@@ -326,12 +339,12 @@ class Sheet:
     def restyle(self, row: int, column: int, variant: StyleVariant) -> None:
         """Change a cell's format to a variant of it: date, wrapped, shrunk or black."""
         index = self._get_style_index(row, column)
-        if (changed := self.shared.styles.add_variant(index, variant)) == index:
+        if (variant_index := self.shared.styles.add_variant(index, variant)) == index:
             return
         if self.copies and row in self._copied:
-            self.copies.restyled.setdefault(row, {})[column] = changed
+            self.copies.restyled.setdefault(row, {})[column] = variant_index
         else:
-            self._get_or_create_cell(row, column).set("s", str(changed))
+            self._get_or_create_cell(row, column).set("s", str(variant_index))
 
     def read_height(self, row: int) -> float | None:
         """Return a row's height in points, or None if the spreadsheet fits it to its content."""
@@ -379,8 +392,8 @@ def store_cell_value(cell: Element, value: str | Decimal | bool) -> None:  # noq
 
 def _insert_xml_element_in_order(parent: Element, siblings: dict[int, Element], number: int) -> None:
     """Insert a numbered XML element after its nearest lower sibling, found at once when writing downwards."""
-    before = next((siblings[lower] for lower in range(number - 1, 0, -1) if lower in siblings), None)
-    if before is None:
+    previous_sibling = next((siblings[lower] for lower in range(number - 1, 0, -1) if lower in siblings), None)
+    if previous_sibling is None:
         parent.insert(0, siblings[number])
     else:
-        before.addnext(siblings[number])
+        previous_sibling.addnext(siblings[number])

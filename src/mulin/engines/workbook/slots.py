@@ -48,12 +48,15 @@ class TextEdit(NamedTuple):
 
 def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], ...]:
     """Return the tick boxes in a span with their labels, which follow the boxes unless the last box has none."""
-    places = [place for place in range(start, end) if text[place] in f"{BOXES}☑☒"]
-    behind = not re.search(r"[^\W_]", text[places[-1] + 1 : end])
-    edges = [start - 1, *places] if behind else [*places, end]
-    words = [re.split(r"[（(_＿：:]|\s{3,}", text[a + 1 : b].strip())[0] for a, b in pairwise(edges)]
+    positions = [position for position in range(start, end) if text[position] in f"{BOXES}☑☒"]
+    labels_precede_boxes = not re.search(r"[^\W_]", text[positions[-1] + 1 : end])
+    edges = [start - 1, *positions] if labels_precede_boxes else [*positions, end]
+    words = [
+        re.split(r"[（(_＿：:]|\s{3,}", text[left_edge + 1 : right_edge].strip())[0]
+        for left_edge, right_edge in pairwise(edges)
+    ]
     return tuple(
-        (remove_spaces_nfkc(word).strip("、,;/。()"), place) for word, place in zip(words, places, strict=True)
+        (remove_spaces_nfkc(word).strip("、,;/。()"), position) for word, position in zip(words, positions, strict=True)
     )
 
 
@@ -61,28 +64,32 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
     if any(box in text[start:end] for box in BOXES):
         yield TextSlot(start, end, label, "boxes", _find_tick_boxes(text, start, end))
         return
+
     line_end = end if (found := text.find("\n", start, end)) < 0 else found
     dates = list(_DATE.finditer(text, start, end))
-    vacant = _VACANT.fullmatch(text, start, line_end)
-    if not vacant and not re.search("日期|时间|年月", label):
-        vacant = _WIDE_GAP.match(text, start, line_end)
-    if label and vacant and not _PROSE.search(re.sub("与.*", "", label)):
-        yield TextSlot(start, vacant.end(1), label, "text")
-        start = vacant.end(1)
+    gap = _VACANT.fullmatch(text, start, line_end)
+    if not gap and not re.search("日期|时间|年月", label):
+        gap = _WIDE_GAP.match(text, start, line_end)
+
+    if label and gap and not _PROSE.search(re.sub("与.*", "", label)):
+        yield TextSlot(start, gap.end(1), label, "text")
+        start = gap.end(1)
         label = label * bool(re.search("签|章", label))
+
     named = -1
     for line in _LINE.finditer(text, start, end):
         if not any(day.start() <= line.start() < day.end() for day in dates):
             after = _AFTER_LINE.match(text, line.end())
-            before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
-            name = after[0].strip("（()）") if after else before[0] if before else label
-            if not after and before and line.start() == named:  # the word before it names the line before
+            word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
+            name = after[0].strip("（()）") if after else word_before[0] if word_before else label
+            if not after and word_before and line.start() == named:  # the word before it names the line before
                 name = "" if text[line.end() : end].strip(" \u3000，。；,;") else label
             named = after.end() if after else -1
             yield TextSlot(*line.span(), "" if text[line.end() : line.end() + 1] in set("年月日") else name, "text")
+
     for day in dates:
-        before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
-        yield TextSlot(*day.span(), before[1] if before and not label else label, "date")
+        word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
+        yield TextSlot(*day.span(), word_before[1] if word_before and not label else label, "date")
 
 
 def find_fillable_text_spans(text: str) -> list[TextSlot]:
@@ -95,9 +102,9 @@ def find_fillable_text_spans(text: str) -> list[TextSlot]:
     [('社区', 'text'), ('姓  名', 'text'), ('性别', 'boxes'), ('日期', 'date')]
 
     """
-    labels = [one for one in _LABEL.finditer(text) if not one.start() or text[one.start() - 1] not in BOXES]
-    starts = [("", 0), *((one[1], one.end()) for one in labels)]
-    ends = [*(one.start() for one in labels), len(text)]
+    labels = [match for match in _LABEL.finditer(text) if not match.start() or text[match.start() - 1] not in BOXES]
+    starts = [("", 0), *((match[1], match.end()) for match in labels)]
+    ends = [*(match.start() for match in labels), len(text)]
     return [
         slot
         for (label, start), end in zip(starts, ends, strict=True)
@@ -124,25 +131,39 @@ def format_answer_text(value: Answer, pattern: str = "") -> str:
 def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
     """Return the text edits that fill a form field with a value, or None if it names a missing tick box."""
     if slot.kind == "boxes":
-        several = isinstance(value, Sequence) and not isinstance(value, str)
-        words = [*value] if several else [format_answer_text(value)]  # type: ignore[misc]
+        is_list = isinstance(value, Sequence) and not isinstance(value, str)
+        words = [*value] if is_list else [format_answer_text(value)]  # type: ignore[misc]
         boxes = dict(slot.boxes)
-        if not several and words[0] not in boxes:
+        if not is_list and words[0] not in boxes:
             words = words[0].split("、")
         return [TextEdit(boxes[one], boxes[one] + 1, TICKED) for one in {*words}] if {*words} <= {*boxes} else None
-    old = text[slot.start : slot.end]
+
+    old_text = text[slot.start : slot.end]
     if slot.kind == "date":
         return [
-            TextEdit(slot.start, slot.end, format_answer_text(value, "YYYY年M月D日" if "日" in old else "YYYY年M月"))
+            TextEdit(
+                slot.start, slot.end, format_answer_text(value, "YYYY年M月D日" if "日" in old_text else "YYYY年M月")
+            )
         ]
-    new = format_answer_text(value, pattern)
-    if old.strip() or not old:
-        followed = not old and text[slot.end : slot.end + 1].strip()
-        return [TextEdit(slot.start, slot.start + len(old.rstrip()), f"{new} " if followed else new)]
-    used = 0  # the value takes the room of spaces, so that what follows stays where it is
-    while used < len(old) - 2 and old[used] != "\t" and measure_text_width(old[: used + 1]) <= measure_text_width(new):
-        used += 1
-    return [TextEdit(slot.start, slot.start + used, new)]
+
+    new_text = format_answer_text(value, pattern)
+    if old_text.strip() or not old_text:
+        is_followed_by_text = not old_text and text[slot.end : slot.end + 1].strip()
+        return [
+            TextEdit(
+                slot.start, slot.start + len(old_text.rstrip()), f"{new_text} " if is_followed_by_text else new_text
+            )
+        ]
+
+    spaces_used = 0  # the value takes the room of spaces, so that what follows stays where it is
+    while (
+        spaces_used < len(old_text) - 2
+        and old_text[spaces_used] != "\t"
+        and measure_text_width(old_text[: spaces_used + 1]) <= measure_text_width(new_text)
+    ):
+        spaces_used += 1
+
+    return [TextEdit(slot.start, slot.start + spaces_used, new_text)]
 
 
 def apply_text_edits(text: str, edits: Sequence[TextEdit]) -> str:
@@ -161,15 +182,17 @@ def replace_words(text: str, old: str, new: str) -> str:
     '附件2 2026 年 10 月 花名册'
 
     """
-    positions = [position for position, sign in enumerate(text) if not sign.isspace()]
-    old_signs, new_signs = ("".join(words.split()) for words in (old, new))
-    offset = "".join(text.split()).find(old_signs)
-    if offset < 0 or not old_signs:
+    positions = [position for position, char in enumerate(text) if not char.isspace()]
+    old_chars, new_chars = ("".join(words.split()) for words in (old, new))
+    offset = "".join(text.split()).find(old_chars)
+    if offset < 0 or not old_chars:
         return ""
 
     edits = []
-    for kind, start, end, first, last in SequenceMatcher(None, old_signs, new_signs).get_opcodes():
-        stop = positions[offset + end - 1] + 1 if offset + end else 0
+    for kind, start, end, new_start, new_end in SequenceMatcher(None, old_chars, new_chars).get_opcodes():
+        edit_end = positions[offset + end - 1] + 1 if offset + end else 0
         if kind != "equal":
-            edits.append(TextEdit(positions[offset + start] if start < end else stop, stop, new_signs[first:last]))
+            edits.append(
+                TextEdit(positions[offset + start] if start < end else edit_end, edit_end, new_chars[new_start:new_end])
+            )
     return apply_text_edits(text, edits)

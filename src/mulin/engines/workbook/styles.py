@@ -53,13 +53,13 @@ class StyleTable:
 
     def __init__(self, root: Element) -> None:
         self._formats = root.find(f"{MAIN}cellXfs")
-        self._codes = {one.get("numFmtId"): one.get("formatCode", "") for one in root.iter(f"{MAIN}numFmt")}
+        self._codes = {element.get("numFmtId"): element.get("formatCode", "") for element in root.iter(f"{MAIN}numFmt")}
         self._fonts = root.findall(f"{MAIN}fonts/{MAIN}font")
         self._ruled = [
             sum(side.get("style", "none") != "none" for side in border) >= 2
             for border in root.iterfind(f"{MAIN}borders/{MAIN}border")
         ]
-        self._known = [self._read_cell_style(one) for one in self._formats] if self._formats is not None else []
+        self._known = [self._read_cell_style(element) for element in self._formats] if self._formats is not None else []
         self._variants: dict[tuple[int, StyleVariant], int] = {}
 
     def _read_cell_style(self, element: Element) -> CellStyle:
@@ -67,6 +67,7 @@ class StyleTable:
         code = self._codes.get(number_format)
         border = int(element.get("borderId", 0))
         alignment = element.find(f"{MAIN}alignment")
+        # Slices, so that a font or border that the file lacks counts as none.
         fonts = self._fonts[int(element.get("fontId", 0)) :][:1]
         return CellStyle(
             locked=read_bool_attribute(element.find(f"{MAIN}protection"), "locked", default=True),
@@ -89,23 +90,26 @@ class StyleTable:
         """Return the index of a format's date, wrapped, shrunk or black variant, adding the variant if needed."""
         if (index, variant) in self._variants:
             return self._variants[index, variant]
+
         style = self[index]
-        done = {"date": style.date, "wrap": style.wrap, "shrink": style.shrink, "black": not style.red}
-        if done[variant] or self._formats is None:
+        already_applies = {"date": style.date, "wrap": style.wrap, "shrink": style.shrink, "black": not style.red}
+        if already_applies[variant] or self._formats is None:
             return self._variants.setdefault((index, variant), index)
-        changed = deepcopy(self._formats[index]) if index < len(self._known) else etree.Element(f"{MAIN}xf")
+
+        new_format = deepcopy(self._formats[index]) if index < len(self._known) else etree.Element(f"{MAIN}xf")
         if variant == "date":
-            changed.attrib.update({"numFmtId": str(SHORT_DATE), "applyNumberFormat": "1"})
+            new_format.attrib.update({"numFmtId": str(SHORT_DATE), "applyNumberFormat": "1"})
         elif variant == "black":
-            changed.set("fontId", str(self._add_black_font(int(changed.get("fontId", 0)))))
+            new_format.set("fontId", str(self._add_black_font(int(new_format.get("fontId", 0)))))
         else:
-            if changed.find(f"{MAIN}alignment") is None:
-                changed.insert(0, etree.Element(f"{MAIN}alignment"))
-            changed.find(f"{MAIN}alignment").set("wrapText" if variant == "wrap" else "shrinkToFit", "1")
-            changed.set("applyAlignment", "1")
-        self._formats.append(changed)
+            if new_format.find(f"{MAIN}alignment") is None:
+                new_format.insert(0, etree.Element(f"{MAIN}alignment"))
+            new_format.find(f"{MAIN}alignment").set("wrapText" if variant == "wrap" else "shrinkToFit", "1")
+            new_format.set("applyAlignment", "1")
+
+        self._formats.append(new_format)
         self._formats.set("count", str(len(self._formats)))
-        self._known.append(self._read_cell_style(changed))
+        self._known.append(self._read_cell_style(new_format))
         return self._variants.setdefault((index, variant), len(self._known) - 1)
 
     def _add_black_font(self, index: int) -> int:

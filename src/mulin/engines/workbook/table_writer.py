@@ -33,28 +33,29 @@ class TableWriter(FormWriter):
 
     def clear_existing_rows(self, *, forced: bool = False) -> None:
         """Clear the rows that the form came with; in a statistics table, clear only the figures."""
-        counts = self.layout.kind == "counts"
-        edge = max(self.layout.label_columns, default=0)
-        codes = {
+        is_statistics_table = self.layout.kind == "counts"
+        last_label_column = max(self.layout.label_columns, default=0)
+        code_columns = {
             column.number
             for column in self.layout.columns
             if column.serial or column.heading.endswith(("代码", "编码"))
         }
         for row in (*self.layout.rows, *self.layout.total_rows):
-            whole = not counts and row.number in self.kept
+            is_entry_row = not is_statistics_table and row.number in self.kept
             for column, value in self.grid.read_row(row.number).items():
                 locked = self.grid.is_locked(row.number, column)
-                figure = column > edge and not isinstance(value, str) and column not in codes
-                if (figure or (whole and not is_placeholder_value(value))) and (
-                    not locked or (forced and column not in codes)
+                figure = column > last_label_column and not isinstance(value, str) and column not in code_columns
+                if (figure or (is_entry_row and not is_placeholder_value(value))) and (
+                    not locked or (forced and column not in code_columns)
                 ):
                     self.clear(row.number, column)
-        if not counts:
-            others = [number for number, column in self.columns.items() if not column.serial]
-            emptied = {row for row in self.kept if all(self.is_vacant(row, column) for column in others)}
-            removal.erase_links_and_comments(self.book.package, self.sheet, emptied)
-            self.kept = [row for row in self.kept if row not in emptied]
-            self.free = sorted({*self.free, *(row for row in emptied if not self.grid.is_hidden(row))})
+
+        if not is_statistics_table:
+            data_columns = [number for number, column in self.columns.items() if not column.serial]
+            emptied_rows = {row for row in self.kept if all(self.is_vacant(row, column) for column in data_columns)}
+            removal.erase_links_and_comments(self.book.package, self.sheet, emptied_rows)
+            self.kept = [row for row in self.kept if row not in emptied_rows]
+            self.free = sorted({*self.free, *(row for row in emptied_rows if not self.grid.is_hidden(row))})
             self.renumbered = True
 
     def remove_rows(self, removed: Collection[int]) -> None:
@@ -65,7 +66,7 @@ class TableWriter(FormWriter):
         merges = removal.find_surviving_merges(self.sheet, moves, removed)
         removal.require_movable_rows(self.book.package, self.sheet, moves)
 
-        inherited = [
+        inherited_values = [
             (rows[0], area.left, self.shown[area.top].get(area.left))
             for area, rows in merges.items()
             if rows and area.top in removed
@@ -74,18 +75,18 @@ class TableWriter(FormWriter):
             self.clear_entry(row)
         removal.erase_links_and_comments(self.book.package, self.sheet, removed)
 
-        numbering = {column.number for column in self.layout.columns if column.serial}
+        serial_columns = {column.number for column in self.layout.columns if column.serial}
         merged_columns = {area.left for area in merges if area.bottom > area.top}
-        self.move_rows(moves, numbering - merged_columns)
+        self.move_rows(moves, serial_columns - merged_columns)
         removal.move_merges(self.sheet, moves, merges)
-        for row, column, value in inherited:  # what a household's rows share stood in the row that has gone
+        for row, column, value in inherited_values:  # values shared by a household's rows were in the removed row
             self.write(moves[row], column, value)
 
-        freed = sorted(moves[row] for row in removed)
-        self.kept = [row for row in self.kept if row not in freed]
-        for row in freed:
+        freed_rows = sorted(moves[row] for row in removed)
+        self.kept = [row for row in self.kept if row not in freed_rows]
+        for row in freed_rows:
             self.reset_freed_row(row)
-        self.free = sorted([*self.free, *freed])
+        self.free = sorted([*self.free, *freed_rows])
         self.renumber_entries(groups)
 
     def clear_entry(self, row: int) -> None:
@@ -100,11 +101,15 @@ class TableWriter(FormWriter):
     def move_rows(self, moves: Mapping[int, int], fixed_columns: Collection[int]) -> None:
         """Move rows in the sheet, and with them the values expected when it is read back."""
         removal.move_rows(self.book.package, self.sheet, moves, fixed_columns)
-        before = dict(self.shown)
-        for old, new in moves.items():
-            moving = {column: value for column, value in before[old].items() if column not in fixed_columns}
-            staying = {column: value for column, value in before[new].items() if column in fixed_columns}
-            self.shown[new] = moving | staying
+        values_before = dict(self.shown)
+        for old_row, new_row in moves.items():
+            moving_values = {
+                column: value for column, value in values_before[old_row].items() if column not in fixed_columns
+            }
+            fixed_values = {
+                column: value for column, value in values_before[new_row].items() if column in fixed_columns
+            }
+            self.shown[new_row] = moving_values | fixed_values
         self.moves = dict(moves)
 
     def reset_freed_row(self, row: int) -> None:
@@ -118,11 +123,13 @@ class TableWriter(FormWriter):
 
     def renumber_entries(self, groups: Sequence[Sequence[int]]) -> None:
         """Number the entries that stay from 1, in each part of the list."""
-        kept = set(self.kept)
+        kept_rows = set(self.kept)
         for rows in groups:
             for column in self.serials:
-                numbered = [row for row in rows if row in kept and str(self.shown[row].get(column)).isdecimal()]
-                for number, row in enumerate(numbered, 1):
+                numbered_rows = [
+                    row for row in rows if row in kept_rows and str(self.shown[row].get(column)).isdecimal()
+                ]
+                for number, row in enumerate(numbered_rows, 1):
                     self.write(row, column, number)
         self.renumbered = True
 
@@ -130,8 +137,8 @@ class TableWriter(FormWriter):
         """Change the words of the title that differ, leaving its spacing and whatever else its cell holds."""
         for row in range(1, self.layout.head_rows[0]):
             for column, text in self.grid.read_row(row).items():
-                if isinstance(text, str) and (changed := replace_words(text, self.layout.title, title)):
-                    self.write(row, column, changed)
+                if isinstance(text, str) and (new_text := replace_words(text, self.layout.title, title)):
+                    self.write(row, column, new_text)
                     return
 
     def find_row(self, row: int) -> int:
@@ -157,23 +164,28 @@ class TableWriter(FormWriter):
         """Make a form's example rows available for data, or clear and hide them if the row numbering forbids it."""
         layout = self.layout
         sheet = self.sheet
-        fixed = any(column.serial and not column.writable for column in layout.columns)
-        model = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
+        has_fixed_numbers = any(column.serial and not column.writable for column in layout.columns)
+        model_row = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
         for row in layout.example_rows:
             if any(self.grid.is_locked(row, column.number) for column in layout.columns if column.writable):
                 continue
+
             for column in self.grid.read_row(row):
                 if not self.grid.is_locked(row, column):
                     self.clear(row, column)
+
             removal.erase_links_and_comments(self.book.package, sheet, {row})
-            if fixed or self.kept:
+            if has_fixed_numbers or self.kept:
                 if not sheet.protected:
                     sheet.rows[row].set("hidden", "1")
                 continue
-            if model:
-                sheet.copy_format(model, row)
+
+            if model_row:
+                sheet.copy_format(model_row, row)
+
             for column in list(sheet.cells[row]):
                 sheet.restyle(row, column, "black")
+
             self.write_prefilled_values(row)
             self.free = sorted([*self.free, row])
             self.renumbered = True
@@ -186,32 +198,40 @@ class TableWriter(FormWriter):
 
     def split_merges(self) -> None:
         """Unmerge cells that span several prepared rows, where the form guessed the size of a household."""
-        free = set(self.free)
+        free_rows = set(self.free)
         areas = {
-            area for area in self.sheet.merges if area.top in free and area.top + 1 in free and area.bottom > area.top
+            area
+            for area in self.sheet.merges
+            if area.top in free_rows and area.top + 1 in free_rows and area.bottom > area.top
         }
         if not self.sheet.protected:
-            self.sheet.unmerge({area for area in areas if any(area.left <= c <= area.right for c in self.columns)})
+            self.sheet.unmerge(
+                {area for area in areas if any(area.left <= column <= area.right for column in self.columns)}
+            )
 
     def ensure_free_rows(self, count: int) -> None:
         """Add rows until `count` entries fit, if the sheet allows it."""
         layout = self.layout
         sheet = self.sheet
-        writable = [column.number for column in layout.columns if column.writable]
-        self.free = [row for row in self.free if not all(self.grid.is_locked(row, column) for column in writable)]
+        writable_columns = [column.number for column in layout.columns if column.writable]
+        self.free = [
+            row for row in self.free if not all(self.grid.is_locked(row, column) for column in writable_columns)
+        ]
         for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
             if any(map(is_ellipsis_cell, self.shown.get(row, {}).values())):
                 self.write_prefilled_values(row)
-        missing = -(-count // len(layout.panels)) - len(self.free)
-        last = max([*self.kept, *self.free, *layout.example_rows, layout.head_rows[1]])
-        if missing <= 0 or not writable:
+
+        missing_rows = -(-count // len(layout.panels)) - len(self.free)  # rounded up
+        last_row = max([*self.kept, *self.free, *layout.example_rows, layout.head_rows[1]])
+        if missing_rows <= 0 or not writable_columns:
             return
+
         if layout.open_ended:
-            self.extend_open_ended_list(max(last, self.grid.last), missing, writable)
+            self.extend_open_ended_list(max(last_row, self.grid.last), missing_rows, writable_columns)
         elif not sheet.protected and not any(
-            area.bottom > area.top for area in sheet.list_merges(last) if area.top in self.free
+            area.bottom > area.top for area in sheet.list_merges(last_row) if area.top in self.free
         ):
-            self.insert_rows(last, missing)
+            self.insert_rows(last_row, missing_rows)
 
     def insert_rows(self, after: int, count: int) -> None:
         self.book.insert_rows(self.sheet, after=after, count=count)
@@ -232,67 +252,87 @@ class TableWriter(FormWriter):
         package = self.book.package
         if all(self.grid.is_locked(last + 1, column) for column in writable):
             return
-        first = self.layout.head_rows[1] + 1
-        areas = [area for column in writable for _, area in self.book.list_rules(sheet, first, column)]
+
+        first_row = self.layout.head_rows[1] + 1
+        areas = [area for column in writable for _, area in self.book.list_rules(sheet, first_row, column)]
         areas += [
             parse_cell_range(package.parse(part).get("ref"))
             for part in package.list_related(sheet.part, "table").values()
         ]
-        end = min((area.bottom for area in areas if area.bottom >= last), default=LAST_ROW)
-        if end < last + count and not sheet.protected:
-            self.add_free_rows(last + 1, end - last)
-            self.insert_rows(end, last + count - end)
+        range_end = min((area.bottom for area in areas if area.bottom >= last), default=LAST_ROW)
+        if range_end < last + count and not sheet.protected:
+            self.add_free_rows(last + 1, range_end - last)
+            self.insert_rows(range_end, last + count - range_end)
             return
+
         if last not in {*self.kept, *self.free}:  # the heads are no model for a row
             self.add_free_rows(last + 1, 1)
             last = last + 1
             count = count - 1
+
         if count:
             sheet.add_copies(last, count)
             self.add_free_rows(last + 1, count)
 
     def write_parts(self, rows: Sequence[Values], parts: Sequence[int]) -> None:
         """Write each row into its section or panel of the table, numbering each of those from 1."""
-        whole = self.layout
-        free = self.free
-        kept = self.kept
-        added = 0
-        for number, part in enumerate(whole.parts):
-            own = [values for values, index in zip(rows, parts, strict=True) if index == number]
-            beside = any(part.panel for part in whole.parts)
-            self.layout = dataclasses.replace(whole, panels=(part.panel,), example_rows=())
-            self.free = self.free if beside else [row + added for row in free if part.top <= row <= part.bottom]
-            self.kept = [] if beside else [row + added for row in kept if part.top <= row <= part.bottom]
+        full_layout = self.layout
+        free_rows = self.free
+        kept_rows = self.kept
+        rows_added = 0
+        for number, part in enumerate(full_layout.parts):
+            part_rows = [values for values, index in zip(rows, parts, strict=True) if index == number]
+            is_side_by_side = any(part.panel for part in full_layout.parts)
+            self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
+            self.free = (
+                self.free
+                if is_side_by_side
+                else [row + rows_added for row in free_rows if part.top <= row <= part.bottom]
+            )
+            self.kept = (
+                [] if is_side_by_side else [row + rows_added for row in kept_rows if part.top <= row <= part.bottom]
+            )
             self.added = 0
             self.renumbered = True
-            if self.free or self.kept or beside:
-                self.ensure_free_rows(len(own))
-            added += self.added
-            if self.write_rows(own, 0) < len(own):  # a further copy of the form would repeat the other parts
-                raise CellRefusedError("locked", format_cell_reference(part.top, whole.columns[0].number + part.panel))
-        self.layout = whole
-        self.added = added
+            if self.free or self.kept or is_side_by_side:
+                self.ensure_free_rows(len(part_rows))
+
+            rows_added += self.added
+            if self.write_rows(part_rows, 0) < len(
+                part_rows
+            ):  # a further copy of the form would repeat the other parts
+                raise CellRefusedError(
+                    "locked", format_cell_reference(part.top, full_layout.columns[0].number + part.panel)
+                )
+
+        self.layout = full_layout
+        self.added = rows_added
 
     def write_rows(self, rows: Sequence[Values], start: int) -> int:
         """Write as many rows from index `start` as there is room for, and return how many were written."""
         panels = self.layout.panels
         columns = self.columns
         places = [(row, panel) for panel in panels for row in self.free]
-        numbers = [self.shown[row].get(column) for row in self.kept for column in self.serials[:1]]
-        number = max((int(str(serial)) for serial in numbers if str(serial).isdecimal()), default=len(self.kept))
+        existing_serials = [self.shown[row].get(column) for row in self.kept for column in self.serials[:1]]
+        last_serial = max(
+            (int(str(serial)) for serial in existing_serials if str(serial).isdecimal()), default=len(self.kept)
+        )
         count = min(len(places), len(rows) - start)
-        renumbering = self.renumbered or bool(self.added) or (start > 0 and not self.sheet.protected)
+        must_renumber = self.renumbered or bool(self.added) or (start > 0 and not self.sheet.protected)
+
         for position, (row, panel) in enumerate(places):
             values = rows[start + position] if position < count else {}
             for column in self.serials:
-                printed = self.shown.get(row, {}).get(column + panel) is not None
+                has_printed_number = self.shown.get(row, {}).get(column + panel) is not None
                 if values.get(column) is not None:
                     self.write(row, column + panel, values[column], start + position)
-                elif renumbering if printed else position < count:
-                    self.write(row, column + panel, number + start + position + 1)
+                elif must_renumber if has_printed_number else position < count:
+                    self.write(row, column + panel, last_serial + start + position + 1)
+
             for column, value in values.items():
                 if value is not None and column not in self.serials:
                     self.fill_table_cell(row, column + panel, columns[column], value, start + position)
+
         return count
 
     def write_cells(self, cells: Mapping[tuple[int, int], Value], *, overwrite: bool = False) -> None:

@@ -31,8 +31,8 @@ def iter_word_children(parent: Element, *tags: str) -> Iterator[Element]:
 
 def read_word_value(element: Element, path: str, default: str) -> str | None:
     """Return the value of a property such as tcPr/gridSpan: None if it is absent, `default` if it names no value."""
-    found = element.find("/".join(f"{W}{tag}" for tag in path.split("/")))
-    return None if found is None else str(found.get(f"{W}val", default))
+    property_element = element.find("/".join(f"{W}{tag}" for tag in path.split("/")))
+    return None if property_element is None else str(property_element.get(f"{W}val", default))
 
 
 def _get_symbol_font_and_code(node: Element) -> tuple[str, str]:
@@ -67,28 +67,40 @@ class WordPassage:
             self.text = self.text + "\n" * bool(number)
             self.plain = self.plain + "\n" * bool(number)
             for run in iter_word_children(paragraph, "r"):
-                underlined = read_word_value(run, "rPr/u", "single") not in {None, "none"}
+                is_underlined = read_word_value(run, "rPr/u", "single") not in {None, "none"}
                 for node in iter_word_children(run, "t", "sym", "tab", "br"):
                     text = _read_node_text(node)
                     self._nodes.append((len(self.text), len(self.text) + len(text), node))
                     self.plain += text
-                    self.text += "_" * len(text) if underlined and node.tag == f"{W}t" and not text.strip() else text
+                    self.text += "_" * len(text) if is_underlined and node.tag == f"{W}t" and not text.strip() else text
 
     def edit(self, edits: Sequence[TextEdit]) -> None:
         """Apply text edits; new text takes the format of the run that it replaces or follows."""
-        touched = []
+        edited_nodes = []
         for start, end, text in sorted(edits, reverse=True):
-            inside = [(first, node) for first, last, node in self._nodes if first < end and start < last]
-            if text == TICKED and inside and _tick_checkbox(inside[0][1]):
+            overlapping_nodes = [
+                (node_start, node)
+                for node_start, node_end, node in self._nodes
+                if node_start < end and start < node_end
+            ]
+            if text == TICKED and overlapping_nodes and _tick_checkbox(overlapping_nodes[0][1]):
                 continue
-            texts = [(first, node) for first, node in inside if node.tag == f"{W}t"] or [self._find_text_node_at(start)]
-            for number, (first, node) in enumerate(texts):
+
+            text_nodes = [(node_start, node) for node_start, node in overlapping_nodes if node.tag == f"{W}t"] or [
+                self._find_text_node_at(start)
+            ]
+            for number, (node_start, node) in enumerate(text_nodes):
                 _clear_docx_placeholder_text(node)
-                old = node.text or ""
-                node.text = old[: max(0, start - first)] + ("" if number else text) + old[max(0, end - first) :]
+                old_text = node.text or ""
+                node.text = (
+                    old_text[: max(0, start - node_start)]
+                    + ("" if number else text)
+                    + old_text[max(0, end - node_start) :]
+                )
                 node.attrib.update(PRESERVE)
-                touched.append(node)
-        for node in touched:
+                edited_nodes.append(node)
+
+        for node in edited_nodes:
             _convert_newlines_to_breaks(node)
 
     def replace_text(self, text: str) -> None:
@@ -121,15 +133,18 @@ class WordPassage:
         before = [(first, node) for first, last, node in self._nodes if first < position <= last]
         if before and before[0][1].tag == f"{W}t":
             return before[0]
+
         paragraph = self.paragraphs[0]
         run = etree.Element(f"{W}r")
         if (mark := paragraph.find(f"{W}pPr/{W}rPr")) is not None:
             run.append(deepcopy(mark))
             etree.strip_elements(run, f"{W}ins", f"{W}del")
+
         if before:
             before[0][1].getparent().addnext(run)
         else:
             paragraph.insert(0 if paragraph.find(f"{W}pPr") is None else 1, run)
+
         return position, etree.SubElement(run, f"{W}t")
 
 
@@ -198,22 +213,26 @@ class WordFile:
                 self._add_paragraphs_as_form_cell([block], 1, 1, framed=False)
 
     def _read_table(self, table: Element) -> None:
-        above: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
+        field_index_by_column: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
         for row in iter_word_children(table, "tr"):
             self._row += 1
             left = 1 + int(read_word_value(row, "trPr/gridBefore", "0") or 0)
-            nesting = []
+            cells_with_tables = []
             for cell in iter_word_children(row, "tc"):
                 span = int(read_word_value(cell, "tcPr/gridSpan", "1") or 1)
                 paragraphs = [*iter_word_children(cell, "p")]
-                if read_word_value(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
-                    field = self.fields[above[left]]
-                    self.fields[above[left]] = field._replace(area=field.area._replace(bottom=self._row))
+                if read_word_value(cell, "tcPr/vMerge", "continue") == "continue" and left in field_index_by_column:
+                    field = self.fields[field_index_by_column[left]]
+                    self.fields[field_index_by_column[left]] = field._replace(
+                        area=field.area._replace(bottom=self._row)
+                    )
                 elif any(True for _ in iter_word_children(cell, "tbl")):
-                    nesting.append(cell)
+                    cells_with_tables.append(cell)
                 elif paragraphs:
-                    above[left] = len(self.fields)
+                    field_index_by_column[left] = len(self.fields)
                     self._add_paragraphs_as_form_cell(paragraphs, left, left + span - 1, framed=True)
+
                 left += span
-            for cell in nesting:
+
+            for cell in cells_with_tables:
                 self._read_paragraphs_and_tables(cell)

@@ -23,7 +23,7 @@ def asks_for_one_name(document: Document, sheets: Iterable[WordSheet]) -> bool:
 
     for row in (row for sheet in sheets for row in sheet.table.rows):
         texts = [remove_spaces_nfkc(cell.passage.text).rstrip(":") for cell in row.cells if not cell.continues]
-        if any(_NAME.fullmatch(label) and not beside for label, beside in pairwise(texts)):
+        if any(_NAME.fullmatch(label) and not answer for label, answer in pairwise(texts)):
             return True
     return False
 

@@ -63,13 +63,15 @@ class WordSheet:
                 merges.append(Area(number, 1, number, width))
             else:
                 texts = {cell.left: cell.passage.text for cell in line.cells}
-                cells = "".join(_serialize_cell(number, at, texts.get(at, ""), style=1) for at in range(1, width + 1))
+                cells = "".join(
+                    _serialize_cell(number, column, texts.get(column, ""), style=1) for column in range(1, width + 1)
+                )
             rows.append(f'<row r="{number}" {ORIGIN}="{number}">{cells}</row>')
 
-        merged = "".join(f'<mergeCell ref="{area}"/>' for area in merges if area[:2] != area[2:])
+        merges_xml = "".join(f'<mergeCell ref="{area}"/>' for area in merges if area[:2] != area[2:])
         return (
             f'<worksheet xmlns="{MAIN[1:-1]}"><sheetData>{"".join(rows)}</sheetData>'
-            f"<mergeCells>{merged}</mergeCells></worksheet>"
+            f"<mergeCells>{merges_xml}</mergeCells></worksheet>"
         )
 
 
@@ -90,10 +92,12 @@ def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
             continue
 
         if sheets:
-            titles = (at for at, paragraph in enumerate(paragraphs) if _TITLE.fullmatch(paragraph.text.strip()))
-            split = next(titles, len(paragraphs))
-            sheets[-1].lines += paragraphs[:split]
-            paragraphs = paragraphs[split:]
+            title_indices = (
+                index for index, paragraph in enumerate(paragraphs) if _TITLE.fullmatch(paragraph.text.strip())
+            )
+            title_index = next(title_indices, len(paragraphs))
+            sheets[-1].lines += paragraphs[:title_index]
+            paragraphs = paragraphs[title_index:]
         sheets.append(WordSheet(paragraphs, block))
         paragraphs = []
 
@@ -104,21 +108,21 @@ def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
 
 def build_workbook_of_tables(sheets: dict[str, WordSheet]) -> bytes:
     """Return the workbook that stands for a document's tables. Only this engine reads it."""
-    listed = "".join(f'<sheet name="{name}" r:id="{number}"/>' for number, name in enumerate(sheets))
+    entries = "".join(f'<sheet name="{name}" r:id="{number}"/>' for number, name in enumerate(sheets))
     targets = [("worksheet", f"sheet{number}.xml") for number in range(len(sheets))]
     parts = {
         "_rels/.rels": _serialize_relationships([("officeDocument", "book.xml")]),
         "_rels/book.xml.rels": _serialize_relationships([*targets, ("styles", "styles.xml")]),
-        "book.xml": f'<workbook xmlns="{MAIN[1:-1]}" xmlns:r="{_RELATIONSHIPS}"><sheets>{listed}</sheets></workbook>',
+        "book.xml": f'<workbook xmlns="{MAIN[1:-1]}" xmlns:r="{_RELATIONSHIPS}"><sheets>{entries}</sheets></workbook>',
         "styles.xml": _STYLES,
     }
     parts |= {f"sheet{number}.xml": sheet.serialize() for number, sheet in enumerate(sheets.values())}
 
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w") as archive:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w") as archive:
         for name, text in parts.items():
             archive.writestr(name, text)
-    return out.getvalue()
+    return buffer.getvalue()
 
 
 def _serialize_relationships(targets: Sequence[tuple[str, str]]) -> str:
@@ -146,13 +150,13 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
 
     lines = list_word_sheets(package)[name].lines
     sheet = next(sheet for sheet in Workbook(workbook).sheets if sheet.name == name)
-    expected = []
-    previous: Line | None = None
+    expected_rows = []
+    previous_line: Line | None = None
     previous_origin = 0
     for number, row in sheet.rows.items():
         origin = int(row.get(ORIGIN, previous_origin))
-        line = _append_row_copy(previous) if origin == previous_origin else lines[origin - 1]
-        previous = line
+        line = _append_row_copy(previous_line) if origin == previous_origin else lines[origin - 1]
+        previous_line = line
         previous_origin = origin
 
         if isinstance(line, WordPassage):
@@ -160,11 +164,11 @@ def copy_sheet_into_document(data: bytes, name: str, workbook: bytes) -> bytes:
         elif read_bool_attribute(row, "hidden"):  # an example
             line.element.getparent().remove(line.element)
         else:
-            expected.append([_copy_cell(sheet, number, cell) for cell in line.cells])
+            expected_rows.append([_copy_cell(sheet, number, cell) for cell in line.cells])
 
-    saved = package.save()
-    _check_saved_table(saved, name, expected)
-    return saved
+    saved_data = package.save()
+    _check_saved_table(saved_data, name, expected_rows)
+    return saved_data
 
 
 def _append_row_copy(model: Line | None) -> WordRow:
@@ -211,16 +215,24 @@ def _set_vertical_merge(cell: Element, state: str) -> None:
         if properties is None:
             properties = etree.Element(f"{W}tcPr")
             cell.insert(0, properties)
-        before = [f"{W}{tag}" for tag in ("cnfStyle", "tcW", "gridSpan", "hMerge")]  # the schema's order
-        properties.insert(len([*properties.iterchildren(*before)]), etree.Element(f"{W}vMerge", {f"{W}val": state}))
+        preceding_tags = [f"{W}{tag}" for tag in ("cnfStyle", "tcW", "gridSpan", "hMerge")]  # the schema's order
+        properties.insert(
+            len([*properties.iterchildren(*preceding_tags)]), etree.Element(f"{W}vMerge", {f"{W}val": state})
+        )
 
 
 def _edit_passage(passage: WordPassage, text: str) -> None:
     """Change only what differs, so that the rest of a passage keeps its formats."""
-    old = passage.text
-    steps = SequenceMatcher(None, old, text, autojunk=False).get_opcodes() if old.strip() != text.strip() else ()
-    edits = [TextEdit(start, end, text[first:last]) for kind, start, end, first, last in steps if kind != "equal"]
-    if any(re.search("[\n\t]", old[edit.start : edit.end]) for edit in edits):
+    old_text = passage.text
+    opcodes = (
+        SequenceMatcher(None, old_text, text, autojunk=False).get_opcodes() if old_text.strip() != text.strip() else ()
+    )
+    edits = [
+        TextEdit(start, end, text[new_start:new_end])
+        for kind, start, end, new_start, new_end in opcodes
+        if kind != "equal"
+    ]
+    if any(re.search("[\n\t]", old_text[edit.start : edit.end]) for edit in edits):
         passage.replace_text(text)
     else:
         passage.edit(edits)

@@ -44,16 +44,17 @@ class WordTable(NamedTuple):
     def list_areas(self) -> list[tuple[Area, WordCell]]:
         """Return each cell that starts an area, with the rows and columns that it covers, counted from 1."""
         areas: list[tuple[Area, WordCell]] = []
-        above: dict[int, int] = {}  # the index of the area that a merge continues, by its first column
+        area_index_by_column: dict[int, int] = {}  # the index of the area that a merge continues, by its first column
         for number, row in enumerate(self.rows, 1):
             for cell in row.cells:
-                index = above.get(cell.left)
+                index = area_index_by_column.get(cell.left)
                 if cell.continues and index is not None and areas[index][0].bottom == number - 1:
                     area, first_cell = areas[index]
                     areas[index] = area._replace(bottom=number), first_cell
                 else:
-                    above[cell.left] = len(areas)
+                    area_index_by_column[cell.left] = len(areas)
                     areas.append((Area(number, cell.left, number, cell.right), cell))
+
         return areas
 
 
@@ -80,6 +81,7 @@ def _list_blocks(parent: Element) -> list[WordPassage | WordTable]:
                 blocks += _list_blocks(cell)
         elif rows := [row for row in map(_read_row, iter_word_children(element, "tr")) if row.cells]:
             blocks.append(WordTable(_align_columns(rows)))
+
     return blocks
 
 
@@ -95,19 +97,21 @@ def _read_row(element: Element) -> WordRow:
 
 
 def _align_columns(rows: Sequence[WordRow]) -> list[WordRow]:
-    """Number the columns by the row with most cells; Word's own grid gains a column for every line out of true."""
-    finest = max(rows, key=lambda row: len(row.cells)).cells
-    aligned = []
+    """Number the columns by the row with most cells; Word's own grid gains a column for every misaligned border."""
+    reference_cells = max(rows, key=lambda row: len(row.cells)).cells
+    aligned_rows = []
     for row in rows:
         cells = []
         left = 1
         for index, cell in enumerate(row.cells):
-            last_possible = len(finest) - (len(row.cells) - index - 1)
+            last_possible = len(reference_cells) - (len(row.cells) - index - 1)
             distances = {
-                column: abs(finest[column - 1].right - cell.right) for column in range(left, last_possible + 1)
+                column: abs(reference_cells[column - 1].right - cell.right) for column in range(left, last_possible + 1)
             }
             right = min(distances, key=distances.__getitem__)
             cells.append(cell._replace(left=left, right=right))
             left = right + 1
-        aligned.append(WordRow(row.element, cells))
-    return aligned
+
+        aligned_rows.append(WordRow(row.element, cells))
+
+    return aligned_rows

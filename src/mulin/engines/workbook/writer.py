@@ -36,13 +36,15 @@ def format_value_for_column(column: Column, value: Value) -> Value:
     """Convert a value to the form that a column asks for: a tick, a code, a formatted date or text."""
     if isinstance(value, bool):
         if column.tick:
-            return next((one for one in column.choices if one in "√✓✔"), "√") if value else None
+            return next((choice for choice in column.choices if choice in "√✓✔"), "√") if value else None
         word = "是" if value else "否"
-        value = next((one for one in column.choices if one.lstrip("0123456789-.、 ") == word), word)
+        value = next((choice for choice in column.choices if choice.lstrip("0123456789-.、 ") == word), word)
+
     if isinstance(value, str):
         return column.codes.get(value, value)
     if isinstance(value, date):
         return format_date_by_pattern(value, column.date_pattern) if column.date_pattern else value
+
     return str(value) if isinstance(value, int) and abs(value) >= LONGEST_NUMBER else value
 
 
@@ -58,6 +60,7 @@ class FormWriter:
         self.book = Workbook(data)
         if (found := self.book.find_sheet(sheet)) is None:
             raise BadWorkbookError("no-table")
+
         self.sheet = found
         self.grid = SheetView(found)
         self.problems: list[Problem] = []
@@ -77,8 +80,8 @@ class FormWriter:
 
     def record_problem(self, reason: ProblemReason, row: int, column: int, index: int | None, value: Value) -> None:
         """Record a value that does not fit its cell, with the reason."""
-        held = self.shown[row][column] if reason == "differs" else None
-        self.problems.append(Problem(reason, format_cell_reference(row, column), column, index, value, held))
+        current_value = self.shown[row][column] if reason == "differs" else None
+        self.problems.append(Problem(reason, format_cell_reference(row, column), column, index, value, current_value))
 
     def write(self, row: int, column: int, value: Value, index: int | None = None) -> bool:
         """Write a value over a cell's content, and return whether the cell accepted it."""
@@ -87,23 +90,26 @@ class FormWriter:
         except CellRefusedError as error:
             self.record_problem(error.reason, row, column, index, value)
             return False
+
         if row not in self.shown:
             self.shown[row] = {}
+
         self.shown[row][column] = value
         return True
 
     def fill_table_cell(self, row: int, number: int, column: Column, value: Value, index: int | None) -> None:
         """Write a value into a table cell unless it holds a different one; `number` is the column in any panel."""
-        given = value
+        original_value = value
         if type(value) is not str or column.codes:
             value = format_value_for_column(column, value)
         if value is None or value == "":
             return
-        held = self.shown[row].get(number) if row in self.shown else None
-        if isinstance(held, str) and is_placeholder_text(held):
-            self.fill_placeholder_cell(row, number, held, given, index)
-        elif held is not None:
-            if not is_same_cell_value(held, value):
+
+        current_value = self.shown[row].get(number) if row in self.shown else None
+        if isinstance(current_value, str) and is_placeholder_text(current_value):
+            self.fill_placeholder_cell(row, number, current_value, original_value, index)
+        elif current_value is not None:
+            if not is_same_cell_value(current_value, value):
                 self.record_problem("differs", row, number, index, value)
         elif column.reserved:
             self.record_problem("locked", row, number, index, value)
@@ -141,40 +147,47 @@ class FormWriter:
         length = measure_text_width(text)
         if length < width - 1 and "\n" not in text:
             return
+
         style = self.sheet.read_style(row, column)
         merge = self.sheet.find_merge(row, column)
         if merge:
-            width = sum(self._widths.get(one, DEFAULT_WIDTH) for one in range(column, merge.right + 1))
-        room = max(2.0, width * 11 / style.size - 0.5)
-        lines = sum(math.ceil(measure_text_width(line) / room) or 1 for line in text.split("\n"))
-        if lines == 1 or not style.ruled or style.shrink or (merge and merge.bottom > merge.top):
+            width = sum(
+                self._widths.get(merged_column, DEFAULT_WIDTH) for merged_column in range(column, merge.right + 1)
+            )
+
+        line_capacity = max(2.0, width * 11 / style.size - 0.5)
+        line_count = sum(math.ceil(measure_text_width(line) / line_capacity) or 1 for line in text.split("\n"))
+        if line_count == 1 or not style.ruled or style.shrink or (merge and merge.bottom > merge.top):
             return
-        if text.isascii() and not style.wrap and length < 1.5 * room:
+        if text.isascii() and not style.wrap and length < 1.5 * line_capacity:
             self.sheet.restyle(row, column, "shrink")  # a number is not read well in two lines
             return
+
         self.sheet.restyle(row, column, "wrap")
         height = self.sheet.read_height(row)
-        needed = min(TALLEST_ROW, math.ceil(lines * style.size * 1.35 + 4))
-        if (height or merge) and needed > (height or 0):
-            self.sheet.set_height(row, needed)
+        needed_height = min(TALLEST_ROW, math.ceil(line_count * style.size * 1.35 + 4))
+        if (height or merge) and needed_height > (height or 0):
+            self.sheet.set_height(row, needed_height)
 
     def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
         """Write values into a spreadsheet form's fill-in lines and labelled cells."""
         edits, problems = plan_edits_to_fill_form(places, values)
         self.problems += problems
-        for place in places:
-            for field in place.fields:
+        for location in places:
+            for field in location.fields:
                 if field.key not in edits:
                     continue
+
                 row, column = field.area[:2]
                 text = apply_text_edits(field.text, edits.pop(field.key))
-                value = values.get(place.blank.key)
-                alone = len(place.fields) == 1 and not field.text.strip()
-                real = isinstance(value, date) and self.sheet.read_style(row, column).date
-                short = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
-                figure = short and not isinstance(value, bool)
-                kept = alone and (real or figure) and isinstance(value, date | int | Decimal)
-                if self.write(row, column, value if kept else text) and alone:  # type: ignore[arg-type]
+                value = values.get(location.blank.key)
+
+                fills_whole_cell = len(location.fields) == 1 and not field.text.strip()
+                is_date = isinstance(value, date) and self.sheet.read_style(row, column).date
+                is_short_number = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER
+                is_figure = is_short_number and not isinstance(value, bool)
+                keeps_type = fills_whole_cell and (is_date or is_figure) and isinstance(value, date | int | Decimal)
+                if self.write(row, column, value if keeps_type else text) and fills_whole_cell:  # type: ignore[arg-type]
                     self.fit_text(row, column, text)
 
     def save(self) -> Saved:

@@ -74,19 +74,26 @@ def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetentio
     [22, 29, 30]
     """
     today = to_local_date(now)
-    ordered = sorted(moments)
-    last_of_day = {to_local_date(moment): moment for moment in ordered}
+    sorted_moments = sorted(moments)
+    last_of_day = {to_local_date(moment): moment for moment in sorted_moments}
     monday = today - timedelta(days=today.weekday())
     last_of_week = {day - timedelta(days=day.weekday()): moment for day, moment in sorted(last_of_day.items())}
-    kept = {moment for day, moment in last_of_day.items() if today - day < timedelta(days=rule.daily)}
-    kept |= {moment for week, moment in last_of_week.items() if monday - week < timedelta(weeks=rule.weekly)}
-    return kept | {moment for moment in ordered if to_local_date(moment) >= today} | set(ordered[-1:])
+
+    retained_moments = {moment for day, moment in last_of_day.items() if today - day < timedelta(days=rule.daily)}
+    retained_moments |= {
+        moment for week, moment in last_of_week.items() if monday - week < timedelta(weeks=rule.weekly)
+    }
+    return (
+        retained_moments
+        | {moment for moment in sorted_moments if to_local_date(moment) >= today}
+        | set(sorted_moments[-1:])
+    )
 
 
 def select_keys_files_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the keys files to keep: those within the retention period, and always the newest."""
-    ordered = sorted(moments)
-    return {moment for moment in ordered if now - moment < timedelta(days=rule.keys)} | set(ordered[-1:])
+    sorted_moments = sorted(moments)
+    return {moment for moment in sorted_moments if now - moment < timedelta(days=rule.keys)} | set(sorted_moments[-1:])
 
 
 @dataclass(frozen=True)
@@ -134,8 +141,8 @@ class BackupFolder:
 
     def list_keys_files(self) -> list[Path]:
         """List the folder's keys files, sorted by name."""
-        found = self.keys.glob("*.keys*") if self.keys.is_dir() else ()
-        return sorted(one for one in found if NAME.fullmatch(one.name.split(".")[0]))
+        paths = self.keys.glob("*.keys*") if self.keys.is_dir() else ()
+        return sorted(path for path in paths if NAME.fullmatch(path.name.split(".")[0]))
 
     @contextmanager
     def lock_folder(self) -> Iterator[None]:
@@ -146,11 +153,11 @@ class BackupFolder:
         Unusable
             Another backup is being made, or the folder cannot be written.
         """
-        with ExitStack() as held:
+        with ExitStack() as stack:
             try:
                 for folder in (self.root, self.sets, self.keys):
                     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
-                held.enter_context(lock_file(self.root / LOCK, wait=False))
+                stack.enter_context(lock_file(self.root / LOCK, wait=False))
             except LockBusyError as error:
                 raise Unusable("另一个备份正在进行，请稍候。 Another backup is running; please wait.") from error
             except OSError as error:
@@ -164,8 +171,8 @@ class BackupFolder:
 
     def delete_partial_files(self) -> None:
         """Delete half-written sets and keys files; the caller must hold the folder's lock."""
-        for half in [*self.sets.glob(".making-*"), *self.keys.glob(".making-*")]:
-            shutil.rmtree(half, ignore_errors=True) if half.is_dir() else half.unlink()
+        for partial_path in [*self.sets.glob(".making-*"), *self.keys.glob(".making-*")]:
+            shutil.rmtree(partial_path, ignore_errors=True) if partial_path.is_dir() else partial_path.unlink()
 
     def prune_expired(
         self, rule: BackupRetention, now: datetime, *, spare: str = "", newer_keys: Path | None = None
@@ -176,26 +183,33 @@ class BackupFolder:
         clock says. If `newer_keys` is given (a file just written here, which opens every older set), the
         keys of those sets expire by the rule too.
         """
-        gone: list[str] = []
-        complete = self.list_complete_sets()
-        names = [spare, *(one.name for one in [*complete[-1:], self.find_last_made_set()] if one)]
-        needed = {parse_backup_set_name(name) for name in names if name}
-        sets = {parse_backup_set_name(one.name): one for one in complete}
-        for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - needed):
-            going = sets[moment].with_name(f".making-{sets[moment].name}")
-            replace_path(sets[moment], going)  # half-removed is never taken for a set
-            shutil.rmtree(going)
-            gone.append(sets[moment].name)
-        keys = {parse_backup_set_name(one.name.split(".")[0]): one for one in self.list_keys_files()}
-        kept = select_keys_files_to_keep(keys, rule, now)
+        deleted_names: list[str] = []
+        complete_sets = self.list_complete_sets()
+        protected_names = [spare, *(path.name for path in [*complete_sets[-1:], self.find_last_made_set()] if path)]
+        protected_moments = {parse_backup_set_name(name) for name in protected_names if name}
+
+        sets = {parse_backup_set_name(path.name): path for path in complete_sets}
+        for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - protected_moments):
+            doomed_path = sets[moment].with_name(f".making-{sets[moment].name}")
+            # Renamed first, so that a half-deleted set is never taken for a set.
+            replace_path(sets[moment], doomed_path)
+            shutil.rmtree(doomed_path)
+            deleted_names.append(sets[moment].name)
+
+        keys_files = {parse_backup_set_name(path.name.split(".")[0]): path for path in self.list_keys_files()}
+        retained_moments = select_keys_files_to_keep(keys_files, rule, now)
         if newer_keys:
-            needed = {parse_backup_set_name(newer_keys.name.split(".")[0])}
-        if needed & keys.keys():  # keys dated ahead by a wrong clock would keep erased texts readable until that day
-            kept = {moment for moment in kept if moment - now < timedelta(days=1)}
-        for moment in sorted(keys.keys() - kept - needed):
-            keys[moment].unlink()
-            gone.append(keys[moment].name)
-        return gone
+            protected_moments = {parse_backup_set_name(newer_keys.name.split(".")[0])}
+        if (
+            protected_moments & keys_files.keys()
+        ):  # keys dated ahead by a wrong clock would keep erased texts readable until that day
+            retained_moments = {moment for moment in retained_moments if moment - now < timedelta(days=1)}
+
+        for moment in sorted(keys_files.keys() - retained_moments - protected_moments):
+            keys_files[moment].unlink()
+            deleted_names.append(keys_files[moment].name)
+
+        return deleted_names
 
 
 @contextmanager
@@ -206,10 +220,10 @@ def open_scratch_folder(home: Path) -> Iterator[Path]:
     """
     root = home / "tmp"
     root.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for old in root.glob("backup-*"):
+    for old_folder in root.glob("backup-*"):
         with suppress(OSError):
-            if not is_file_locked(old / LOCK):
-                shutil.rmtree(old)
+            if not is_file_locked(old_folder / LOCK):
+                shutil.rmtree(old_folder)
 
     folder = Path(tempfile.mkdtemp(prefix="backup-", dir=root))
     try:

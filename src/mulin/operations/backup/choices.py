@@ -42,12 +42,12 @@ def update_backup_choices(home: Path, **changes: str) -> None:
 
 def find_second_place(home: Path) -> Path | None:
     """Return the chosen folder; a USB disk is followed to the letter or mount point that it has today."""
-    chosen = read_backup_choices(home).folder
-    if not chosen:
+    chosen_folder = read_backup_choices(home).folder
+    if not chosen_folder:
         return None
 
-    folder = Path(chosen)
+    folder = Path(chosen_folder)
     if os.access(folder, os.F_OK):
         return folder
-    moved = (disk / folder.name for disk in operating_system.list_other_disks())
-    return next((candidate for candidate in moved if os.access(candidate, os.F_OK)), folder)
+    candidates = (disk / folder.name for disk in operating_system.list_other_disks())
+    return next((candidate for candidate in candidates if os.access(candidate, os.F_OK)), folder)

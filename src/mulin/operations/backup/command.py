@@ -14,29 +14,35 @@ from mulin.operations.django_setup import prepare
 
 def add_backup_parsers(commands: Any) -> None:
     """Add the `backup`, `restore` and `drill` subcommands."""
-    one = commands.add_parser("backup", help="keep everything as of now; the server may go on running")
-    one.add_argument("--to", type=Path, metavar="DIR", help="another folder than MULIN_BACKUP_DIR")
-    one.add_argument("--keep", type=int, metavar="N", help="keep the last set of each of N days")
-    one.add_argument("--new-key", type=Path, metavar="FILE", help="only make an age key; its public half is printed")
-    one.add_argument("--recovery-key", action="store_true", help="only print the recovery key, to keep on paper")
-    one.set_defaults(run=run_backup_command)
-    one = commands.add_parser("restore", help="bring a backup back into a new home or an empty database")
-    one.add_argument("source", type=Path, metavar="SET", help="folder of the set, a tar of it, or the backup folder")
-    one.add_argument("--keys", type=Path, metavar="FILE", help="a keys file or its folder; else beside the set")
-    one.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
-    one.add_argument("--to-home", type=Path, metavar="DIR", help="the new MULIN_HOME; else the one of the environment")
-    one.add_argument("--without-films", action="store_true", help="check the films of lessons but do not unpack them")
-    one.add_argument(
+    parser = commands.add_parser("backup", help="keep everything as of now; the server may go on running")
+    parser.add_argument("--to", type=Path, metavar="DIR", help="another folder than MULIN_BACKUP_DIR")
+    parser.add_argument("--keep", type=int, metavar="N", help="keep the last set of each of N days")
+    parser.add_argument("--new-key", type=Path, metavar="FILE", help="only make an age key; its public half is printed")
+    parser.add_argument("--recovery-key", action="store_true", help="only print the recovery key, to keep on paper")
+    parser.set_defaults(run=run_backup_command)
+
+    parser = commands.add_parser("restore", help="bring a backup back into a new home or an empty database")
+    parser.add_argument("source", type=Path, metavar="SET", help="folder of the set, a tar of it, or the backup folder")
+    parser.add_argument("--keys", type=Path, metavar="FILE", help="a keys file or its folder; else beside the set")
+    parser.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
+    parser.add_argument(
+        "--to-home", type=Path, metavar="DIR", help="the new MULIN_HOME; else the one of the environment"
+    )
+    parser.add_argument(
+        "--without-films", action="store_true", help="check the films of lessons but do not unpack them"
+    )
+    parser.add_argument(
         "--recovery-key",
         default="",
         metavar="KEY",
         help="as on the paper; or a file with it, the former mulin.env, or -",
     )
-    one.set_defaults(run=_run_restore_command)
-    one = commands.add_parser("drill", help="restore the last backup somewhere else and look whether it lives")
-    one.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
-    one.add_argument("--set", default="", metavar="NAME", help="another set than the newest")
-    one.set_defaults(run=run_restore_drill_command)
+    parser.set_defaults(run=_run_restore_command)
+
+    parser = commands.add_parser("drill", help="restore the last backup somewhere else and look whether it lives")
+    parser.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
+    parser.add_argument("--set", default="", metavar="NAME", help="another set than the newest")
+    parser.set_defaults(run=run_restore_drill_command)
 
 
 def _run_restore_command(args: argparse.Namespace) -> int:
@@ -91,36 +97,41 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
     from mulin.operations.backup.backup_folder import BackupFolder  # noqa: PLC0415
 
     try:
-        plan = backup_status.read_backup_settings()
+        backup_settings = backup_status.read_backup_settings()
         if args.keep is not None and args.keep < 1:
             return print_error("--keep 不能小于 1。 --keep must be at least 1.")
-        rule = replace(plan.rule, daily=args.keep) if args.keep else plan.rule
-        shelf = BackupFolder((args.to or plan.root).resolve())
-        made = creation.create_backup_set(shelf, rule, now=timezone.now(), recipient=plan.recipient)
-    except Unusable as no:
-        return print_error(no)
-    closed = made.manifest
-    rows = sum(closed.counts.values())
+        rule = replace(backup_settings.rule, daily=args.keep) if args.keep else backup_settings.rule
+        backup_folder = BackupFolder((args.to or backup_settings.root).resolve())
+        backup = creation.create_backup_set(
+            backup_folder, rule, now=timezone.now(), recipient=backup_settings.recipient
+        )
+    except Unusable as error:
+        return print_error(error)
+
+    manifest = backup.manifest
+    row_count = sum(manifest.counts.values())
     print_line(
-        f"✓ {made.folder}\n  {rows} 行 rows · {closed.files} 个附件 files · {closed.size / 1e6:.1f} MB · "
-        f"{closed.seconds_ms / 1000:.1f} s\n  密钥另存 keys apart: {made.keys}"
+        f"✓ {backup.folder}\n  {row_count} 行 rows · {manifest.files} 个附件 files · {manifest.size / 1e6:.1f} MB · "
+        f"{manifest.seconds_ms / 1000:.1f} s\n  密钥另存 keys apart: {backup.keys}"
     )
-    if not closed.recipient:
+    if not manifest.recipient:
         print_line("  未加密。 Not encrypted: see mulin backup --new-key.")
-    if made.gone:
-        print_line(f"  已清理过期备份 removed: {' '.join(made.gone)}")
-    for name in closed.missing:
+    if backup.gone:
+        print_line(f"  已清理过期备份 removed: {' '.join(backup.gone)}")
+    for name in manifest.missing:
         print_line(f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is not on the disk, so not in the set.")
-    if (newest := shelf.list_complete_sets()[-1]) != made.folder:
+
+    if (newest_set := backup_folder.list_complete_sets()[-1]) != backup.folder:
         print_line(
-            f"! {newest.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
+            f"! {newest_set.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
             "  That set has a longer register and is restored by default; if you went back on purpose, move it away."
         )
+
     try:
-        for copy in [] if args.to else copies.copy_backup_to_mirrors(made, plan, now=timezone.now()):
+        for copy in [] if args.to else copies.copy_backup_to_mirrors(backup, backup_settings, now=timezone.now()):
             print_line(f"  已复制副本 copied: {copy}")
-    except Unusable as no:
-        return print_error(no, WRONG)
+    except Unusable as error:
+        return print_error(error, WRONG)
     return DONE
 
 
@@ -134,20 +145,21 @@ def run_restore_drill_command(args: argparse.Namespace) -> int:
     from mulin.operations.backup.backup_folder import BackupFolder  # noqa: PLC0415
 
     try:
-        done = restore_drill.run_restore_drill(
+        drill = restore_drill.run_restore_drill(
             BackupFolder(backup_status.read_backup_settings().root),
             now=timezone.now(),
             identity=args.identity,
             name=args.set,
         )
-    except Unusable as no:
-        return print_error(no)
-    print_line(f"{done.name} · {done.seconds:.1f} s · {', '.join(done.checked)}")
-    if done.checked == (restore_drill.PARTS,) and done.good:
+    except Unusable as error:
+        return print_error(error)
+
+    print_line(f"{drill.name} · {drill.seconds:.1f} s · {', '.join(drill.checked)}")
+    if drill.checked == (restore_drill.PARTS,) and drill.good:
         print_line(
             "加密备份仅校验了字节；完整演练需 --identity。 Only bytes were checked; give --identity for the rest."
         )
-    for line in done.wrong:
-        print_error(line)
-    print_line("✓ 演练成功 · the drill passed" if done.good else "✗ 演练未通过 · the drill failed")
-    return DONE if done.good else WRONG
+    for problem in drill.wrong:
+        print_error(problem)
+    print_line("✓ 演练成功 · the drill passed" if drill.good else "✗ 演练未通过 · the drill failed")
+    return DONE if drill.good else WRONG

@@ -30,44 +30,50 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
     """
     copies = []
     failures = []
-    for root, copy in ((plan.keys_copy, _copy_keys_file_of_backup), (plan.sets_copy, _copy_backup_set)):
+    for root, copy_to_mirror in ((plan.keys_copy, _copy_keys_file_of_backup), (plan.sets_copy, _copy_backup_set)):
         if root is None:
             continue
-        shelf = BackupFolder(root)
+
+        mirror = BackupFolder(root)
         try:
-            _require_usable_backup_mirror(shelf, made)
-            with shelf.lock_folder():
-                if copy is _copy_backup_set:  # makes room; old keys go only once the new ones are there
-                    shelf.prune_expired(plan.rule, now, spare=made.folder.name)
-                copies.append(copy(made, shelf))
-                shelf.prune_expired(plan.rule, now, spare=made.folder.name)
+            _require_usable_backup_mirror(mirror, made)
+            with mirror.lock_folder():
+                # Makes room; old keys are deleted only once the new ones are there.
+                if copy_to_mirror is _copy_backup_set:
+                    mirror.prune_expired(plan.rule, now, spare=made.folder.name)
+                copies.append(copy_to_mirror(made, mirror))
+                mirror.prune_expired(plan.rule, now, spare=made.folder.name)
         except (OSError, Unusable) as error:
             cause = describe_system_error(error) or error
             failures.append(f"备份已完成，但未能复制到 {root}：{cause} The backup was made, but not copied there.")
+
     if failures:
         raise Unusable("\n".join(dict.fromkeys(failures)))
+
     return copies
 
 
 def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> None:
     """Copy a keys file made without a backup set to its secondary location, and prune both secondary locations."""
     if plan.keys_copy and BackupFolder(plan.keys_copy).keys.is_dir():
-        shelf = BackupFolder(plan.keys_copy)
-        with shelf.lock_folder():
-            shelf.prune_expired(plan.rule, now, newer_keys=_copy_keys_file(keys, shelf))
+        keys_mirror = BackupFolder(plan.keys_copy)
+        with keys_mirror.lock_folder():
+            keys_mirror.prune_expired(plan.rule, now, newer_keys=_copy_keys_file(keys, keys_mirror))
+
     if plan.sets_copy and plan.sets_copy != plan.keys_copy and BackupFolder(plan.sets_copy).sets.is_dir():
         with BackupFolder(plan.sets_copy).lock_folder():
             BackupFolder(plan.sets_copy).prune_expired(plan.rule, now)
 
 
-def _require_usable_backup_mirror(shelf: BackupFolder, made: BackupResult) -> None:
-    if not shelf.root.is_dir():
+def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) -> None:
+    if not mirror.root.is_dir():
         raise Unusable("文件夹不存在，请检查 U 盘或硬盘是否已连接。 No such folder: is the disk mounted?")
-    if shelf.sets == made.folder.parent:
+    if mirror.sets == backup.folder.parent:
         raise Unusable("不能使用备份文件夹本身，请另选位置。 This is the backup folder itself.")
-    if {order.read_sort_key_from_manifest(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {
+
+    if {order.read_sort_key_from_manifest(one / MANIFEST)[0] for one in mirror.list_complete_sets()} - {
         "",
-        made.manifest.first,
+        backup.manifest.first,
     }:
         raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
 
@@ -76,33 +82,36 @@ def _copy_keys_file_of_backup(made: BackupResult, shelf: BackupFolder) -> Path:
     return _copy_keys_file(made.keys, shelf)
 
 
-def _copy_keys_file(keys: Path, shelf: BackupFolder) -> Path:
-    partial = shelf.keys / f".making-{keys.name}"
-    target = shelf.keys / keys.name
-    manifest.require_intact_backup_file(partial, *write_backup_part(partial, read_file_chunks(keys), None))
-    replace_path(partial, target)
-    sync_to_disk(shelf.keys)
+def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
+    partial_path = mirror.keys / f".making-{keys.name}"
+    target = mirror.keys / keys.name
+    manifest.require_intact_backup_file(partial_path, *write_backup_part(partial_path, read_file_chunks(keys), None))
+    replace_path(partial_path, target)
+    sync_to_disk(mirror.keys)
     return target
 
 
 def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
-    partial = shelf.sets / f".making-{made.folder.name}"
+    partial_folder = shelf.sets / f".making-{made.folder.name}"
     target = shelf.sets / made.folder.name
-    earlier = shelf.find_last_made_set()
-    partial.mkdir(mode=0o700)
-    write_backup_part(partial / MANIFEST, read_file_chunks(made.folder / MANIFEST), None)
+    previous_set = shelf.find_last_made_set()
+
+    partial_folder.mkdir(mode=0o700)
+    write_backup_part(partial_folder / MANIFEST, read_file_chunks(made.folder / MANIFEST), None)
+
     parts = [(part.name, part.size, part.sha256) for part in made.manifest.parts]
     parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_backup_set_attachments(made.folder)]
     for name, size, sha in parts:
-        (partial / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        if earlier is not None and name.startswith(f"{FILES}/"):
+        (partial_folder / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        if previous_set is not None and name.startswith(f"{FILES}/"):
             with suppress(OSError, Unusable):  # new, damaged, or a file system without hard links
-                manifest.require_intact_backup_file(earlier / name, size, sha)
-                os.link(earlier / name, partial / name)
+                manifest.require_intact_backup_file(previous_set / name, size, sha)
+                os.link(previous_set / name, partial_folder / name)
                 continue
-        write_backup_part(partial / name, read_file_chunks(made.folder / name), None)
-        manifest.require_intact_backup_file(partial / name, size, sha)
+        write_backup_part(partial_folder / name, read_file_chunks(made.folder / name), None)
+        manifest.require_intact_backup_file(partial_folder / name, size, sha)
+
     # The copy gets its real name last, so an interrupted copy is never taken for a set.
-    replace_path(partial, target)
+    replace_path(partial_folder, target)
     sync_to_disk(shelf.sets)
     return target

@@ -79,38 +79,43 @@ def create_backup_set(
     """
     sealed_to = parse_age_encryption_public_key(recipient)
     name = format_backup_set_name(now)
-    with shelf.lock_folder(), open_scratch_folder(settings.HOME) as plain:
+    with shelf.lock_folder(), open_scratch_folder(settings.HOME) as scratch_folder:
         if (shelf.sets / name).exists():
             raise Unusable("同一秒内已有一份备份。 A backup was already made this second.")
-        making = shelf.sets / f".making-{name}"
+
+        partial_folder = shelf.sets / f".making-{name}"
         try:
-            gone = shelf.prune_expired(rule, now)  # before, too: a disk that is full stays full otherwise
-            making.mkdir(mode=0o700)
-            with take_database_snapshot(plain) as snapshot:
-                closed, keys = _write_backup_set(making, snapshot, shelf, now=now, name=name, sealed_to=sealed_to)
+            pruned_names = shelf.prune_expired(rule, now)  # beforehand too, or a full disk would stay full
+            partial_folder.mkdir(mode=0o700)
+            with take_database_snapshot(scratch_folder) as snapshot:
+                set_manifest, keys_path = _write_backup_set(
+                    partial_folder, snapshot, shelf, now=now, name=name, sealed_to=sealed_to
+                )
             # The set gets its real name last, so a half-written one is never taken for a backup.
-            replace_path(making, shelf.sets / name)
+            replace_path(partial_folder, shelf.sets / name)
             sync_to_disk(shelf.sets)
         except (Unusable, storage.StorageUnavailable):  # the night's job waits for the store
             raise
         except Exception as error:
-            said = describe_system_error(error)
-            if not said:
+            cause = describe_system_error(error)
+            if not cause:
                 raise
-            raise Unusable(f"备份写入失败：{said}。 The backup could not be written ({error}).") from error
+            raise Unusable(f"备份写入失败：{cause}。 The backup could not be written ({error}).") from error
         finally:
             shelf.delete_partial_files()
-        gone += shelf.prune_expired(rule, now)
-    return BackupResult(shelf.sets / name, closed, keys, gone)
+
+        pruned_names += shelf.prune_expired(rule, now)
+
+    return BackupResult(shelf.sets / name, set_manifest, keys_path, pruned_names)
 
 
 def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetime, recipient: str = "") -> Path:
     """Write a current keys file without a backup set, then prune expired sets and keys files."""
     sealed_to = parse_age_encryption_public_key(recipient)
-    keys = shelf.keys / f"{format_backup_set_name(now)}.keys{'.age' if sealed_to else ''}"
-    half = keys.with_name(f".making-{keys.name}")
-    with shelf.lock_folder(), open_scratch_folder(settings.HOME) as plain:
-        with take_database_snapshot(plain) as snapshot:
+    keys_path = shelf.keys / f"{format_backup_set_name(now)}.keys{'.age' if sealed_to else ''}"
+    partial_path = keys_path.with_name(f".making-{keys_path.name}")
+    with shelf.lock_folder(), open_scratch_folder(settings.HOME) as scratch_folder:
+        with take_database_snapshot(scratch_folder) as snapshot:
             header = {
                 "made_at": now.isoformat(),
                 "first": read_first_register_entry_hash(snapshot),
@@ -118,18 +123,20 @@ def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetim
                 "sequence": shelf.next_sequence(now),
             }
             write_backup_part(
-                half,
+                partial_path,
                 keys_file.stream_keys_file(snapshot, keys_file.read_personal_text_keys(snapshot), header),
                 sealed_to,
             )
-        replace_path(half, keys)
+
+        replace_path(partial_path, keys_path)
         sync_to_disk(shelf.keys)
-        shelf.prune_expired(rule, now, newer_keys=keys)
-    return keys
+        shelf.prune_expired(rule, now, newer_keys=keys_path)
+
+    return keys_path
 
 
 def _write_backup_set(
-    making: Path,
+    partial_folder: Path,
     snapshot: Snapshot,
     shelf: BackupFolder,
     *,
@@ -137,83 +144,95 @@ def _write_backup_set(
     name: str,
     sealed_to: pyrage.x25519.Recipient | None,
 ) -> tuple[Manifest, Path]:
-    began = time.monotonic()
-    ending = ".age" if sealed_to else ""
+    start_time = time.monotonic()
+    suffix = ".age" if sealed_to else ""
     tables = snapshot.tables()
     if not {*EXCLUDED_TABLES, "records_chain", "django_migrations"} <= set(tables):
         raise Unusable("数据库为空，请先运行 mulin migrate。 The database is empty: run mulin migrate first.")
+
     nonce = secrets.token_bytes(16)
-    known = keys_file.read_personal_text_keys(snapshot)
-    counted = count_table_rows(snapshot, tables)
-    standing = read_hash_chain_heads(snapshot)
-    origin = read_first_register_entry_hash(snapshot)
+    text_keys = keys_file.read_personal_text_keys(snapshot)
+    row_counts = count_table_rows(snapshot, tables)
+    chain_heads = read_hash_chain_heads(snapshot)
+    first_entry_hash = read_first_register_entry_hash(snapshot)
     migrations = [list(row) for row in snapshot.rows("SELECT app, name FROM django_migrations ORDER BY id")]
-    keys = shelf.keys / f"{name}.keys{ending}"
-    half = shelf.keys / f".making-{name}.keys{ending}"
+
+    keys_path = shelf.keys / f"{name}.keys{suffix}"
+    partial_keys_path = shelf.keys / f".making-{name}.keys{suffix}"
     sequence = shelf.next_sequence(now)
-    header = {"made_at": now.isoformat(), "first": origin, "heads": standing, "sequence": sequence}
-    write_backup_part(half, keys_file.stream_keys_file(snapshot, known, header), sealed_to)
-    attached = {str(row[0]) for row in snapshot.rows("SELECT path FROM records_attachment")}
+    header = {"made_at": now.isoformat(), "first": first_entry_hash, "heads": chain_heads, "sequence": sequence}
+    write_backup_part(partial_keys_path, keys_file.stream_keys_file(snapshot, text_keys, header), sealed_to)
+
+    attachment_paths = {str(row[0]) for row in snapshot.rows("SELECT path FROM records_attachment")}
     columns = snapshot.columns(SEALED)
     parts = []
     for part, source in (
         (
-            f"sealed.jsonl.gz{ending}",
-            gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, known, nonce)),
+            f"sealed.jsonl.gz{suffix}",
+            gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce)),
         ),
-        (f"{snapshot.suffix}{ending}", snapshot.data()),
+        (f"{snapshot.suffix}{suffix}", snapshot.data()),
     ):
-        parts.append(BackupPart(part, *write_backup_part(making / part, source, sealed_to)))
+        parts.append(BackupPart(part, *write_backup_part(partial_folder / part, source, sealed_to)))
+
     secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
-    parts.append(BackupPart(recovery_key.PART, *write_backup_part(making / recovery_key.PART, [secret_keys], None)))
-    files = list(_back_up_files(making, shelf, sealed_to))
-    listed = "".join(f"{json.dumps(one)}\n" for one in files).encode()
-    parts.append(BackupPart("files.jsonl", *write_backup_part(making / "files.jsonl", [listed], None)))
-    closed = Manifest(
+    parts.append(
+        BackupPart(recovery_key.PART, *write_backup_part(partial_folder / recovery_key.PART, [secret_keys], None))
+    )
+
+    files = list(_back_up_files(partial_folder, shelf, sealed_to))
+    file_list = "".join(f"{json.dumps(file)}\n" for file in files).encode()
+    parts.append(BackupPart("files.jsonl", *write_backup_part(partial_folder / "files.jsonl", [file_list], None)))
+
+    set_manifest = Manifest(
         version=__version__,
         made_at=now.isoformat(),
         engine=snapshot.engine,
         schema=snapshot.schema,
-        first=origin,
-        heads=standing,
-        counts=counted,
+        first=first_entry_hash,
+        heads=chain_heads,
+        counts=row_counts,
         migrations=migrations,
         secret=manifest.fingerprint_secret_key(settings.SECRET_KEY),
         recipient=str(sealed_to or ""),
         nonce=nonce.hex(),
-        seconds_ms=int(1000 * (time.monotonic() - began)),
+        seconds_ms=int(1000 * (time.monotonic() - start_time)),
         files=len(files),
-        size=sum(part.size for part in parts) + sum(int(one[1]) for one in files),
+        size=sum(part.size for part in parts) + sum(int(file[1]) for file in files),
         parts=parts,
         sequence=sequence,
-        missing=sorted(attached - {name.removesuffix(ending) for name, _size, _sha in files}),
+        missing=sorted(attachment_paths - {name.removesuffix(suffix) for name, _size, _sha in files}),
     )
-    replace_path(half, keys)  # keys first: a finished set always has keys that are as new
+
+    replace_path(partial_keys_path, keys_path)  # keys first: a finished set always has keys that are as new
     sync_to_disk(shelf.keys)
-    manifest.write_manifest(making, closed)
-    return closed, keys
+    manifest.write_manifest(partial_folder, set_manifest)
+    return set_manifest, keys_path
 
 
 def _back_up_files(
-    making: Path, shelf: BackupFolder, sealed_to: pyrage.x25519.Recipient | None
+    partial_folder: Path, shelf: BackupFolder, sealed_to: pyrage.x25519.Recipient | None
 ) -> Iterator[tuple[str, int, str]]:
     """Copy or hard-link each stored file into the set; yield its path, size and SHA-256 as stored there."""
-    ending = ".age" if sealed_to else ""
-    earlier = _index_previous_backup_files(shelf, str(sealed_to or ""))
+    suffix = ".age" if sealed_to else ""
+    previous_files = _index_previous_backup_files(shelf, str(sealed_to or ""))
     for file in storage.list_files():
         if file.name.startswith(("imports/", server_reports.FOLDER)) or file.name.endswith(".part"):
-            continue  # uploads that wait a day for a decision are nobody's record
+            continue  # temporary files, such as uploads that wait for a decision
         if file.name.startswith("/") or ".." in file.name.split("/"):
             continue  # a store takes any name, and this one would lead out of the set
-        target = making / FILES / f"{file.name}{ending}"
-        for folder in (making / FILES, *reversed(target.relative_to(making / FILES).parents[:-1])):
-            (making / FILES / folder).mkdir(mode=0o700, exist_ok=True)
-        name = target.relative_to(making / FILES).as_posix()
-        known = earlier.get(name)
-        same = known is not None and (bool(ending) or known[1] == file.size)
+
+        target = partial_folder / FILES / f"{file.name}{suffix}"
+        for folder in (partial_folder / FILES, *reversed(target.relative_to(partial_folder / FILES).parents[:-1])):
+            (partial_folder / FILES / folder).mkdir(mode=0o700, exist_ok=True)
+
+        name = target.relative_to(partial_folder / FILES).as_posix()
+        known = previous_files.get(name)
+        same = known is not None and (bool(suffix) or known[1] == file.size)
         if known is not None and same and _try_hard_link(known[0], target, known[1], known[2]):
             yield name, known[1], known[2]
             continue
+
         try:
             yield name, *write_backup_part(target, storage.read_file_chunks(file.name), sealed_to)
         except FileNotFoundError:  # erased meanwhile
@@ -235,13 +254,14 @@ def _index_previous_backup_files(shelf: BackupFolder, recipient: str) -> dict[st
     """Index the files of the newest readable backup set, if that set is encrypted to the same key."""
     for folder in reversed(shelf.list_complete_sets()):
         try:
-            before = manifest.read_manifest(folder)
+            previous_manifest = manifest.read_manifest(folder)
         except Unusable:
             continue
-        if before.recipient == recipient and (folder / "files.jsonl").is_file():
+        if previous_manifest.recipient == recipient and (folder / "files.jsonl").is_file():
             lines = (folder / "files.jsonl").read_text(encoding="utf-8").splitlines()
             return {name: (folder / FILES / name, size, sha) for name, size, sha in map(json.loads, lines)}
         return {}
+
     return {}
 
 

@@ -71,15 +71,15 @@ def export_encrypted_personal_texts(
 ) -> Iterator[bytes]:
     """Yield each erasable personal text's row as an encrypted JSON line; a text without a key is left empty."""
     yield json.dumps(list(columns)).encode() + b"\n"
-    at = columns.index("uuid")
-    text_at = columns.index("text")
+    uuid_index = columns.index("uuid")
+    text_index = columns.index("text")
     for row in snapshot.rows(f"SELECT {', '.join(columns)} FROM {SEALED} ORDER BY id"):  # noqa: S608 - own names
         values = list(row)
-        name = UUID(str(row[at]))
-        text = str(values[text_at]).encode()
-        key = keys.get(name)
-        locked = encrypt_sealed_text(text, key=key, salt=nonce, name=name) if key else b""
-        values[text_at] = base64.b64encode(locked).decode()
+        text_uuid = UUID(str(row[uuid_index]))
+        text = str(values[text_index]).encode()
+        key = keys.get(text_uuid)
+        ciphertext = encrypt_sealed_text(text, key=key, salt=nonce, name=text_uuid) if key else b""
+        values[text_index] = base64.b64encode(ciphertext).decode()
         yield json.dumps([_to_json_value(value) for value in values]).encode() + b"\n"
 
 
@@ -91,12 +91,14 @@ def decrypt_backed_up_personal_texts(
     salt = bytes.fromhex(manifest.nonce)
     decrypt = _decrypt_legacy_backup_format if manifest.format == 1 else decrypt_sealed_text
     columns: list[str] = json.loads(next(lines))
-    at = columns.index("uuid")
-    text_at = columns.index("text")
+    uuid_index = columns.index("uuid")
+    text_index = columns.index("text")
     for line in lines:
         values = json.loads(line)
-        name = UUID(values[at])
-        key = keys.get(name)
-        locked = base64.b64decode(values[text_at])
-        values[text_at] = decrypt(locked, key=key, salt=salt, name=name).decode(errors="replace") if key else ""
-        yield columns, name, key, values
+        text_uuid = UUID(values[uuid_index])
+        key = keys.get(text_uuid)
+        ciphertext = base64.b64decode(values[text_index])
+        values[text_index] = (
+            decrypt(ciphertext, key=key, salt=salt, name=text_uuid).decode(errors="replace") if key else ""
+        )
+        yield columns, text_uuid, key, values

@@ -36,10 +36,11 @@ def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list
     count = _erase_people(keys, now, wrong)
     count += _reapply_personal_text_erasures(keys, now)
     count += _erase_attachments(keys, now)
-    rows = _delete_rows_erased_since_backup(keys, wrong)
-    count += rows + _clear_fields_emptied_since_backup(keys)
-    if rows:  # the index does not follow deleted rows by itself
+    deleted_row_count = _delete_rows_erased_since_backup(keys, wrong)
+    count += deleted_row_count + _clear_fields_emptied_since_backup(keys)
+    if deleted_row_count:  # the index does not follow deleted rows by itself
         search.rebuild_search_index()
+
     vacuum.optimize_fts_tables()
     vacuum.checkpoint_database_wal()
     return count
@@ -47,111 +48,127 @@ def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list
 
 def _find_erased_uuids(model: Any, keys: KeysFile) -> set[UUID]:
     """Return the uuids of a model's restored rows that the keys file no longer lists."""
-    living = keys.living.get(get_stored_label(model))
-    return set() if living is None else set(model._base_manager.values_list("uuid", flat=True)) - living  # noqa: SLF001
+    listed_uuids = keys.living.get(get_stored_label(model))
+    return set() if listed_uuids is None else set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids  # noqa: SLF001
 
 
-def _fetch_rows_by_uuids(rows: QuerySet[Any], names: set[UUID]) -> Iterator[Any]:
+def _fetch_rows_by_uuids(rows: QuerySet[Any], uuids: set[UUID]) -> Iterator[Any]:
     """Yield the rows with the given uuids, querying in batches."""
-    listed = sorted(names)
-    for start in range(0, len(listed), BATCH):
-        yield from rows.filter(uuid__in=listed[start : start + BATCH])
+    sorted_uuids = sorted(uuids)
+    for start in range(0, len(sorted_uuids), BATCH):
+        yield from rows.filter(uuid__in=sorted_uuids[start : start + BATCH])
 
 
 def _erase_people(keys: KeysFile, now: datetime, wrong: list[str]) -> int:
     """Erase every person that the keys file no longer lists, as if on the person's own request."""
-    gone = _find_erased_uuids(Person, keys)
-    for person in _fetch_rows_by_uuids(Person.with_guests.all(), gone):
+    erased_uuids = _find_erased_uuids(Person, keys)
+    for person in _fetch_rows_by_uuids(Person.with_guests.all(), erased_uuids):
         try:
             erase_person(person=person, by=SYSTEM_VIEWER, now=now)
-        except Refusal as no:
-            wrong.append(f"居民登记 {person.uuid}:{no} Erased since, could not be erased again.")
-    return len(gone)
+        except Refusal as refusal:
+            wrong.append(f"居民登记 {person.uuid}:{refusal} Erased since, could not be erased again.")
+    return len(erased_uuids)
 
 
 def _erase_attachments(keys: KeysFile, now: datetime) -> int:
     """Erase attachments deleted since the backup, oldest first, so photos go before newspapers showing them."""
-    gone = _find_erased_uuids(Attachment, keys)
-    rows = _fetch_rows_by_uuids(Attachment.objects.select_related("thread"), gone)
-    for row in sorted(rows, key=lambda row: row.pk):
-        attachments.delete_attachment(row, by=SYSTEM_VIEWER, now=now)
-    return len(gone)
+    erased_uuids = _find_erased_uuids(Attachment, keys)
+    erased_attachments = _fetch_rows_by_uuids(Attachment.objects.select_related("thread"), erased_uuids)
+    for attachment in sorted(erased_attachments, key=lambda attachment: attachment.pk):
+        attachments.delete_attachment(attachment, by=SYSTEM_VIEWER, now=now)
+    return len(erased_uuids)
 
 
 def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
     """Repeat withdrawals of reports, and erase personal texts whose key is gone but that are not marked erased."""
-    known = set(SealKey.objects.values_list("sealed__uuid", flat=True))
-    gone = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - known
-    there = Voice.objects.exclude(state=Voice.State.WITHDRAWN)
-    taken_back = sorted(set(there.values_list("uuid", flat=True)) & keys.withdrawn)
-    withdrawn = [there.select_related("thread", "words").get(uuid=name) for name in taken_back]
-    for voice in withdrawn:
-        intake.withdraw_voice(number=voice.thread.number, by=SYSTEM_VIEWER, now=now, forget=voice.words.uuid in gone)
-    silent = {row.uuid: row for row in _fetch_rows_by_uuids(Sealed.objects.filter(shredded_at=None), gone)}
+    uuids_with_key = set(SealKey.objects.values_list("sealed__uuid", flat=True))
+    keyless_uuids = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - uuids_with_key
+
+    active_voices = Voice.objects.exclude(state=Voice.State.WITHDRAWN)
+    withdrawn_uuids = sorted(set(active_voices.values_list("uuid", flat=True)) & keys.withdrawn)
+    withdrawn_voices = [active_voices.select_related("thread", "words").get(uuid=uuid) for uuid in withdrawn_uuids]
+    for voice in withdrawn_voices:
+        intake.withdraw_voice(
+            number=voice.thread.number, by=SYSTEM_VIEWER, now=now, forget=voice.words.uuid in keyless_uuids
+        )
+
+    texts_to_erase = {
+        sealed_text.uuid: sealed_text
+        for sealed_text in _fetch_rows_by_uuids(Sealed.objects.filter(shredded_at=None), keyless_uuids)
+    }
     with write_to_register(by=SYSTEM_VIEWER, now=now) as writer:
-        for thread, names in _group_personal_texts_by_thread(set(silent)).items():
-            writer.add_entry(thread, "redacted", {"sealed": sorted(str(name) for name in names)})
-        for row in silent.values():
-            erase_sealed_text(row, now=now)
-    return len(gone) + sum(voice.words.uuid not in gone for voice in withdrawn)
+        for thread, text_uuids in _group_personal_texts_by_thread(set(texts_to_erase)).items():
+            writer.add_entry(thread, "redacted", {"sealed": sorted(str(uuid) for uuid in text_uuids)})
+        for sealed_text in texts_to_erase.values():
+            erase_sealed_text(sealed_text, now=now)
+
+    return len(keyless_uuids) + sum(voice.words.uuid not in keyless_uuids for voice in withdrawn_voices)
 
 
-def _group_personal_texts_by_thread(names: set[UUID]) -> dict[Thread, set[UUID]]:
+def _group_personal_texts_by_thread(uuids: set[UUID]) -> dict[Thread, set[UUID]]:
     """Group the uuids of erasable personal texts by the threads whose register entries refer to them."""
-    found: dict[Thread, set[UUID]] = {}
-    if not names:
-        return found
-    for row in Entry.objects.filter(payload__contains='"sealed":"').select_related("thread").iterator():
-        for value in json.loads(row.payload).values():
-            name = value.get("sealed") if isinstance(value, dict) else None
-            if isinstance(name, str) and UUID(name) in names:
-                found.setdefault(row.thread, set()).add(UUID(name))
-    return found
+    uuids_by_thread: dict[Thread, set[UUID]] = {}
+    if not uuids:
+        return uuids_by_thread
+
+    for entry in Entry.objects.filter(payload__contains='"sealed":"').select_related("thread").iterator():
+        for value in json.loads(entry.payload).values():
+            text_uuid = value.get("sealed") if isinstance(value, dict) else None
+            if isinstance(text_uuid, str) and UUID(text_uuid) in uuids:
+                uuids_by_thread.setdefault(entry.thread, set()).add(UUID(text_uuid))
+
+    return uuids_by_thread
 
 
 def _delete_rows_erased_since_backup(keys: KeysFile, wrong: list[str]) -> int:
     """Delete rows that the keys file no longer lists, retrying protected rows after their dependants are gone."""
-    left: dict[Any, set[UUID]] = {}
+    uuids_by_model: dict[Any, set[UUID]] = {}
     for model in rolled():
-        gone = _find_erased_uuids(model, keys)
-        if gone:
-            left[model] = gone
-    count = sum(len(names) for names in left.values())
-    moving = True
-    while left and moving:
-        moving = False
-        for model in list(left):
-            if _try_delete_rows(model, left[model]):
-                del left[model]
-                moving = True
+        erased_uuids = _find_erased_uuids(model, keys)
+        if erased_uuids:
+            uuids_by_model[model] = erased_uuids
+
+    count = sum(len(uuids) for uuids in uuids_by_model.values())
+    made_progress = True
+    while uuids_by_model and made_progress:
+        made_progress = False
+        for model in list(uuids_by_model):
+            if _try_delete_rows(model, uuids_by_model[model]):
+                del uuids_by_model[model]
+                made_progress = True
+
     wrong += [
-        f"{model._meta.label}:{len(names)} 行已删除的数据未能再次删除。 Erased rows could not be erased again."  # noqa: SLF001
-        for model, names in left.items()
+        f"{model._meta.label}:{len(uuids)} 行已删除的数据未能再次删除。 Erased rows could not be erased again."  # noqa: SLF001
+        for model, uuids in uuids_by_model.items()
     ]
     return count
 
 
-def _try_delete_rows(model: Any, names: set[UUID]) -> bool:
+def _try_delete_rows(model: Any, uuids: set[UUID]) -> bool:
     """Delete rows by uuid; return False and delete none if a foreign key protects any of them."""
-    listed = sorted(names)
+    sorted_uuids = sorted(uuids)
     try:
         with transaction.atomic():
-            for start in range(0, len(listed), BATCH):
-                rows = model._base_manager.filter(uuid__in=listed[start : start + BATCH])  # noqa: SLF001
+            for start in range(0, len(sorted_uuids), BATCH):
+                rows = model._base_manager.filter(uuid__in=sorted_uuids[start : start + BATCH])  # noqa: SLF001
                 rows.delete()
     except ProtectedError:
         return False
+
     return True
 
 
 def _clear_fields_emptied_since_backup(keys: KeysFile) -> int:
     """Blank the personal fields that were emptied since the backup."""
     count = 0
-    for field, names in keys.emptied.items():
-        label, _, name = field.rpartition(".")
+    for field_label, emptied_uuids in keys.emptied.items():
+        label, _, field_name = field_label.rpartition(".")
         rows: Any = get_model_by_stored_label(label)._base_manager  # noqa: SLF001
-        empty = {name: None if rows.model._meta.get_field(name).null else ""}  # noqa: SLF001
-        full = [one for one in rows.exclude(**empty).values_list("uuid", flat=True) if one in names]
-        for start in range(0, len(full), BATCH):
-            count += rows.filter(uuid__in=full[start : start + BATCH]).update(**empty)
+        empty_value = {field_name: None if rows.model._meta.get_field(field_name).null else ""}  # noqa: SLF001
+        filled_uuids = [
+            uuid for uuid in rows.exclude(**empty_value).values_list("uuid", flat=True) if uuid in emptied_uuids
+        ]
+        for start in range(0, len(filled_uuids), BATCH):
+            count += rows.filter(uuid__in=filled_uuids[start : start + BATCH]).update(**empty_value)
+
     return count

@@ -44,8 +44,8 @@ class KeysFile:
     heads: dict[str, list[Any]]
     sequence: int
     keys: dict[UUID, bytes] = field(default_factory=dict)
-    living: dict[str, set[UUID]] = field(default_factory=dict)  # model -> who is still there
-    emptied: dict[str, set[UUID]] = field(default_factory=dict)  # model.field -> whose is empty
+    living: dict[str, set[UUID]] = field(default_factory=dict)  # by model label: the rows that still exist
+    emptied: dict[str, set[UUID]] = field(default_factory=dict)  # by "model.field": the rows in which it is empty
     withdrawn: set[UUID] = field(default_factory=set)  # voices
 
 
@@ -56,7 +56,7 @@ def rolled() -> list[type[Model]]:
         for model in apps.get_models()
         if model.__module__.startswith("mulin.")
         and not model._meta.proxy  # noqa: SLF001 - Django's documented options
-        and any(one.name == "uuid" for one in model._meta.concrete_fields)  # noqa: SLF001
+        and any(column.name == "uuid" for column in model._meta.concrete_fields)  # noqa: SLF001
         and model._meta.db_table not in {SEALED, *appendonly.list_append_only_tables()}  # noqa: SLF001 - its keys tell; never erased
     ]
 
@@ -64,7 +64,7 @@ def rolled() -> list[type[Model]]:
 def read_personal_text_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
     """Read the encryption key of each erasable personal text from a database snapshot."""
     query = f"SELECT s.uuid, k.secret FROM {KEYS} k JOIN {SEALED} s ON s.id = k.sealed_id"  # noqa: S608 - own names
-    return {UUID(str(name)): bytes(secret) for name, secret in snapshot.rows(query)}
+    return {UUID(str(text_uuid)): bytes(secret) for text_uuid, secret in snapshot.rows(query)}
 
 
 def _list_erasable_columns(label: str) -> list[str]:
@@ -80,20 +80,23 @@ def _build_keys_file_records(
     snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
 ) -> Iterator[dict[str, Any]]:
     yield {"app": "mulin", "format": FORMAT, **header}
-    for name, secret in keys.items():
-        yield {"key": [str(name), base64.b64encode(secret).decode()]}
-    there = set(snapshot.tables())
+    for text_uuid, secret in keys.items():
+        yield {"key": [str(text_uuid), base64.b64encode(secret).decode()]}
+
+    tables = set(snapshot.tables())
     for model in rolled():
         meta = model._meta  # noqa: SLF001
         label = get_stored_label(model)
-        columns = snapshot.columns(meta.db_table) if meta.db_table in there else []
+        columns = snapshot.columns(meta.db_table) if meta.db_table in tables else []
         if "uuid" not in columns:  # a backup before `mulin migrate` meets the tables of the version before
             continue
+
         names = [str(UUID(str(row[0]))) for row in snapshot.rows(f"SELECT uuid FROM {meta.db_table}")]  # noqa: S608
         yield {"model": label, "living": names}
         for column in _list_erasable_columns(label):
             if column not in columns:
                 continue
+
             model_field: Any = meta.get_field(column)
             is_empty = "IS NULL" if model_field.null else "= ''"
             query = f'SELECT uuid FROM {meta.db_table} WHERE "{column}" {is_empty}'  # noqa: S608
@@ -101,6 +104,7 @@ def _build_keys_file_records(
                 "field": f"{label}.{column}",
                 "emptied": [str(UUID(str(row[0]))) for row in snapshot.rows(query)],
             }
+
     query = f"SELECT uuid FROM voice_voice WHERE state = '{WITHDRAWN}'"  # noqa: S608
     yield {WITHDRAWN: [str(UUID(str(row[0]))) for row in snapshot.rows(query)]}
 
@@ -109,12 +113,12 @@ def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[s
     """Yield the gzipped bytes of a keys file, whose last line is the hash of all earlier lines."""
 
     def stream_keys_file_lines() -> Iterator[bytes]:
-        total = hashlib.sha256()
-        for line in _build_keys_file_records(snapshot, keys, header):
-            data = canon.to_canonical_json(line).encode() + b"\n"
-            total.update(data)
-            yield data
-        yield canon.to_canonical_json({"end": total.hexdigest()}).encode() + b"\n"
+        digest = hashlib.sha256()
+        for record in _build_keys_file_records(snapshot, keys, header):
+            line_bytes = canon.to_canonical_json(record).encode() + b"\n"
+            digest.update(line_bytes)
+            yield line_bytes
+        yield canon.to_canonical_json({"end": digest.hexdigest()}).encode() + b"\n"
 
     return gzip_chunks(stream_keys_file_lines())
 
@@ -129,52 +133,58 @@ def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[
     """
     if not path.is_file():
         raise Unusable(f"找不到密钥文件 {path}。 There is no such keys file; name one with --keys FILE.")
-    broken = Unusable(f"密钥文件 {path.name} 不完整或已被改动。 The keys file is incomplete or was changed.")
-    unsqueezed = GunzipWriter(out)
+
+    broken_error = Unusable(f"密钥文件 {path.name} 不完整或已被改动。 The keys file is incomplete or was changed.")
+    gunzip_writer = GunzipWriter(out)
     try:
-        read_backup_part(path, unsqueezed, identity)
+        read_backup_part(path, gunzip_writer, identity)
     except zlib.error as error:
-        raise broken from error
+        raise broken_error from error
+
     try:
-        unsqueezed.finish_stream()
-    except Unusable as cut:
-        raise broken from cut
+        gunzip_writer.finish_stream()
+    except Unusable as truncation_error:
+        raise broken_error from truncation_error
+
     out.seek(0)
-    return _parse_keys_file_lines(path, out, broken)
+    return _parse_keys_file_lines(path, out, broken_error)
 
 
-def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> KeysFile:
-    total = hashlib.sha256()
-    found = None
-    whole = False
+def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken_error: Unusable) -> KeysFile:
+    digest = hashlib.sha256()
+    keys_file = None
+    is_complete = False
     try:
         for line in lines:
-            said = json.loads(line)
-            if found is None:
-                if said.get("app") != "mulin":
+            record = json.loads(line)
+            if keys_file is None:
+                if record.get("app") != "mulin":
                     raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is not a Mulin keys file.")
-                if said["format"] > FORMAT:
+                if record["format"] > FORMAT:
                     raise Unusable(f"{path.name} 由更新的版本生成，请先升级睦邻。 Made by a newer version: upgrade.")
-                moment = datetime.fromisoformat(said["made_at"])
-                found = KeysFile(moment, said["first"], said["heads"], order.get_backup_sequence_number(said))
-            elif "end" in said:
-                whole = said["end"] == total.hexdigest()
+                moment = datetime.fromisoformat(record["made_at"])
+                keys_file = KeysFile(moment, record["first"], record["heads"], order.get_backup_sequence_number(record))
+            elif "end" in record:
+                is_complete = record["end"] == digest.hexdigest()
             else:
-                _add_parsed_keys_file_record(found, said)
-            total.update(line)
+                _add_parsed_keys_file_record(keys_file, record)
+
+            digest.update(line)
     except (ValueError, KeyError, TypeError, AttributeError) as error:
-        raise broken from error
-    if found is None or not whole:
-        raise broken
-    return found
+        raise broken_error from error
+
+    if keys_file is None or not is_complete:
+        raise broken_error
+
+    return keys_file
 
 
-def _add_parsed_keys_file_record(found: KeysFile, said: dict[str, Any]) -> None:
-    if "key" in said:
-        found.keys[UUID(said["key"][0])] = base64.b64decode(said["key"][1])
-    elif "living" in said:
-        found.living[said["model"]] = {UUID(name) for name in said["living"]}
-    elif "emptied" in said:
-        found.emptied[said["field"]] = {UUID(name) for name in said["emptied"]}
+def _add_parsed_keys_file_record(keys_file: KeysFile, record: dict[str, Any]) -> None:
+    if "key" in record:
+        keys_file.keys[UUID(record["key"][0])] = base64.b64decode(record["key"][1])
+    elif "living" in record:
+        keys_file.living[record["model"]] = {UUID(uuid) for uuid in record["living"]}
+    elif "emptied" in record:
+        keys_file.emptied[record["field"]] = {UUID(uuid) for uuid in record["emptied"]}
     else:
-        found.withdrawn.update(UUID(name) for name in said[WITHDRAWN])
+        keys_file.withdrawn.update(UUID(uuid) for uuid in record[WITHDRAWN])

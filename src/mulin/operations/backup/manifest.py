@@ -39,13 +39,13 @@ class Manifest:
     engine: str
     schema: str
     first: str
-    heads: dict[str, list[Any]]
+    heads: dict[str, list[Any]]  # by hash chain: its last sequence number and hash
     counts: dict[str, int]
     migrations: list[list[str]]
-    secret: str
-    recipient: str
-    nonce: str
-    seconds_ms: int
+    secret: str  # a fingerprint of the secret key
+    recipient: str  # the age public key; empty if the set is not encrypted
+    nonce: str  # the salt of the sealed texts' keys
+    seconds_ms: int  # how long the backup took
     files: int
     size: int
     parts: list[BackupPart] = field(default_factory=list)
@@ -73,12 +73,13 @@ def write_manifest(folder: Path, manifest: Manifest) -> None:
     """Write a backup set's manifest atomically; this is the last step, and marks the set as complete."""
     body = {"app": "mulin", **asdict(manifest)}
     text = canon.to_canonical_json({**body, "seal": hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()})
-    partial = folder / f".{MANIFEST}"
-    with create_owner_only_file(partial) as file:
+    partial_path = folder / f".{MANIFEST}"
+    with create_owner_only_file(partial_path) as file:
         file.write(text.encode())
         file.flush()
         os.fsync(file.fileno())
-    replace_path(partial, folder / MANIFEST)
+
+    replace_path(partial_path, folder / MANIFEST)
     sync_to_disk(folder)
 
 
@@ -95,26 +96,30 @@ def read_manifest(folder: Path) -> Manifest:
         raise Unusable(
             f"{folder.name} 缺少 {MANIFEST}，备份未完成，无法使用。 No manifest: the set was never finished."
         )
-    changed = Unusable(f"{folder.name} 的清单已被改动或损坏。 The manifest was changed or is broken.")
+
+    changed_error = Unusable(f"{folder.name} 的清单已被改动或损坏。 The manifest was changed or is broken.")
     try:
         body = json.loads(path.read_bytes())
     except ValueError as error:
-        raise changed from error
+        raise changed_error from error
+
     if not isinstance(body, dict) or body.get("app") != "mulin":
         raise Unusable(f"{folder.name} 不是睦邻的备份。 This is not a backup of Mulin.")
+
     if not isinstance(body.get("format"), int) or body["format"] > FORMAT:
         raise Unusable(
             f"该备份由更新的版本（{body.get('version')}）生成，请先升级睦邻。 Made by a newer version: upgrade first."
         )
+
     try:
         seal = body.pop("seal")
         if seal != hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest():
-            raise changed
+            raise changed_error
         del body["app"]
         body["sequence"] = order.get_backup_sequence_number(body)
         return Manifest(**{**body, "parts": [BackupPart(**part) for part in body["parts"]]})
     except (KeyError, TypeError, canon.NotCanonical) as error:
-        raise changed from error
+        raise changed_error from error
 
 
 def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
@@ -127,11 +132,14 @@ def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
     """
     if not path.is_file():
         raise Unusable(f"备份中缺少 {path.name}。 A part is missing.")
-    there = path.stat().st_size
-    if there < size:
-        raise Unusable(f"{path.name} 只有 {there} 字节，应有 {size}，文件不完整。 The file is truncated.")
-    total = hashlib.sha256()
-    for piece in read_file_chunks(path):
-        total.update(piece)
-    if total.hexdigest() != sha256:
+
+    actual_size = path.stat().st_size
+    if actual_size < size:
+        raise Unusable(f"{path.name} 只有 {actual_size} 字节，应有 {size}，文件不完整。 The file is truncated.")
+
+    digest = hashlib.sha256()
+    for chunk in read_file_chunks(path):
+        digest.update(chunk)
+
+    if digest.hexdigest() != sha256:
         raise Unusable(f"{path.name} 已被改动或损坏。 The file was changed or is broken.")

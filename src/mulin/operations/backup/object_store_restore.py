@@ -18,15 +18,15 @@ from mulin.operations.backup.refusals import Unusable
 
 def pop_object_store_settings() -> dict[str, Any] | None:
     """Return the object store's configuration, if any, and blank it in the environment before settings load."""
-    entry = storage_settings.build_storage_settings(os.environ)
-    if entry is storage_settings.FILE_SYSTEM:
+    store_settings = storage_settings.build_storage_settings(os.environ)
+    if store_settings is storage_settings.FILE_SYSTEM:
         return None
     os.environ.update(dict.fromkeys(storage_settings.S3_VARIABLES, ""))
-    return entry
+    return store_settings
 
 
-def _open_object_store(entry: dict[str, Any]) -> storage.Backend:
-    return cast("storage.Backend", storages.create_storage(entry))
+def _open_object_store(store_settings: dict[str, Any]) -> storage.Backend:
+    return cast("storage.Backend", storages.create_storage(store_settings))
 
 
 def require_empty_object_store(entry: dict[str, Any] | None) -> None:

@@ -46,14 +46,15 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
         Not a set, not finished, changed, cut off, of a newer version, or encrypted and no key given.
     """
     folder = locate_backup_set_folder(source, scratch)
-    closed = manifest.read_manifest(folder)
-    own = read_age_encryption_private_key(identity) if identity else None
-    if closed.recipient and own is None:
+    set_manifest = manifest.read_manifest(folder)
+    private_key = read_age_encryption_private_key(identity) if identity else None
+    if set_manifest.recipient and private_key is None:
         raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
-    if closed.recipient and own is not None and str(own.to_public()) != closed.recipient:
+    if set_manifest.recipient and private_key is not None and str(private_key.to_public()) != set_manifest.recipient:
         raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.")
-    files, damaged = check_backup_set_integrity(folder, closed)
-    yield OpenedBackup(folder, closed, files, own, damaged)
+
+    files, damaged = check_backup_set_integrity(folder, set_manifest)
+    yield OpenedBackup(folder, set_manifest, files, private_key, damaged)
 
 
 def check_backup_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
@@ -66,24 +67,26 @@ def check_backup_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tup
     """
     for part in closed.parts:
         manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
-    files = []
-    damaged = []
+
+    intact_files = []
+    damage_messages = []
     for name, size, sha in list_backup_set_attachments(folder):
         try:
             manifest.require_intact_backup_file(folder / FILES / name, size, sha)
-        except Unusable as no:
-            damaged.append(str(no))
+        except Unusable as error:
+            damage_messages.append(str(error))
         else:
-            files.append((name, size, sha))
-    return files, damaged
+            intact_files.append((name, size, sha))
+
+    return intact_files, damage_messages
 
 
 def list_backup_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
     """Yield the name, size and SHA-256 of each attachment of a backup set."""
     for line in (folder / "files.jsonl").read_text(encoding="utf-8").splitlines():
         name, size, sha = json.loads(line)
-        inner = PurePosixPath(name)
-        if inner.is_absolute() or ".." in inner.parts:
+        relative_path = PurePosixPath(name)
+        if relative_path.is_absolute() or ".." in relative_path.parts:
             raise Unusable(f"备份中的文件名无效：{name}。 A file name in the backup leads out of it.")
         yield name, size, sha
 
@@ -96,12 +99,12 @@ def get_newest_backup_set(sets: list[Path]) -> Path:
     Unusable
         One with a later name cannot be read, so it may hold more.
     """
-    for other in sets:
-        if other.name > sets[-1].name:
+    for folder in sets:
+        if folder.name > sets[-1].name:
             try:
-                manifest.read_manifest(other)
-            except Unusable as no:
-                raise Unusable(f"{no}\n如需使用其他备份，请指定 to use another, name it: {sets[-1]}") from no
+                manifest.read_manifest(folder)
+            except Unusable as error:
+                raise Unusable(f"{error}\n如需使用其他备份，请指定 to use another, name it: {sets[-1]}") from error
     return sets[-1]
 
 
@@ -129,6 +132,7 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
         return get_newest_backup_set(sets) if sets and not (source / MANIFEST).exists() else source
     if not source.is_file():
         raise Unusable(f"备份不存在：{source}。 There is no such backup.")
+
     target = scratch / "tar"
     target.mkdir()
     try:
@@ -138,10 +142,14 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
                     _extract_tar_member(archive, member, target)
     except (tarfile.TarError, EOFError, OSError) as error:
         raise Unusable(f"{source.name} 不是完好的备份包。 This is not a complete backup archive.") from error
-    inside = [path.parent for path in sorted(target.rglob(MANIFEST))]
-    if not inside:
+
+    set_folders = [path.parent for path in sorted(target.rglob(MANIFEST))]
+    if not set_folders:
         raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")
-    return get_newest_backup_set(sorted(inside, key=lambda one: order.read_sort_key_from_manifest(one / MANIFEST)[1]))
+
+    return get_newest_backup_set(
+        sorted(set_folders, key=lambda one: order.read_sort_key_from_manifest(one / MANIFEST)[1])
+    )
 
 
 def keys_files(folder: Path, named: Path | None) -> list[Path]:
@@ -155,8 +163,8 @@ def keys_files(folder: Path, named: Path | None) -> list[Path]:
     if named is not None and not named.is_dir():
         return [named]
     for root in (named, named.parent) if named else (folder, folder.parent, folder.parent.parent):
-        if found := BackupFolder(root).list_keys_files():
-            return found
+        if paths := BackupFolder(root).list_keys_files():
+            return paths
     raise Unusable(
         "找不到密钥文件，请用 --keys 指明文件或文件夹。 No keys file found: name it or its folder with --keys."
     )
@@ -167,9 +175,11 @@ def _extract_tar_member(archive: tarfile.TarFile, member: tarfile.TarInfo, targe
     path = target / member.name
     if member.isdir():
         return
+
     content = archive.extractfile(member) if member.isfile() else None
     if content is None or not path.resolve().is_relative_to(target.resolve()):
         raise tarfile.TarError(member.name)
+
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     with create_owner_only_file(path) as out:
         shutil.copyfileobj(content, out)

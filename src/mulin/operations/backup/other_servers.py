@@ -15,13 +15,25 @@ from mulin.operations.backup.copies import copy_keys_file_to_mirror
 
 def refresh_local_backup_keys(now: datetime) -> None:
     """Write a new keys file and prune the local backup folder, once after each backup by another server."""
-    plan = status.read_backup_settings()
-    shelf = BackupFolder(plan.root)
-    newest = status.find_latest_backup()
-    if not plan.on or newest is None or not newest.server or not shelf.list_complete_sets():
+    backup_settings = status.read_backup_settings()
+    backup_folder = BackupFolder(backup_settings.root)
+    latest_backup = status.find_latest_backup()
+    if (
+        not backup_settings.on
+        or latest_backup is None
+        or not latest_backup.server
+        or not backup_folder.list_complete_sets()
+    ):
         return
-    written = [parse_backup_set_name(path.name.split(".")[0]) for path in shelf.list_keys_files()]
-    if newest.at <= now and all(moment < parse_backup_set_name(newest.name) for moment in written):
+
+    keys_file_times = [parse_backup_set_name(path.name.split(".")[0]) for path in backup_folder.list_keys_files()]
+    if latest_backup.at <= now and all(
+        moment < parse_backup_set_name(latest_backup.name) for moment in keys_file_times
+    ):
         copy_keys_file_to_mirror(
-            creation.create_keys_file(shelf, plan.rule, now=now, recipient=plan.recipient), plan, now=now
+            creation.create_keys_file(
+                backup_folder, backup_settings.rule, now=now, recipient=backup_settings.recipient
+            ),
+            backup_settings,
+            now=now,
         )

@@ -24,9 +24,12 @@ class Unusable(Exception):  # noqa: N818 - named by what it is
 
 def describe_system_error(error: Exception) -> str:
     """Describe a disk or OS error, in Chinese for common ones; return "" for any other exception."""
-    plain = ERRNO_MESSAGES.get(error.errno or 0, error.strerror or str(error)) if isinstance(error, OSError) else ""
+    description = (
+        ERRNO_MESSAGES.get(error.errno or 0, error.strerror or str(error)) if isinstance(error, OSError) else ""
+    )
     if not apps.ready:  # a key is made, and a new home prepared, before Django starts
-        return plain
+        return description
+
     from mulin.core.records.locking import iter_exception_chain  # noqa: PLC0415 - wants Django, this module is read before it
     from mulin.portal.errors import is_disk_full_error  # noqa: PLC0415
 
@@ -34,4 +37,4 @@ def describe_system_error(error: Exception) -> str:
         return ERRNO_MESSAGES[errno.ENOSPC]
     if any(getattr(cause, "sqlite_errorname", "").startswith("SQLITE_IOERR") for cause in iter_exception_chain(error)):
         return "磁盘已满或损坏，无法写入"  # SQLite does not always say which
-    return plain
+    return description

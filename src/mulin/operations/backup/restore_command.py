@@ -36,20 +36,20 @@ def run_restore_command(args: argparse.Namespace) -> int:
     role = migrating.switch_to_owner_role()
     store = object_store_restore.pop_object_store_settings()
     plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, None)
-    work = plan.home / restore_marker.WORK_FOLDER
-    if (work / restore_marker.SETTLING).exists():
-        return _resume_restore(work, plan.home, store)
+    work_folder = plan.home / restore_marker.WORK_FOLDER
+    if (work_folder / restore_marker.SETTLING).exists():
+        return _resume_restore(work_folder, plan.home, store)
 
-    key = sys.stdin.readline().strip() if args.recovery_key == "-" else args.recovery_key
+    typed_key = sys.stdin.readline().strip() if args.recovery_key == "-" else args.recovery_key
     try:
-        backup = restore_plan.read_backup_keys(args.source, key)
+        backup = restore_plan.read_backup_keys(args.source, typed_key)
         plan = restore_plan.choose_restore_target(args.to_home, args.settings_path, backup)
         if restore_plan.add_former_keys(plan, backup):
             print_line(KEYS_ADDED)
             return DONE
         _prepare_home(plan, backup)
-    except Unusable as no:
-        return print_error(no)
+    except Unusable as error:
+        return print_error(error)
     return _restore_into_home(args, plan, role, store)
 
 
@@ -58,13 +58,14 @@ def _has_existing_installation(home: Path) -> bool:
     database = home / empty_home.DATABASE
     if database.exists():
         try:
-            with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as plain:
-                if plain.execute("SELECT 1 FROM sqlite_master").fetchone():
+            with closing(sqlite3.connect(f"{database.as_uri()}?mode=ro", uri=True)) as connection:
+                if connection.execute("SELECT 1 FROM sqlite_master").fetchone():
                     return True
         except sqlite3.DatabaseError:
             return True
-        for ending in ("-wal", "-shm", ""):
-            Path(f"{database}{ending}").unlink(missing_ok=True)
+        for suffix in ("-wal", "-shm", ""):
+            Path(f"{database}{suffix}").unlink(missing_ok=True)
+
     return (home / "files").exists()
 
 
@@ -79,11 +80,11 @@ def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
         plan.replaces_empty = True
     restore_plan.plan_settings(plan, backup)
 
-    work = home / restore_marker.WORK_FOLDER
-    shutil.rmtree(work, ignore_errors=True)  # left by a run that was killed
+    work_folder = home / restore_marker.WORK_FOLDER
+    shutil.rmtree(work_folder, ignore_errors=True)  # left by a run that was killed
     try:
         home.mkdir(mode=0o700, parents=True, exist_ok=True)
-        work.mkdir(mode=0o700)
+        work_folder.mkdir(mode=0o700)
     except OSError as error:
         raise Unusable(
             f"无法写入 {home}：{describe_system_error(error)}。 The home cannot be written ({error.strerror})."
@@ -92,25 +93,25 @@ def _prepare_home(plan: RestorePlan, backup: BackupKeys) -> None:
 
 def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, store: dict[str, Any] | None) -> int:
     # Django is set up against the working folder; the files move into the home only after they are verified.
-    work = plan.home / restore_marker.WORK_FOLDER
-    os.environ.update(plan.new_settings | {"MULIN_HOME": str(work)})
+    work_folder = plan.home / restore_marker.WORK_FOLDER
+    os.environ.update(plan.new_settings | {"MULIN_HOME": str(work_folder)})
     if args.to_home and "DATABASE_URL" not in os.environ:
         os.environ["DATABASE_URL"] = ""
 
     try:
         status = _unpack_and_verify(args, plan, role, store)
-    except (Unusable, StorageUnavailable) as no:
-        _discard_work(work)
-        return print_error(command_errors.explain_known_error(no))
+    except (Unusable, StorageUnavailable) as known_error:
+        _discard_work(work_folder)
+        return print_error(command_errors.explain_known_error(known_error))
     except Exception as error:
-        _discard_work(work)
+        _discard_work(work_folder)
         if isinstance(error, NotReady) or not (cause := describe_system_error(error)):
             raise
         return print_error(f"恢复失败：{cause}。未留下任何数据，可以重试。 Nothing was restored, try again ({error}).")
 
     from mulin.operations.backup import unpack  # noqa: PLC0415 - Django is set up by now
 
-    unpack.finalize_restore(work, plan.home, good=status == DONE, store=store)
+    unpack.finalize_restore(work_folder, plan.home, good=status == DONE, store=store)
     if status == DONE:
         _print_result(plan)
     else:

@@ -40,48 +40,56 @@ def run_restore_drill(
     Unusable
         There is no set yet.
     """
-    sets = [one for one in shelf.list_complete_sets() if name in {"", one.name}]
+    sets = [folder for folder in shelf.list_complete_sets() if name in {"", folder.name}]
     if name and not sets:
         raise Unusable(f"{shelf.sets} 中没有名为 {name} 的备份。 There is no set of that name.")
     if not sets:
         raise Unusable("暂无备份，请先运行 mulin backup。 There is no backup yet: run mulin backup first.")
-    began = time.monotonic()
-    checked, wrong = _restore_and_smoke_test_backup(sets[-1], identity)
-    done = DrillResult(sets[-1].name, now, time.monotonic() - began, tuple(checked), tuple(wrong))
-    save_restore_drill_result(shelf.root, done)
-    return done
+
+    start_time = time.monotonic()
+    checks, problems = _restore_and_smoke_test_backup(sets[-1], identity)
+    drill = DrillResult(sets[-1].name, now, time.monotonic() - start_time, tuple(checks), tuple(problems))
+    save_restore_drill_result(shelf.root, drill)
+    return drill
 
 
 def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
     """Restore a backup set in a subprocess and smoke-test it; return the checks made and the problems found."""
     try:
-        closed = read_manifest(folder)
-        _files, damaged = opening.check_backup_set_integrity(folder, closed)
-    except Unusable as no:
-        return [], [str(no)]
-    if damaged or (closed.recipient and identity is None):  # the server cannot read what it sealed
+        set_manifest = read_manifest(folder)
+        _files, damaged = opening.check_backup_set_integrity(folder, set_manifest)
+    except Unusable as error:
+        return [], [str(error)]
+
+    if damaged or (set_manifest.recipient and identity is None):  # the server has no private key to decrypt it with
         return [PARTS], damaged[:20]
-    with open_scratch_folder(settings.HOME) as plain, _create_scratch_database(closed.schema) as database:
-        home = plain / "home"
+
+    with (
+        open_scratch_folder(settings.HOME) as scratch_folder,
+        _create_scratch_database(set_manifest.schema) as database_variables,
+    ):
+        home = scratch_folder / "home"
         env = {
             **os.environ,
             "MULIN_HOME": str(home),
             "MULIN_FILMS": "",
             "MULIN_DESKTOP": "",
             **dict.fromkeys(storage_settings.S3_VARIABLES, ""),
-            **database,
-        }  # the proxy's folder and the object store are the living installation's
+            **database_variables,
+        }  # the proxy's folder and the object store belong to the live installation
         command = [sys.executable, "-m", "mulin", "restore", str(folder), "--to-home", str(home), "--without-films"]
         command += ["--identity", str(identity)] if identity else []
-        told = _run_subprocess(command, env)
-        if told.returncode:
-            return [PARTS], [line for line in told.stderr.splitlines() if line.strip()][-20:] or ["restore"]
-        told = _run_subprocess([sys.executable, "-m", "mulin.operations.backup.smoke_test"], env)
-        if told.returncode:
-            return [PARTS, RESTORE, COUNTS, VERIFY], [told.stderr.strip()[-400:]]
-    seen = json.loads(told.stdout)
-    signed = [SIGN_IN] if seen["signed_in"] else []
-    return [PARTS, RESTORE, COUNTS, VERIFY, *signed, *seen["pages"].values()], seen["wrong"]
+        process = _run_subprocess(command, env)
+        if process.returncode:
+            return [PARTS], [line for line in process.stderr.splitlines() if line.strip()][-20:] or ["restore"]
+
+        process = _run_subprocess([sys.executable, "-m", "mulin.operations.backup.smoke_test"], env)
+        if process.returncode:
+            return [PARTS, RESTORE, COUNTS, VERIFY], [process.stderr.strip()[-400:]]
+
+    report = json.loads(process.stdout)
+    sign_in_checks = [SIGN_IN] if report["signed_in"] else []
+    return [PARTS, RESTORE, COUNTS, VERIFY, *sign_in_checks, *report["pages"].values()], report["wrong"]
 
 
 def _run_subprocess(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
@@ -95,10 +103,11 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
     if connection.vendor == "sqlite":
         yield {"DATABASE_URL": ""}
         return
+
     name = f"mulin_drill_{os.getpid()}"
-    own = connection.copy()
+    admin_connection = connection.copy()
     try:
-        with own.cursor() as cursor:
+        with admin_connection.cursor() as cursor:
             try:
                 cursor.execute("SELECT pg_advisory_lock(0, %s)", [os.getpid()])  # a pid says nothing to another machine
                 cursor.execute(  # other streets drill on the same server, under roles of their own
@@ -106,25 +115,27 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
                     "AND pg_get_userbyid(datdba) = current_user"
                 )
                 # Drop the scratch databases that killed drills left behind.
-                for (old,) in cursor.fetchall():
-                    pid = int(old.rpartition("_")[2])
+                for (old_name,) in cursor.fetchall():
+                    pid = int(old_name.rpartition("_")[2])
                     cursor.execute("SELECT pg_try_advisory_xact_lock(0, %s)", [pid])
-                    if cursor.fetchone()[0] and (not _is_process_alive(pid) or old == name):
-                        cursor.execute(f'DROP DATABASE IF EXISTS "{old}" WITH (FORCE)')
+                    if cursor.fetchone()[0] and (not _is_process_alive(pid) or old_name == name):
+                        cursor.execute(f'DROP DATABASE IF EXISTS "{old_name}" WITH (FORCE)')
+
                 cursor.execute(f'CREATE DATABASE "{name}" TEMPLATE template0')
             except Exception as error:
                 raise Unusable(
                     "演练需创建临时数据库，但权限不足。 The drill needs a scratch database: "
-                    f"ALTER ROLE {own.settings_dict['USER']} CREATEDB"
+                    f"ALTER ROLE {admin_connection.settings_dict['USER']} CREATEDB"
                 ) from error
-        parts = urlsplit(os.environ["DATABASE_URL"])
-        kept = [one for one in parts.query.split("&") if one and not one.startswith("schema=")]
-        kept += [f"schema={schema}"] if schema else []
-        yield {"DATABASE_URL": urlunsplit(parts._replace(path=f"/{name}", query="&".join(kept)))}
+
+        url = urlsplit(os.environ["DATABASE_URL"])
+        options = [option for option in url.query.split("&") if option and not option.startswith("schema=")]
+        options += [f"schema={schema}"] if schema else []
+        yield {"DATABASE_URL": urlunsplit(url._replace(path=f"/{name}", query="&".join(options)))}
     finally:
-        with own.cursor() as cursor:
+        with admin_connection.cursor() as cursor:
             cursor.execute(f'DROP DATABASE IF EXISTS "{name}" WITH (FORCE)')
-        own.close()
+        admin_connection.close()
 
 
 def _is_process_alive(pid: int) -> bool:

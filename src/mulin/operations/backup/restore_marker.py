@@ -17,7 +17,7 @@ from mulin.operating_system import replace_path
 from mulin.operations.moving import schemas
 
 WORK_FOLDER = ".restoring"
-SETTLING = "settling"  # in it, when everything was checked and only the names are missing
+SETTLING = "settling"  # a file in the working folder: everything is verified, and only the final moves remain
 MARKER_SUFFIX = "_restoring"
 
 
@@ -42,9 +42,9 @@ def has_unfinished_restore(home: Path) -> bool:
 
 def create_restore_marker(cursor: Any, source: str) -> None:
     """Create the schema that marks a restore in progress, before any data is written."""
-    mark = f"{_get_restore_target_schema()}{MARKER_SUFFIX}"
-    cursor.execute(f'CREATE SCHEMA "{mark}"')
-    schemas.set_schema_comment(cursor, mark, source)
+    marker_schema = f"{_get_restore_target_schema()}{MARKER_SUFFIX}"
+    cursor.execute(f'CREATE SCHEMA "{marker_schema}"')
+    schemas.set_schema_comment(cursor, marker_schema, source)
 
 
 def record_restored_schema_as_final(cursor: Any) -> None:
@@ -55,18 +55,20 @@ def record_restored_schema_as_final(cursor: Any) -> None:
 def discard_unfinished_restore() -> None:
     """Drop the schemas left by a killed restore, after terminating any of its tools still connected."""
     target = _get_restore_target_schema()
-    mark = f"{target}{MARKER_SUFFIX}"
+    marker_schema = f"{target}{MARKER_SUFFIX}"
     with transaction.atomic(), connection.cursor() as cursor:
-        if not schemas.schema_exists(cursor, mark):
+        if not schemas.schema_exists(cursor, marker_schema):
             return
+
         cursor.execute(
             "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE application_name = %s "
             "AND datname = current_database() AND pid <> pg_backend_pid()",
             [format_postgres_application_name(target)[:63]],
         )
-        for name in {schemas.get_schema_comment(cursor, mark), target} - {""}:
+        for name in {schemas.get_schema_comment(cursor, marker_schema), target} - {""}:
             cursor.execute(f'DROP SCHEMA IF EXISTS "{schemas.validate_schema_name(name)}" CASCADE')
-        cursor.execute(f'DROP SCHEMA "{mark}"')
+
+        cursor.execute(f'DROP SCHEMA "{marker_schema}"')
 
 
 def drop_restore_marker() -> None:

@@ -47,18 +47,18 @@ class BackupKeys:
     secret_keys: list[str]
 
 
-def _read_secret_keys(folder: Path, closed: Manifest, typed: str) -> list[str]:
+def _read_secret_keys(folder: Path, set_manifest: Manifest, typed: str) -> list[str]:
     """Return a set's secret keys for a recovery key as typed, or in a file, or from the former settings."""
     path = Path(typed.strip().strip('"'))
     if os.access(path, os.R_OK) and path.is_file():
-        former = settings_file.read_settings_file(path)
-        if secret_key := former.get("MULIN_SECRET_KEY"):
-            if fingerprint_secret_key(secret_key) != closed.secret:
+        former_settings = settings_file.read_settings_file(path)
+        if secret_key := former_settings.get("MULIN_SECRET_KEY"):
+            if fingerprint_secret_key(secret_key) != set_manifest.secret:
                 raise Unusable(recovery_key.WRONG_KEY)
-            return [secret_key, *filter(None, former.get("MULIN_SECRET_KEY_FALLBACKS", "").split(","))]
+            return [secret_key, *filter(None, former_settings.get("MULIN_SECRET_KEY_FALLBACKS", "").split(","))]
         typed = path.read_text(encoding="utf-8-sig")
 
-    part = next((part for part in closed.parts if part.name == recovery_key.PART), None)
+    part = next((part for part in set_manifest.parts if part.name == recovery_key.PART), None)
     if part is None:
         raise Unusable(NO_RECOVERY_PART)
     manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
@@ -69,9 +69,9 @@ def read_backup_keys(source: Path, given: str) -> BackupKeys:
     """Read a backup's manifest and try the recovery key, before anything is written."""
     with tempfile.TemporaryDirectory(prefix="mulin-backup-") as scratch:
         folder = opening.locate_backup_set_folder(source, Path(scratch), only={MANIFEST, recovery_key.PART})
-        closed = manifest.read_manifest(folder)
+        set_manifest = manifest.read_manifest(folder)
         try:
-            return BackupKeys(closed, folder, _read_secret_keys(folder, closed, given) if given else [])
+            return BackupKeys(set_manifest, folder, _read_secret_keys(folder, set_manifest, given) if given else [])
         except UnicodeDecodeError as error:
             raise Unusable(recovery_key.WRONG_KEY) from error
 
@@ -91,9 +91,9 @@ def choose_restore_target(to_home: Path | None, settings_path: Path, backup: Bac
     ):
         return RestorePlan((to_home or operating_system.get_data_folder()).resolve(), path, is_new_computer=True)
 
-    own_home = Path(os.environ.get("MULIN_HOME", ".mulin")).resolve()
-    home = to_home.resolve() if to_home else own_home
-    return RestorePlan(home, path if home == own_home else home / settings_file.NAME)
+    configured_home = Path(os.environ.get("MULIN_HOME", ".mulin")).resolve()
+    home = to_home.resolve() if to_home else configured_home
+    return RestorePlan(home, path if home == configured_home else home / settings_file.NAME)
 
 
 def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
@@ -129,16 +129,16 @@ def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
 def apply_restore_plan(plan: RestorePlan) -> None:
     """Make room for a verified restore and write its settings."""
     if plan.replaces_empty:
-        aside = plan.home / f"replaced-{format_backup_set_name(datetime.now(UTC))}"
-        aside.mkdir(mode=0o700)
+        replaced_folder = plan.home / f"replaced-{format_backup_set_name(datetime.now(UTC))}"
+        replaced_folder.mkdir(mode=0o700)
         if plan.settings_path.exists():
-            shutil.copy(plan.settings_path, aside)
+            shutil.copy(plan.settings_path, replaced_folder)
         for path in (
             *plan.home.glob(f"{empty_home.DATABASE}*"),
             *plan.home.glob("files"),
             *plan.home.glob(choices.FILE),
         ):
-            operating_system.replace_path(path, aside / path.name)
+            operating_system.replace_path(path, replaced_folder / path.name)
 
     settings_file.update_settings_file(plan.settings_path, plan.new_settings)
     if plan.choices:
@@ -150,13 +150,15 @@ def add_former_keys(plan: RestorePlan, backup: BackupKeys) -> bool:
     if not backup.secret_keys or empty_home.read_installation_id(plan.home) != backup.manifest.first:
         return False
 
-    stored = settings_file.read_settings_file(plan.settings_path)
-    fallbacks = list(filter(None, stored.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",")))
-    missing = [key for key in backup.secret_keys if key not in {stored.get("MULIN_SECRET_KEY"), *fallbacks}]
-    if not missing or "MULIN_SECRET_KEY" not in stored:
+    stored_settings = settings_file.read_settings_file(plan.settings_path)
+    fallbacks = list(filter(None, stored_settings.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",")))
+    missing_keys = [
+        key for key in backup.secret_keys if key not in {stored_settings.get("MULIN_SECRET_KEY"), *fallbacks}
+    ]
+    if not missing_keys or "MULIN_SECRET_KEY" not in stored_settings:
         return False
 
     settings_file.update_settings_file(
-        plan.settings_path, {"MULIN_SECRET_KEY_FALLBACKS": ",".join(fallbacks + missing)}
+        plan.settings_path, {"MULIN_SECRET_KEY_FALLBACKS": ",".join(fallbacks + missing_keys)}
     )
     return True

@@ -57,10 +57,10 @@ class RestoreResult:
     migrated: int = 0
 
 
-def _is_keys_file_recent_enough(keys: KeysFile, one: Manifest) -> bool:
+def _is_keys_file_recent_enough(keys: KeysFile, manifest: Manifest) -> bool:
     """Return whether a keys file is at least as recent as a backup set."""
-    return keys.sequence >= one.sequence and all(
-        keys.heads.get(name, [0])[0] >= head[0] for name, head in one.heads.items()
+    return keys.sequence >= manifest.sequence and all(
+        keys.heads.get(name, [0])[0] >= head[0] for name, head in manifest.heads.items()
     )
 
 
@@ -72,28 +72,28 @@ def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile
     Unusable
         One that may be newer cannot be read: older keys would bring back what was erased since.
     """
-    one = found.manifest
-    readable = dict[Path, KeysFile]()
-    broken = dict[Path, Unusable]()
+    manifest = found.manifest
+    readable_files = dict[Path, KeysFile]()
+    errors_by_path = dict[Path, Unusable]()
     for path in paths:
         try:
             with plain.open("w+b") as out:
-                readable[path] = keys_file.read_keys_file(path, found.identity, out)
-        except Unusable as no:
-            broken[path] = no
+                readable_files[path] = keys_file.read_keys_file(path, found.identity, out)
+        except Unusable as error:
+            errors_by_path[path] = error
 
     def rank_keys_file(path: Path) -> tuple[bool, bool, order.BackupRank]:
-        keys = readable[path]
+        keys = readable_files[path]
         return (
-            one.first in {"", keys.first},
-            _is_keys_file_recent_enough(keys, one),
+            manifest.first in {"", keys.first},
+            _is_keys_file_recent_enough(keys, manifest),
             order.compute_backup_sort_key(keys.heads, keys.sequence),
         )
 
-    ranked = sorted(readable, key=rank_keys_file)
-    if broken and (not ranked or max(broken) > ranked[-1]):
-        raise broken[max(broken)]
-    return readable[ranked[-1]]
+    ranked_paths = sorted(readable_files, key=rank_keys_file)
+    if errors_by_path and (not ranked_paths or max(errors_by_path) > ranked_paths[-1]):
+        raise errors_by_path[max(errors_by_path)]
+    return readable_files[ranked_paths[-1]]
 
 
 def fit(found: OpenedBackup, keys: KeysFile) -> None:
@@ -104,28 +104,33 @@ def fit(found: OpenedBackup, keys: KeysFile) -> None:
     Unusable
         Of another installation, or the keys are older than the set.
     """
-    one = found.manifest
-    if one.first and keys.first and one.first != keys.first:
+    manifest = found.manifest
+    if manifest.first and keys.first and manifest.first != keys.first:
         raise Unusable("密钥文件属于其他街道，与备份不匹配。 These keys belong to another installation.")
-    if not _is_keys_file_recent_enough(keys, one):
+    if not _is_keys_file_recent_enough(keys, manifest):
         raise Unusable(
             "密钥文件比备份旧，会把后来的原话当成已删除。请用最新的。 The keys are older than the set: use the newest."
         )
 
 
-def _require_compatible_backup_set(found: OpenedBackup) -> None:
+def _require_compatible_backup_set(backup: OpenedBackup) -> None:
     """Refuse a backup set made by a newer version or on another database engine."""
-    known = MigrationLoader(None).disk_migrations
-    ours = {app for app, _name in known}
-    strange = [f"{app}.{name}" for app, name in found.manifest.migrations if app in ours and (app, name) not in known]
-    if strange:
+    known_migrations = MigrationLoader(None).disk_migrations
+    known_apps = {app for app, _name in known_migrations}
+    unknown_migrations = [
+        f"{app}.{name}"
+        for app, name in backup.manifest.migrations
+        if app in known_apps and (app, name) not in known_migrations
+    ]
+    if unknown_migrations:
         raise Unusable(
-            f"该备份由更新的版本（{found.manifest.version}，{strange[0]}）生成，请先升级睦邻。 "
+            f"该备份由更新的版本（{backup.manifest.version}，{unknown_migrations[0]}）生成，请先升级睦邻。 "
             "Made by a newer version: upgrade Mulin first."
         )
-    if found.manifest.engine != connection.vendor:
+
+    if backup.manifest.engine != connection.vendor:
         raise Unusable(
-            f"这份备份是 {found.manifest.engine} 的，须恢复到同类数据库，之后可用 mulin move 迁移。 "
+            f"这份备份是 {backup.manifest.engine} 的，须恢复到同类数据库，之后可用 mulin move 迁移。 "
             "Restore into the same kind of database; mulin move carries it to the other kind."
         )
 
@@ -142,55 +147,62 @@ def restore_backup_set(
     """
     _require_compatible_backup_set(found)
     fit(found, keys)
-    done = RestoreResult()
+    outcome = RestoreResult()
+
     step("数据 · data")
     (_restore_sqlite if connection.vendor == "sqlite" else _restore_postgres)(found, keys)
+
     step("核对清单 · checking against the manifest")
-    done.wrong += list(_compare_restore_with_manifest(found))
+    outcome.wrong += list(_compare_restore_with_manifest(found))
+
     step("附件 · files")
     _restore_files(found, films=films)
     if found.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
-        done.told.append(f"{OTHER_KEY}\n{recovery_key.LOST_WITHOUT_KEY}")
+        outcome.told.append(f"{OTHER_KEY}\n{recovery_key.LOST_WITHOUT_KEY}")
+
     step("升级 · migrations")
-    before = len(found.manifest.migrations)
+    migrations_in_backup = len(found.manifest.migrations)
     call_command("migrate", verbosity=0, interactive=False)
     with connection.cursor() as cursor:
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
-        done.migrated = cursor.fetchone()[0] - before
+        outcome.migrated = cursor.fetchone()[0] - migrations_in_backup
+
     step("重新执行删除 · erasing again")
-    done.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=done.wrong)
-    done.told += [*found.damaged, *_check_attachment_hashes()]
+    outcome.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=outcome.wrong)
+    outcome.told += [*found.damaged, *_check_attachment_hashes()]
+
     step("全面校验 · verifying")
-    done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
-    return done
+    outcome.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
+    return outcome
 
 
 def _read_backed_up_personal_texts(
-    found: OpenedBackup, keys: KeysFile
+    backup: OpenedBackup, keys: KeysFile
 ) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
-    with open_scratch_folder(settings.HOME) as plain:
-        with create_owner_only_file(plain / "sealed") as out:
-            unsqueezed = GunzipWriter(out)
-            read_backup_part(found.get_part_path("sealed"), unsqueezed, found.identity)
-            unsqueezed.finish_stream()
-        with (plain / "sealed").open("rb") as lines:
-            yield from encryption.decrypt_backed_up_personal_texts(lines, keys.keys, found.manifest)
+    with open_scratch_folder(settings.HOME) as scratch_folder:
+        with create_owner_only_file(scratch_folder / "sealed") as out:
+            gunzip_writer = GunzipWriter(out)
+            read_backup_part(backup.get_part_path("sealed"), gunzip_writer, backup.identity)
+            gunzip_writer.finish_stream()
+        with (scratch_folder / "sealed").open("rb") as lines:
+            yield from encryption.decrypt_backed_up_personal_texts(lines, keys.keys, backup.manifest)
 
 
-def _insert_restored_personal_texts(found: OpenedBackup, keys: KeysFile) -> None:
-    rows = _read_backed_up_personal_texts(found, keys)
+def _insert_restored_personal_texts(backup: OpenedBackup, keys: KeysFile) -> None:
+    rows = _read_backed_up_personal_texts(backup, keys)
     with transaction.atomic(), connection.cursor() as cursor:  # by itself each row would wait for the disk
-        while some := list(islice(rows, BATCH)):
-            columns = some[0][0]
-            row = f"({', '.join(['%s'] * len(columns))})"
+        while batch := list(islice(rows, BATCH)):
+            columns = batch[0][0]
+            placeholders = f"({', '.join(['%s'] * len(columns))})"
             cursor.executemany(
-                f"INSERT INTO {SEALED} ({', '.join(columns)}) VALUES {row}",  # noqa: S608 - names of the set
-                [values for _columns, _name, _key, values in some],
+                f"INSERT INTO {SEALED} ({', '.join(columns)}) VALUES {placeholders}",  # noqa: S608 - names of the set
+                [values for _columns, _name, _key, values in batch],
             )
-            at = columns.index("id")
+            id_index = columns.index("id")
             SealKey.objects.bulk_create(
-                SealKey(sealed_id=values[at], secret=key) for _columns, _name, key, values in some if key
+                SealKey(sealed_id=values[id_index], secret=key) for _columns, _name, key, values in batch if key
             )
+
         for statement in connection.ops.sequence_reset_sql(_get_django_no_color_style(), [Sealed, SealKey]):
             cursor.execute(statement)
 
@@ -201,29 +213,32 @@ def _get_django_no_color_style() -> Any:
     return no_style()
 
 
-def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
+def _restore_sqlite(backup: OpenedBackup, keys: KeysFile) -> None:
     target = Path(str(connection.settings_dict["NAME"]))
     target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     connection.close()
     with create_owner_only_file(target) as out:
-        unsqueezed = GunzipWriter(out)
-        read_backup_part(found.get_part_path("data"), unsqueezed, found.identity)
-        unsqueezed.finish_stream()
+        gunzip_writer = GunzipWriter(out)
+        read_backup_part(backup.get_part_path("data"), gunzip_writer, backup.identity)
+        gunzip_writer.finish_stream()
+
     try:
-        with closing(sqlite3.connect(target)) as plain:
-            said = plain.execute("PRAGMA integrity_check").fetchone()[0]
+        with closing(sqlite3.connect(target)) as database:
+            verdict = database.execute("PRAGMA integrity_check").fetchone()[0]
     except sqlite3.DatabaseError as error:
         raise Unusable("无法打开备份中的数据库。 The database in the backup cannot be opened.") from error
-    if said != "ok":
-        raise Unusable(f"备份中的数据库已损坏：{said}。 The database in the backup is damaged.")
-    _insert_restored_personal_texts(found, keys)
+
+    if verdict != "ok":
+        raise Unusable(f"备份中的数据库已损坏：{verdict}。 The database in the backup is damaged.")
+
+    _insert_restored_personal_texts(backup, keys)
 
 
-def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
+def _restore_postgres(backup: OpenedBackup, keys: KeysFile) -> None:
     """Run pg_restore in three sections, because personal texts must be inserted before the constraints."""
-    entry = connection.settings_dict
-    source = schemas.validate_schema_name(found.manifest.schema)
-    target = schemas.get_configured_schema(entry)
+    database_settings = connection.settings_dict
+    source = schemas.validate_schema_name(backup.manifest.schema)
+    target = schemas.get_configured_schema(database_settings)
     with connection.cursor() as cursor:
         if source != target and not schemas.is_schema_empty(cursor, source):
             raise Unusable(
@@ -233,9 +248,11 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
         restore_marker.create_restore_marker(cursor, source)
         for name in {source, target}:  # empty ones; the archive makes its own, `public` too
             cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
-    with open_scratch_folder(settings.HOME) as plain:
-        with create_owner_only_file(plain / "data") as out:
-            read_backup_part(found.get_part_path("data"), out, found.identity)
+
+    with open_scratch_folder(settings.HOME) as scratch_folder:
+        with create_owner_only_file(scratch_folder / "data") as out:
+            read_backup_part(backup.get_part_path("data"), out, backup.identity)
+
         for section in ("pre-data", "data", "post-data"):
             command = [
                 locate_postgres_tool("pg_restore"),
@@ -243,71 +260,77 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
                 "--no-privileges",
                 "--exit-on-error",
                 f"--section={section}",
-                *build_postgres_connection_args(entry),
-                str(plain / "data"),
+                *build_postgres_connection_args(database_settings),
+                str(scratch_folder / "data"),
             ]
             env = {
-                **build_pgpassword_environment(entry),
+                **build_pgpassword_environment(database_settings),
                 "PGAPPNAME": restore_marker.format_postgres_application_name(target),
             }
-            done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
-            if done.returncode:
-                said = done.stderr.decode(errors="replace").strip()
-                raise Unusable(f"pg_restore 执行失败。 pg_restore failed: {said[:400]}")
+            process = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
+            if process.returncode:
+                error_text = process.stderr.decode(errors="replace").strip()
+                raise Unusable(f"pg_restore 执行失败。 pg_restore failed: {error_text[:400]}")
+
             if section == "data":
                 with connection.cursor() as cursor:
                     cursor.execute(f'SET search_path TO "{source}"')
-                _insert_restored_personal_texts(found, keys)
+                _insert_restored_personal_texts(backup, keys)
+
     with transaction.atomic(), connection.cursor() as cursor:
         if source != target:
             schemas.move_schema_contents(cursor, source=source, target=target)
         restore_marker.record_restored_schema_as_final(cursor)
+
     connection.close()
 
 
-def _compare_restore_with_manifest(found: OpenedBackup) -> Iterator[str]:
+def _compare_restore_with_manifest(backup: OpenedBackup) -> Iterator[str]:
     """Yield each row count or hash chain head that differs from the backup manifest, then delete all sessions."""
     with connection.cursor() as cursor:
-        there = set(connection.introspection.table_names(cursor))
-        for table, wanted in found.manifest.counts.items():
-            if table not in there:
+        tables = set(connection.introspection.table_names(cursor))
+        for table, expected in backup.manifest.counts.items():
+            if table not in tables:
                 yield f"缺少表 {table}。 Table {table} is missing."
                 continue
             cursor.execute(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - names of the manifest that are there
-            got = cursor.fetchone()[0]
-            if got != wanted:
-                yield f"{table}：应有 {wanted} 行，恢复出 {got} 行。 {wanted} rows expected, {got} restored."
+            actual = cursor.fetchone()[0]
+            if actual != expected:
+                yield f"{table}：应有 {expected} 行，恢复出 {actual} 行。 {expected} rows expected, {actual} restored."
+
         cursor.execute("SELECT name, seq, head FROM records_chain")
         heads = {row[0]: [row[1], row[2]] for row in cursor.fetchall()}
-        if heads != found.manifest.heads:
+        if heads != backup.manifest.heads:
             yield "台账末条记录与清单不一致。 The heads of the chains are not those of the manifest."
+
         cursor.execute(f"DELETE FROM {SESSIONS}")  # noqa: S608 - nobody stays signed in
 
 
-def _restore_files(found: OpenedBackup, *, films: bool) -> None:
+def _restore_files(backup: OpenedBackup, *, films: bool) -> None:
     """Unpack the files into the working folder; an object store gets them only after checks and erasures."""
     root = Path(settings.MEDIA_ROOT)
     root.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for name, _size, _sha in found.files:
-        target = root / name.removesuffix(".age" if found.manifest.recipient else "")
+    for name, _size, _sha in backup.files:
+        target = root / name.removesuffix(".age" if backup.manifest.recipient else "")
         if not films and target.suffix == ".mp4":
             continue
         target.parent.mkdir(parents=True, exist_ok=True)
         with create_owner_only_file(target) as out:
-            read_backup_part(found.folder / FILES / name, out, found.identity)
+            read_backup_part(backup.folder / FILES / name, out, backup.identity)
         sync_to_disk(target)
+
     for folder in [root, *(path for path in root.iterdir() if path.is_dir())]:
         sync_to_disk(folder)
 
 
 def _check_attachment_hashes() -> Iterator[str]:
     """Yield a warning for each attachment whose file is missing or changed, hashing shared files once."""
-    seen: dict[str, str] = {}
-    for number, name, wanted in Attachment.objects.values_list("thread__number", "path", "sha256").iterator():
-        if name not in seen:
-            total = hashlib.sha256()
+    hashes_by_path: dict[str, str] = {}
+    for number, name, expected_hash in Attachment.objects.values_list("thread__number", "path", "sha256").iterator():
+        if name not in hashes_by_path:
+            digest = hashlib.sha256()
             for piece in storage.read_file_chunks(name) if storage.get_file_size(name) else ():
-                total.update(piece)
-            seen[name] = total.hexdigest()
-        if seen[name] != wanted:
+                digest.update(piece)
+            hashes_by_path[name] = digest.hexdigest()
+        if hashes_by_path[name] != expected_hash:
             yield f"{number} 的附件 {name} 缺失或已被改动，其余照常恢复。 An attachment is missing or changed."

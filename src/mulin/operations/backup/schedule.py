@@ -27,48 +27,57 @@ HOURS = [(time(2, 0), BACKUP), (time(3, 30), DRILL)]
 def run_backup_job(work: JobRun) -> None:
     """Create and copy the nightly backup set; a retry after a kill discards the partial set."""
     try:
-        plan = status.read_backup_settings()
+        backup_settings = status.read_backup_settings()
         with work.keep_lease_alive():
-            made = creation.create_backup_set(
-                BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
+            backup = creation.create_backup_set(
+                BackupFolder(backup_settings.root),
+                backup_settings.rule,
+                now=work.now(),
+                recipient=backup_settings.recipient,
             )
-            copies.copy_backup_to_mirrors(made, plan, now=work.now())
+            copies.copy_backup_to_mirrors(backup, backup_settings, now=work.now())
             status.publish_backup_status(work.now())
-    except Unusable as no:
-        raise Refusal(str(no)) from no
+    except Unusable as error:
+        raise Refusal(str(error)) from error
+
     work.report_counters(
-        rows=sum(made.manifest.counts.values()),
-        files=made.manifest.files,
-        missing=len(made.manifest.missing),
-        bytes=made.manifest.size,
-        milliseconds=made.manifest.seconds_ms,
+        rows=sum(backup.manifest.counts.values()),
+        files=backup.manifest.files,
+        missing=len(backup.manifest.missing),
+        bytes=backup.manifest.size,
+        milliseconds=backup.manifest.seconds_ms,
     )
 
 
 def run_restore_drill_job(work: JobRun) -> None:
     """Run the nightly restore drill; the error texts are saved with the drill's result, not with the job."""
     try:
-        plan = status.read_backup_settings()
-        newest = status.find_latest_backup()
-        elsewhere = newest.server_id if newest else ""
+        backup_settings = status.read_backup_settings()
+        latest_backup = status.find_latest_backup()
+        other_server_id = latest_backup.server_id if latest_backup else ""
         if (
-            elsewhere
+            other_server_id
             and work.now() - work.job.asked_at < OTHER_SERVER_WAIT
-            and peer_checks.is_server_running(elsewhere)
+            and peer_checks.is_server_running(other_server_id)
         ):
             raise ForAnotherServer
+
         with work.keep_lease_alive():
-            if elsewhere:  # the newest set lies on a machine that is away, so it protects nobody
-                made = creation.create_backup_set(
-                    BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
+            if other_server_id:  # the newest set is on an unreachable server, so make one here
+                backup = creation.create_backup_set(
+                    BackupFolder(backup_settings.root),
+                    backup_settings.rule,
+                    now=work.now(),
+                    recipient=backup_settings.recipient,
                 )
-                copies.copy_backup_to_mirrors(made, plan, now=work.now())
-            done = restore_drill.run_restore_drill(BackupFolder(plan.root), now=work.now())
+                copies.copy_backup_to_mirrors(backup, backup_settings, now=work.now())
+            drill = restore_drill.run_restore_drill(BackupFolder(backup_settings.root), now=work.now())
             status.publish_backup_status(work.now())
-    except Unusable as no:
-        raise Refusal(str(no)) from no
-    work.report_counters(checked=len(done.checked), wrong=len(done.wrong), milliseconds=int(done.seconds * 1000))
-    if not done.good:
+    except Unusable as error:
+        raise Refusal(str(error)) from error
+
+    work.report_counters(checked=len(drill.checked), wrong=len(drill.wrong), milliseconds=int(drill.seconds * 1000))
+    if not drill.good:
         raise Refusal(_("恢复演练未通过，请运行 mulin drill 查看原因。"))
 
 
@@ -82,7 +91,7 @@ def _find_setup_checklist_link(job: Job) -> tuple[str, Text] | None:
 
 def register_backup_jobs() -> None:
     """Register the backup and drill jobs, and schedule them nightly if backups are enabled."""
-    tells = {
+    counter_labels = {
         "rows": _("行数"),
         "files": _("附件数"),
         "missing": _("缺失附件数"),
@@ -96,15 +105,16 @@ def register_backup_jobs() -> None:
         run_backup_job,
         title=_("夜间备份"),
         title_for=_get_backup_job_title,
-        tells=tells,
+        tells=counter_labels,
         leads_to=_find_setup_checklist_link,
         attempts=3,
     )
-    jobs.register(DRILL, run_restore_drill_job, title=_("夜间恢复演练"), tells=tells, attempts=2)
+    jobs.register(DRILL, run_restore_drill_job, title=_("夜间恢复演练"), tells=counter_labels, attempts=2)
     try:
-        asked = status.read_backup_settings().on
+        is_enabled = status.read_backup_settings().on
     except Unusable:
-        asked = True  # the job itself fails, and says which setting cannot be read
-    if asked:
+        is_enabled = True  # the job itself fails, and says which setting cannot be read
+
+    if is_enabled:
         for hour, kind in HOURS:
             nightly.register_nightly_job_time(kind, hour)

@@ -29,11 +29,11 @@ def parse_typed_folder(typed: str) -> Path:
 
 
 def _require_no_other_installation(folder: Path) -> None:
-    own = Entry.objects.filter(seq=1).values_list("hash", flat=True).first()
-    owners = {
+    own_installation = Entry.objects.filter(seq=1).values_list("hash", flat=True).first()
+    installations = {
         order.read_sort_key_from_manifest(path / MANIFEST)[0] for path in BackupFolder(folder).list_complete_sets()
     }
-    if owners - {"", own}:
+    if installations - {"", own_installation}:
         raise Refusal(_("%(folder)s 中已有另一套睦邻的备份，不能覆盖。请更换磁盘或文件夹。") % {"folder": folder})
 
 
@@ -51,13 +51,13 @@ def create_second_place(typed: str, code: str) -> Path:
         status.read_backup_settings().root,
         settings.MULIN_FILMS,
     ]
-    if any(folder.is_relative_to(own) for own in own_folders if own):
+    if any(folder.is_relative_to(own_folder) for own_folder in own_folders if own_folder):
         raise Refusal(_("不能使用睦邻的数据文件夹，请选择其他磁盘。"))
     _require_no_other_installation(folder)
 
     try:
         with BackupFolder(folder).lock_folder():
             choices.update_backup_choices(settings.HOME, folder=str(folder))
-    except Unusable as why:
-        raise Refusal(str(why)) from why
+    except Unusable as error:
+        raise Refusal(str(error)) from error
     return folder

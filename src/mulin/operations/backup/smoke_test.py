@@ -13,19 +13,19 @@ from collections.abc import Iterator
 from typing import Any
 
 
-def _list_parameterless_urls(resolver: Any, before: str = "/") -> Iterator[tuple[str, str]]:
+def _list_parameterless_urls(resolver: Any, prefix: str = "/") -> Iterator[tuple[str, str]]:
     """Yield (app, URL) for every URL pattern without parameters."""
     from django.urls import URLResolver  # noqa: PLC0415 - settings first
 
-    for one in resolver.url_patterns:
-        part = str(one.pattern)
-        if "<" in part or "^" in part:
+    for pattern in resolver.url_patterns:
+        route = str(pattern.pattern)
+        if "<" in route or "^" in route:
             continue
-        if isinstance(one, URLResolver):
-            yield from _list_parameterless_urls(one, before + part)
-        elif one.callback.__module__.startswith("mulin."):
-            owner = ".".join(one.callback.__module__.split(".")[1:3])
-            yield owner, before + part
+        if isinstance(pattern, URLResolver):
+            yield from _list_parameterless_urls(pattern, prefix + route)
+        elif pattern.callback.__module__.startswith("mulin."):
+            owner = ".".join(pattern.callback.__module__.split(".")[1:3])
+            yield owner, prefix + route
 
 
 def _sign_in_as_staff(client: Any) -> str:
@@ -39,17 +39,18 @@ def _sign_in_as_staff(client: Any) -> str:
     login = staff.filter(roles__gt=0).order_by("-roles", "pk").first()
     if login is None:
         return ""
+
     password = secrets.token_urlsafe(16)
     login.set_password(password)
     login.first_until = None
     login.save()
     came = client.post("/in/staff/", {"username": login.username, "password": password})
     if came.status_code == 302 and came.url.endswith("/in/second/"):
-        phone = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first()
-        if phone is None:
+        device = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first()
+        if device is None:
             return ""
-        now = TOTP(phone.bin_key, phone.step, phone.t0, phone.digits, phone.drift)
-        came = client.post("/in/second/", {"code": f"{now.token():0{phone.digits}d}"})
+        totp = TOTP(device.bin_key, device.step, device.t0, device.digits, device.drift)
+        came = client.post("/in/second/", {"code": f"{totp.token():0{device.digits}d}"})
     return str(login.uuid) if "_auth_user_id" in client.session else ""
 
 
@@ -64,24 +65,30 @@ def run_smoke_test() -> dict[str, Any]:
     client.defaults["wsgi.url_scheme"] = "https" if settings.HTTPS else "http"
     if settings.HTTPS:
         client.defaults["HTTP_X_FORWARDED_PROTO"] = "https"
-    wrong: list[str] = []
+
+    problems: list[str] = []
     if client.get("/").status_code != 200:
-        wrong.append("首页无法打开。 The home page does not open.")
+        problems.append("首页无法打开。 The home page does not open.")
     from mulin.core.access.models import Login  # noqa: PLC0415
 
-    who = _sign_in_as_staff(client)
-    if not who and Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False).exists():
-        wrong.append("工作人员无法登录。 No worker can sign in.")
-    opened: dict[str, str] = {}
+    login_uuid = _sign_in_as_staff(client)
+    if (
+        not login_uuid
+        and Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False).exists()
+    ):
+        problems.append("工作人员无法登录。 No worker can sign in.")
+
+    opened_pages: dict[str, str] = {}
     for owner, address in _list_parameterless_urls(get_resolver()):
-        if owner in opened or "/out/" in address or "/demo/" in address:
+        if owner in opened_pages or "/out/" in address or "/demo/" in address:
             continue
         status = client.get(address).status_code
         if status == 200:
-            opened[owner] = address
+            opened_pages[owner] = address
         elif status >= 500:
-            wrong.append(f"{address} 出错（{status}）。 The page fails.")
-    return {"signed_in": bool(who), "pages": opened, "wrong": wrong}
+            problems.append(f"{address} 出错（{status}）。 The page fails.")
+
+    return {"signed_in": bool(login_uuid), "pages": opened_pages, "wrong": problems}
 
 
 def main() -> int:

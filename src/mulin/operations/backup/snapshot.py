@@ -71,8 +71,8 @@ class SqliteSnapshot:
 
     def tables(self) -> list[str]:
         """List the names of all tables in the database copy."""
-        named = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
-        return [name for (name,) in self.rows(named)]
+        query = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\'"
+        return [name for (name,) in self.rows(query)]
 
     def columns(self, table: str) -> list[str]:
         """List the column names of a table in the database copy."""
@@ -80,14 +80,15 @@ class SqliteSnapshot:
 
     def data(self) -> Iterator[bytes]:
         """Yield the gzipped database copy, after securely deleting the excluded tables' rows."""
-        there = set(self.tables())
+        tables = set(self.tables())
         self.connection.execute("PRAGMA journal_mode = OFF")
         # Without this, deleted texts and keys would stay readable in the file's free pages.
         self.connection.execute("PRAGMA secure_delete = ON")
         self.connection.execute("PRAGMA foreign_keys = OFF")
         for table in EXCLUDED_TABLES:
-            if table in there:
+            if table in tables:
                 self.connection.execute(f"DELETE FROM {table}")  # noqa: S608 - own names
+
         self.connection.close()
         yield from gzip_chunks(read_file_chunks(self.copy))
 
@@ -109,8 +110,8 @@ class PostgresSnapshot:
     def rows(self, statement: str) -> Iterator[Sequence[Any]]:
         """Yield the rows of an SQL query on the PostgreSQL snapshot."""
         self.cursor.execute(statement)
-        while some := self.cursor.fetchmany(2000):
-            yield from some
+        while batch := self.cursor.fetchmany(2000):
+            yield from batch
 
     def tables(self) -> list[str]:
         """List the names of all tables in the PostgreSQL snapshot."""
@@ -119,11 +120,11 @@ class PostgresSnapshot:
 
     def columns(self, table: str) -> list[str]:
         """List the column names of a table in the PostgreSQL snapshot."""
-        return [one.name for one in self.own.introspection.get_table_description(self.cursor, table)]
+        return [column.name for column in self.own.introspection.get_table_description(self.cursor, table)]
 
     def data(self) -> Iterator[bytes]:
         """Yield the output of pg_dump for this snapshot, without the excluded tables' rows."""
-        apart = [f"--exclude-table-data={self.schema}.{table}" for table in EXCLUDED_TABLES]
+        exclusions = [f"--exclude-table-data={self.schema}.{table}" for table in EXCLUDED_TABLES]
         command = [
             locate_postgres_tool("pg_dump"),
             "-Fc",
@@ -134,7 +135,7 @@ class PostgresSnapshot:
             "--lock-wait-timeout=20s",
             f"--snapshot={self.name}",
             f"--schema={self.schema}",
-            *apart,
+            *exclusions,
             *build_postgres_connection_args(self.own.settings_dict),
         ]
         with subprocess.Popen(  # noqa: S603 - a fixed command; the names are checked
@@ -145,11 +146,12 @@ class PostgresSnapshot:
         ) as dump:
             if dump.stdout is None or dump.stderr is None:
                 raise Unusable("pg_dump 没有输出。 pg_dump gave nothing.")
-            while piece := dump.stdout.read(CHUNK):
-                yield piece
-            said = dump.stderr.read().decode(errors="replace").strip()
+            while chunk := dump.stdout.read(CHUNK):
+                yield chunk
+            error_text = dump.stderr.read().decode(errors="replace").strip()
+
         if dump.returncode:
-            raise Unusable(f"pg_dump 执行失败。 pg_dump failed: {said[:400]}")
+            raise Unusable(f"pg_dump 执行失败。 pg_dump failed: {error_text[:400]}")
 
 
 def _parse_postgres_version_from_path(program: Path) -> list[int]:
@@ -170,19 +172,19 @@ def locate_postgres_tool(name: str) -> str:
     Unusable
         It is not installed.
     """
-    found = find_postgres_program(name)
-    if found is None:
+    path = find_postgres_program(name)
+    if path is None:
         raise Unusable(f"缺少 {name}。 {name} is missing. On Debian, as root: apt-get install postgresql-client")
-    return found
+    return path
 
 
 def build_postgres_connection_args(entry: dict[str, Any]) -> list[str]:
     """Build the command-line options that make a PostgreSQL tool connect as Django does."""
     from psycopg.conninfo import make_conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
 
-    named = {"dbname": entry["NAME"], "host": entry["HOST"], "port": entry["PORT"], "user": entry["USER"]}
-    named |= entry["OPTIONS"] | {"application_name": ""}  # a restore finds its own tool by PGAPPNAME
-    return [f"--dbname={make_conninfo(**{key: value for key, value in named.items() if value})}", "--no-password"]
+    parameters = {"dbname": entry["NAME"], "host": entry["HOST"], "port": entry["PORT"], "user": entry["USER"]}
+    parameters |= entry["OPTIONS"] | {"application_name": ""}  # a restore finds its own tool by PGAPPNAME
+    return [f"--dbname={make_conninfo(**{key: value for key, value in parameters.items() if value})}", "--no-password"]
 
 
 def build_pgpassword_environment(entry: dict[str, Any]) -> dict[str, str]:
@@ -198,16 +200,19 @@ def take_database_snapshot(scratch: Path) -> Iterator[Snapshot]:
         copy.touch(mode=0o600)
         with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=60)) as source:
             source.execute("VACUUM INTO ?", [str(copy)])
+
         snapshot = SqliteSnapshot(copy)
         try:
             yield snapshot
         finally:
             snapshot.connection.close()
             copy.unlink()
+
         return
-    own = connection.copy()
+
+    snapshot_connection = connection.copy()
     try:
-        own.set_autocommit(False)
-        yield PostgresSnapshot(own)
+        snapshot_connection.set_autocommit(False)
+        yield PostgresSnapshot(snapshot_connection)
     finally:
-        own.close()
+        snapshot_connection.close()

@@ -96,10 +96,12 @@ def find_place_apart_from_data() -> Path | None:
     from django.conf import settings  # noqa: PLC0415
 
     try:
-        plan = read_backup_settings()
+        backup_settings = read_backup_settings()
     except Unusable:
         return None
-    return plan.sets_copy or (None if plan.root.is_relative_to(settings.HOME) else plan.root)
+    return backup_settings.sets_copy or (
+        None if backup_settings.root.is_relative_to(settings.HOME) else backup_settings.root
+    )
 
 
 def is_recovery_key_kept() -> bool:
@@ -140,26 +142,28 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
                 for report in server_reports.load_other_server_reports()
             ),
         ]
-        return max(filter(None, found), key=lambda one: one.at, default=None)
-    shelf = BackupFolder(root)
+        return max(filter(None, found), key=lambda set_manifest: set_manifest.at, default=None)
+
+    backup_folder = BackupFolder(root)
     try:
-        sets = shelf.list_complete_sets()
-        folder = shelf.find_last_made_set()
+        sets = backup_folder.list_complete_sets()
+        folder = backup_folder.find_last_made_set()
         if folder is None:
             return None
-        one = manifest.read_manifest(folder)
+        set_manifest = manifest.read_manifest(folder)
     except (OSError, Unusable):
         return None
+
     return BackupSummary(
         name=folder.name,
-        at=one.moment,
-        seconds=one.seconds_ms / 1000,
-        size=one.size,
-        files=one.files,
+        at=set_manifest.moment,
+        seconds=set_manifest.seconds_ms / 1000,
+        size=set_manifest.size,
+        files=set_manifest.files,
         sets=len(sets),
-        encrypted=bool(one.recipient),
-        keys_at=parse_backup_set_name(folder.name) if any(shelf.keys.glob(f"{folder.name}.keys*")) else None,
-        missing=len(one.missing),
+        encrypted=bool(set_manifest.recipient),
+        keys_at=parse_backup_set_name(folder.name) if any(backup_folder.keys.glob(f"{folder.name}.keys*")) else None,
+        missing=len(set_manifest.missing),
         overtaken_by="" if sets[-1] == folder else sets[-1].name,
     )
 
@@ -172,20 +176,21 @@ def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
             *(_parse_restore_drill_result(one.get("drill")) for one in server_reports.load_other_server_reports()),
         ]
         return max(filter(None, found), key=lambda one: one.at, default=None)
+
     try:
         return _parse_restore_drill_result(json.loads((root / DRILL).read_bytes()))
     except (OSError, ValueError):
         return None
 
 
-def _parse_restore_drill_result(said: Any) -> DrillResult | None:
+def _parse_restore_drill_result(fields: Any) -> DrillResult | None:
     try:
         return DrillResult(
-            said["name"],
-            datetime.fromisoformat(said["at"]),
-            said["seconds_ms"] / 1000,
-            tuple(said["checked"]),
-            tuple(said["wrong"]),
+            fields["name"],
+            datetime.fromisoformat(fields["at"]),
+            fields["seconds_ms"] / 1000,
+            tuple(fields["checked"]),
+            tuple(fields["wrong"]),
         )
     except (ValueError, KeyError, TypeError):
         return None
@@ -199,18 +204,18 @@ def save_restore_drill_result(root: Path, drill: DrillResult) -> None:
 
 
 def _serialize_restore_drill_result(drill: DrillResult) -> dict[str, Any]:
-    said = asdict(drill) | {"at": drill.at.isoformat(), "seconds_ms": int(drill.seconds * 1000)}
-    del said["seconds"]
-    return said
+    fields = asdict(drill) | {"at": drill.at.isoformat(), "seconds_ms": int(drill.seconds * 1000)}
+    del fields["seconds"]
+    return fields
 
 
-def _parse_other_server_backup_status(report: dict[str, Any], here: BackupFolder) -> BackupSummary | None:
+def _parse_other_server_backup_status(report: dict[str, Any], local_folder: BackupFolder) -> BackupSummary | None:
     """Parse another server's report of its last backup; return None if that set is also in the local folder."""
     try:
-        said = report["backup"]
-        moments = {name: said[name] and datetime.fromisoformat(said[name]) for name in ("at", "keys_at")}
-        backup = BackupSummary(**said | moments | {"server": report["server"], "server_id": report["id"]})
-        return None if (here.sets / backup.name).is_dir() else backup
+        fields = report["backup"]
+        moments = {name: fields[name] and datetime.fromisoformat(fields[name]) for name in ("at", "keys_at")}
+        backup = BackupSummary(**fields | moments | {"server": report["server"], "server_id": report["id"]})
+        return None if (local_folder.sets / backup.name).is_dir() else backup
     except (OSError, ValueError, KeyError, TypeError):
         return None
 
@@ -219,12 +224,18 @@ def publish_backup_status(now: datetime) -> None:
     """Publish this server's last backup and drill to the other servers; the worker repeats it each minute."""
     if not servers.supports_multiple_servers():
         return
-    to = read_backup_settings()
-    backup = find_latest_backup(to.root)
-    drill = find_latest_restore_drill(to.root)
-    said = None
+
+    backup_settings = read_backup_settings()
+    backup = find_latest_backup(backup_settings.root)
+    drill = find_latest_restore_drill(backup_settings.root)
+    backup_fields = None
     if backup:
         moments = {"at": backup.at.isoformat(), "keys_at": backup.keys_at and backup.keys_at.isoformat()}
-        said = asdict(backup) | moments | {"copied_there": is_backup_set_in_all_mirrors(to, backup.name)}
+        backup_fields = (
+            asdict(backup) | moments | {"copied_there": is_backup_set_in_all_mirrors(backup_settings, backup.name)}
+        )
+
     with suppress(StorageUnavailable, OSError):
-        server_reports.publish_server_report(now, backup=said, drill=drill and _serialize_restore_drill_result(drill))
+        server_reports.publish_server_report(
+            now, backup=backup_fields, drill=drill and _serialize_restore_drill_result(drill)
+        )

@@ -94,16 +94,16 @@ class GunzipWriter:
 def read_file_chunks(path: Path) -> Iterator[bytes]:
     """Yield a file's bytes in chunks of 1 MiB."""
     with path.open("rb") as file:
-        while piece := file.read(CHUNK):
-            yield piece
+        while chunk := file.read(CHUNK):
+            yield chunk
 
 
 def gzip_chunks(plain: Iterable[bytes]) -> Iterator[bytes]:
     """Compress a stream of byte chunks with gzip."""
-    engine = zlib.compressobj(1, zlib.DEFLATED, GZIP)
-    for piece in plain:
-        yield engine.compress(piece)
-    yield engine.flush()
+    compressor = zlib.compressobj(1, zlib.DEFLATED, GZIP)
+    for chunk in plain:
+        yield compressor.compress(chunk)
+    yield compressor.flush()
 
 
 def create_owner_only_file(path: Path) -> IO[bytes]:
@@ -149,15 +149,16 @@ def read_age_encryption_private_key(path: Path) -> pyrage.x25519.Identity:
 def write_backup_part(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:
     """Write a backup file, encrypted if a recipient is given; return its size and SHA-256 as stored."""
     with create_owner_only_file(path) as file:
-        tally = HashingWriter(file)
+        writer = HashingWriter(file)
         if recipient is None:
-            for piece in plain:
-                tally.write(piece)
+            for chunk in plain:
+                writer.write(chunk)
         else:
-            pyrage.encrypt_io(ChunkReader(plain), tally, [recipient])
+            pyrage.encrypt_io(ChunkReader(plain), writer, [recipient])
         file.flush()
         os.fsync(file.fileno())
-    return tally.size, tally.sha.hexdigest()
+
+    return writer.size, writer.sha.hexdigest()
 
 
 def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | None) -> None:
@@ -169,17 +170,19 @@ def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | N
         It is sealed for another key, or the key is missing, or it was changed.
     """
     if path.suffix != ".age":
-        for piece in read_file_chunks(path):
-            out.write(piece)
+        for chunk in read_file_chunks(path):
+            out.write(chunk)
         return
+
     if identity is None:
         raise Unusable("备份已加密，请提供私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+
     try:
         with path.open("rb") as file:
             pyrage.decrypt_io(file, out, [identity])
     except pyrage.DecryptError as error:
         raise Unusable("该私钥无法解密此备份。 This identity does not open this backup.") from error
     except OSError as error:
-        if error.errno:  # said by the system: the disk is full, or the like
+        if error.errno:  # a real system error, such as a full disk
             raise
         raise Unusable(f"{path.name} 已被改动或损坏，无法解密。 It was changed or is broken.") from error

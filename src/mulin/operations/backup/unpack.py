@@ -40,26 +40,31 @@ def unpack_backup(
     """
     _require_empty_schema()
     now = timezone.now()
-    with open_scratch_folder(settings.HOME) as plain:
+    with open_scratch_folder(settings.HOME) as scratch_folder:
         step("检查备份 · checking the set")
-        with opening.opened(source, identity, plain) as found:
-            step(f"  {found.folder.name}")
-            known = newest_keys(found, opening.keys_files(found.folder, keys), plain / "keys")
-            done = restore_backup_set(found, known, now=now, step=step, films=films)
-    for line in done.told:
+        with opening.opened(source, identity, scratch_folder) as backup:
+            step(f"  {backup.folder.name}")
+            keys_file = newest_keys(backup, opening.keys_files(backup.folder, keys), scratch_folder / "keys")
+            outcome = restore_backup_set(backup, keys_file, now=now, step=step, films=films)
+
+    for line in outcome.told:
         step(f"! {line}")
-    if done.migrated:
-        step(f"  已执行 {done.migrated} 步升级 · {done.migrated} migrations applied")
-    if done.erased:
-        step(f"  备份后删除的 {done.erased} 处已再次删除 · {done.erased} erased since the backup, erased again")
-    for line in done.wrong[:MAX_ERRORS_SHOWN]:
+
+    if outcome.migrated:
+        step(f"  已执行 {outcome.migrated} 步升级 · {outcome.migrated} migrations applied")
+    if outcome.erased:
+        step(f"  备份后删除的 {outcome.erased} 处已再次删除 · {outcome.erased} erased since the backup, erased again")
+
+    for line in outcome.wrong[:MAX_ERRORS_SHOWN]:
         refuse(line)
-    if len(done.wrong) > MAX_ERRORS_SHOWN:
-        refuse(f"…… {len(done.wrong)}")
-    if done.wrong and connection.vendor == "postgresql":
+
+    if len(outcome.wrong) > MAX_ERRORS_SHOWN:
+        refuse(f"…… {len(outcome.wrong)}")
+    if outcome.wrong and connection.vendor == "postgresql":
         _quarantine_faulty_restored_schema()
+
     connection.close()
-    return 1 if done.wrong else 0
+    return 1 if outcome.wrong else 0
 
 
 def _quarantine_faulty_restored_schema() -> None:
@@ -81,6 +86,7 @@ def _require_empty_schema() -> None:
     """
     if connection.vendor != "postgresql":
         return
+
     restore_marker.discard_unfinished_restore()
     name = schemas.validate_schema_name(schemas.get_configured_schema(connection.settings_dict))
     with connection.cursor() as cursor:

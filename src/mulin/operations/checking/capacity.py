@@ -28,13 +28,15 @@ def check_machine_capacity() -> Iterator[Finding]:
     """Check the worker settings, and the free memory and clock sync where the system reports them."""
     try:
         sizes.compute_max_connections()
-    except NotReady as no:
-        yield Finding.from_message(UNSAFE, "settings", str(no))
+    except NotReady as error:
+        yield Finding.from_message(UNSAFE, "settings", str(error))
+
     with suppress(OSError):
         yield from check_free_memory(Path("/proc/meminfo").read_text(encoding="ascii"))
+
     with suppress(OSError, subprocess.SubprocessError):
-        told = subprocess.run(["timedatectl", "show"], capture_output=True, text=True, timeout=5, check=True)  # noqa: S607
-        yield from check_clock_sync(told.stdout)
+        process = subprocess.run(["timedatectl", "show"], capture_output=True, text=True, timeout=5, check=True)  # noqa: S607
+        yield from check_clock_sync(process.stdout)
 
 
 def check_free_memory(meminfo: str) -> Iterator[Finding]:
@@ -60,17 +62,20 @@ def check_postgres_capacity() -> Iterator[Finding]:
     """Check that PostgreSQL has enough free connections, and that the role can create a drill database."""
     if connection.vendor != "postgresql":
         return
+
     with connection.cursor() as cursor:
         cursor.execute(CONNECTION_LIMITS_SQL)
-        limit, others, role, may_create = cursor.fetchone()
+        limit, used_by_others, role, may_create = cursor.fetchone()
+
     with suppress(NotReady):  # reported with the machine
-        if (wanted := sizes.compute_max_connections()) > (left := limit - others):
+        if (needed := sizes.compute_max_connections()) > (available := limit - used_by_others):
             yield Finding(
-                WARNING, "connections", f"本系统最多需要 {wanted} 个数据库连接，只剩 {left} 个。",
-                f"This street needs up to {wanted} database connections; {left} are left.",
+                WARNING, "connections", f"本系统最多需要 {needed} 个数据库连接，只剩 {available} 个。",
+                f"This street needs up to {needed} database connections; {available} are left.",
                 "请调低 MULIN_WORKERS、MULIN_THREADS，或调高 max_connections。",
                 "Lower MULIN_WORKERS and MULIN_THREADS, or raise max_connections.",
             )  # fmt: skip
+
     if not may_create:
         yield Finding(
             WARNING, "drill-right", "恢复演练无法创建临时数据库。", "The drill cannot create its scratch database.",

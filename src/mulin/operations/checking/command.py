@@ -17,28 +17,29 @@ UNSAFE = 2
 
 
 def add_check_parser(commands: Any) -> None:
-    one: argparse.ArgumentParser = commands.add_parser(
+    parser: argparse.ArgumentParser = commands.add_parser(
         "check", help="name what is unsafe or missing here; status 0 fine, 1 wants care, 2 unsafe"
     )
-    one.set_defaults(run=run_check_command)
+    parser.set_defaults(run=run_check_command)
 
 
 def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     """Print every finding of `mulin check`; return the worst level as the exit status."""
     try:
         prepare()
-    except NotReady as no:
-        sys.stdout.write(f"✗ [settings] {no}\n")
+    except NotReady as error:
+        sys.stdout.write(f"✗ [settings] {error}\n")
         return UNSAFE
     from django.utils import timezone  # noqa: PLC0415
 
-    found = list(run_deployment_checks(timezone.now()))
-    for one in found:
-        sys.stdout.write(f"{one}\n")
-    worst = max((one.level for one in found), default=0)
-    if not worst:
+    findings = list(run_deployment_checks(timezone.now()))
+    for finding in findings:
+        sys.stdout.write(f"{finding}\n")
+
+    worst_level = max((finding.level for finding in findings), default=0)
+    if not worst_level:
         sys.stdout.write("✓ 检查通过 · all is well\n")
-    return worst
+    return worst_level
 
 
 def run_deployment_checks(now: datetime) -> Iterator[Finding]:

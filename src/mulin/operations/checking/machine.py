@@ -64,42 +64,48 @@ def check_disk_space(free: int) -> Iterator[Finding]:
 def check_backups(now: datetime) -> Iterator[Finding]:
     """Check that backups are enabled, recent, copied elsewhere and tested by a recent restore drill."""
     try:
-        plan = status.read_backup_settings()
-    except Unusable as bad:
-        yield Finding(UNSAFE, "backup", f"备份设置有误：{bad}", "The settings of backups cannot be read.", "", "")
+        backup_settings = status.read_backup_settings()
+    except Unusable as error:
+        yield Finding(UNSAFE, "backup", f"备份设置有误：{error}", "The settings of backups cannot be read.", "", "")
         return
-    if not plan.on:
+
+    if not backup_settings.on:
         yield Finding(
             UNSAFE, "backup", "备份未开启。", "Backups are off.", "请设 MULIN_BACKUP=on。", "Set MULIN_BACKUP=on."
         )
         return
-    if plan.root.is_relative_to(Path(settings.HOME)) and not plan.sets_copy:
+
+    if backup_settings.root.is_relative_to(Path(settings.HOME)) and not backup_settings.sets_copy:
         yield Finding(
             WARNING, "backup-place", "备份与数据存放在一起，磁盘损坏时会同时丢失。",
             "Backups lie beside the data: one disk, one loss.",
             "请用 MULIN_BACKUP_DIR 指定另一块磁盘或另一台机器。", "Point MULIN_BACKUP_DIR to another disk or machine.",
         )  # fmt: skip
-    last = status.find_latest_backup()
-    if last is None or abs(now - last.at) > OLD_BACKUP:
-        when = f"（上一次 {last.at:%Y-%m-%d}）" if last else ""
+
+    last_backup = status.find_latest_backup()
+    if last_backup is None or abs(now - last_backup.at) > OLD_BACKUP:
+        last_date_note = f"（上一次 {last_backup.at:%Y-%m-%d}）" if last_backup else ""
         yield Finding(
-            WARNING, "backup-old", f"近两天没有备份{when}。", "There is no backup of the last two days.",
+            WARNING, "backup-old", f"近两天没有备份{last_date_note}。", "There is no backup of the last two days.",
             "请运行 mulin backup，并检查后台服务是否在运行。", "Run `mulin backup`, then see whether the worker runs.",
         )  # fmt: skip
-    if last and not status.is_backup_mirrored(plan, last):
+
+    if last_backup and not status.is_backup_mirrored(backup_settings, last_backup):
         yield Finding(
             WARNING, "backup-copy", "最近的备份未复制到第二备份位置。", "The last backup is not in the second place.",
             "请检查磁盘是否已挂载，再运行 mulin backup。", "See that it is mounted, then run `mulin backup`.",
         )  # fmt: skip
-    if last and last.missing:
+
+    if last_backup and last_backup.missing:
         yield Finding(
             WARNING,
             "backup-files",
-            f"有 {last.missing} 个附件不在磁盘上。",
-            f"{last.missing} attachments are missing.",
+            f"有 {last_backup.missing} 个附件不在磁盘上。",
+            f"{last_backup.missing} attachments are missing.",
             "mulin backup 会列出这些附件，请从旧备份中找回。",
             "`mulin backup` names them; look in older sets.",
         )
+
     drill = status.find_latest_restore_drill()
     if drill is None or not drill.good or now - drill.at > OLD_DRILL:
         yield Finding(
@@ -113,6 +119,7 @@ def _check_object_store() -> Iterator[Finding]:
     backend = storage.get_storage_backend()
     if backend.is_local:
         return
+
     name = f"{server_reports.FOLDER}{servers.get_server_id()}.probe"
     try:
         storage.save_file(name, b"probe")
@@ -122,6 +129,7 @@ def _check_object_store() -> Iterator[Finding]:
         chinese, _newline, english = command_errors.explain_storage_error(error).partition("\n")
         yield Finding(UNSAFE, "store", chinese, english, "", "")
         return
+
     if backend.keeps_versions():
         yield Finding(
             UNSAFE, "store-versions", "存储桶已开启版本控制，已删除的照片仍会保留。",
@@ -131,11 +139,11 @@ def _check_object_store() -> Iterator[Finding]:
 
 
 def _check_postgres_tools() -> Iterator[Finding]:
-    absent = [name for name in ("pg_dump", "pg_restore") if not find_postgres_program(name)]
-    if connection.vendor == "postgresql" and absent:
+    missing_tools = [name for name in ("pg_dump", "pg_restore") if not find_postgres_program(name)]
+    if connection.vendor == "postgresql" and missing_tools:
         yield Finding(
-            UNSAFE, "pg-tools", f"缺少 {'、'.join(absent)}，无法备份。",
-            f"{' and '.join(absent)} missing: no backups.",
+            UNSAFE, "pg-tools", f"缺少 {'、'.join(missing_tools)}，无法备份。",
+            f"{' and '.join(missing_tools)} missing: no backups.",
             "请安装 postgresql-client（和数据库同一个大版本）。", "Install postgresql-client of the server's version.",
         )  # fmt: skip
 

@@ -92,17 +92,17 @@ def require_link(view: Callable[[HttpRequest, Site], HttpResponse]) -> Callable[
 def choose_first_step(request: HttpRequest, site: Site) -> HttpResponse:
     """Offer a new installation or the one begun, a restore and the demo."""
     launcher = site.launcher
-    begun = empty_home.read_site_name(launcher.home)
-    chosen = request.POST.get("do")
-    if chosen == "demo":
+    site_name = empty_home.read_site_name(launcher.home)
+    action = request.POST.get("do")
+    if action == "demo":
         return site.begin_task(_("正在准备演示"), launcher.start_demo)
-    if chosen == "continue" and begun:
+    if action == "continue" and site_name:
         return site.begin_task(_("正在启动"), launcher.start_server)
 
-    form = CreateForm(request.POST if chosen == "create" else None)
+    form = CreateForm(request.POST if action == "create" else None)
     if form.is_valid():
         return site.begin_task(_("正在开通"), partial(launcher.create_installation, form.cleaned_data["name"]))
-    return _render(request, "choose", 422 if form.errors else 200, form=form, begun=begun, home=launcher.home)
+    return _render(request, "choose", 422 if form.errors else 200, form=form, begun=site_name, home=launcher.home)
 
 
 @require_link
@@ -110,8 +110,10 @@ def restore_backup(request: HttpRequest, site: Site) -> HttpResponse:
     """Ask for the backup and the recovery key, and try the key before anything is changed."""
     form = RestoreForm(request.POST or None, backups=list_attached_backups())
     if form.is_valid():
-        data = form.cleaned_data
-        return site.begin_task(_("正在恢复"), partial(site.launcher.restore_installation, data["source"], data["key"]))
+        cleaned_data = form.cleaned_data
+        return site.begin_task(
+            _("正在恢复"), partial(site.launcher.restore_installation, cleaned_data["source"], cleaned_data["key"])
+        )
     return _render(request, "restore", 422 if form.errors else 200, form=form)
 
 

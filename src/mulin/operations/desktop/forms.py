@@ -39,8 +39,8 @@ def list_attached_backups() -> list[tuple[str, str]]:
     for disk in operating_system.list_other_disks():
         with suppress(OSError):
             for folder in opening.list_backup_folders(disk):
-                if last := status.find_latest_backup(folder):
-                    made_at = dateformat.format(timezone.localtime(last.at), "Y-m-d H:i")
+                if last_backup := status.find_latest_backup(folder):
+                    made_at = dateformat.format(timezone.localtime(last_backup.at), "Y-m-d H:i")
                     backups.append((str(folder), f"{folder} · {made_at}"))
     return backups
 
@@ -82,23 +82,23 @@ class RestoreForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         """Open the backup and try the key, so that each fault is shown at its own field."""
-        data = super().clean() or {}
+        cleaned_data = super().clean() or {}
         if self.errors:
-            return data
+            return cleaned_data
 
-        source = parse_typed_folder(data["folder"]) if data["folder"] else Path(data["backup"])
+        source = parse_typed_folder(cleaned_data["folder"]) if cleaned_data["folder"] else Path(cleaned_data["backup"])
         if not self._has_backup(source):
-            return data
+            return cleaned_data
         try:
-            restore_plan.read_backup_keys(source, data["key"])
-        except Unusable as why:
-            self.add_error("key", _choose_language(str(why)))
-        return data | {"source": source}
+            restore_plan.read_backup_keys(source, cleaned_data["key"])
+        except Unusable as error:
+            self.add_error("key", _choose_language(str(error)))
+        return cleaned_data | {"source": source}
 
     def _has_backup(self, source: Path) -> bool:
         try:
             restore_plan.read_backup_keys(source, "")
-        except (Unusable, OSError) as why:
-            self.add_error("folder", _("该位置没有可用的备份：%(why)s") % {"why": why})
+        except (Unusable, OSError) as error:
+            self.add_error("folder", _("该位置没有可用的备份：%(why)s") % {"why": error})
             return False
         return True

@@ -112,8 +112,8 @@ class Launcher:
         if demo and demo.is_running():
             return demo.address
 
-        ours = ("MULIN_", "DATABASE_URL")
-        environment = {name: value for name, value in self.environment.items() if not name.startswith(ours)}
+        setting_prefixes = ("MULIN_", "DATABASE_URL")
+        environment = {name: value for name, value in self.environment.items() if not name.startswith(setting_prefixes)}
         environment["MULIN_HOME"] = str(self.default_home.with_name("mulin-demo"))
         return self._start("demo", ["demo", "--port", str(DEMO_PORT)], environment)
 

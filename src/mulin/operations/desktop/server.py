@@ -71,7 +71,7 @@ def run_server(launcher: int) -> int:
 
     origin = settings.MULIN_ORIGIN
     host, _colon, port = bind.rpartition(":")
-    if origin.startswith(f"http://{ports.LOOPBACK}:"):  # no paper names this address, so another port will do
+    if origin.startswith(f"http://{ports.LOOPBACK}:"):  # this address is not printed anywhere, so another port will do
         free_port = ports.find_free_port(int(port), host)
         bind = f"{host}:{free_port}"
         origin = f"http://{ports.LOOPBACK}:{free_port}"

@@ -31,32 +31,37 @@ def add_list_import_parsers(commands: Any) -> None:
     kinds = {"places": "places", "people": "residents", "units": "units, committees, bureaus"}
     kinds["logins"] = "workers and their roles"
     kinds |= {"assets": "collective assets", "contracts": "earlier contracts", "stakes": "members and their stakes"}
-    for kind, what in {**kinds, "facilities": "shops, clinics, canteens ...", "books": "books"}.items():
-        one: argparse.ArgumentParser = commands.add_parser(kind, help=f"a list of {what}: Excel, CSV, Word or PDF")
-        one.add_argument("file", type=Path)
-        one.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
-        one.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
-        add_answer_options(one)
-        add_sheet_options(one, run_list_import_command)
+    for kind, description in {**kinds, "facilities": "shops, clinics, canteens ...", "books": "books"}.items():
+        parser: argparse.ArgumentParser = commands.add_parser(
+            kind, help=f"a list of {description}: Excel, CSV, Word or PDF"
+        )
+        parser.add_argument("file", type=Path)
+        parser.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
+        parser.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
+        add_answer_options(parser)
+        add_sheet_options(parser, run_list_import_command)
         if kind in {"places", "facilities"}:
-            names = "wgs84 (GPS, Tianditu, OpenStreetMap), gcj02 (Amap, Tencent) or bd09 (Baidu)"
-            one.add_argument(
-                "--coordinates", choices=["wgs84", "gcj02", "bd09"], help=f"whose points they are: {names}"
+            systems = "wgs84 (GPS, Tianditu, OpenStreetMap), gcj02 (Amap, Tencent) or bd09 (Baidu)"
+            parser.add_argument(
+                "--coordinates", choices=["wgs84", "gcj02", "bd09"], help=f"whose points they are: {systems}"
             )
+
         if kind in {"assets", "contracts"}:
             units = ["元", "千元", "万元", "亿元", "平方米", "亩", "公顷"]
-            one.add_argument(
+            parser.add_argument(
                 "--unit", action="append", choices=units, help="what bare figures count; once for money, once for area"
             )
-        one.add_argument("--dry-run", action="store_true", help="check only")
-        one.add_argument("--good-rows", action="store_true", help="bring the good rows in though others are wrong")
-        one.add_argument(
+
+        parser.add_argument("--dry-run", action="store_true", help="check only")
+        parser.add_argument("--good-rows", action="store_true", help="bring the good rows in though others are wrong")
+        parser.add_argument(
             "--errors", type=Path, help="where to write the mistakes, as CSV; with --good-rows the rows to be mended"
         )
-        one.set_defaults(kind=kind, unit=[])
-    back: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
-    back.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
-    back.set_defaults(run=run_undo_import_command)
+        parser.set_defaults(kind=kind, unit=[])
+
+    undo_parser: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
+    undo_parser.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
+    undo_parser.set_defaults(run=run_undo_import_command)
 
 
 def add_answer_options(parser: argparse.ArgumentParser) -> None:
@@ -87,35 +92,41 @@ def run_list_import_command(args: argparse.Namespace) -> int:
     try:
         with reduce_garbage_collection():
             return _import_list_file(args)
-    except BadTable as bad:
-        sys.stdout.write(f"{explain_unreadable_file(bad)}\n")
+    except BadTable as error:
+        sys.stdout.write(f"{explain_unreadable_file(error)}\n")
         return 2
 
 
 def _resolve_column_mapping(
-    args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: RememberedChoices
+    args: argparse.Namespace, fields: Any, head: tuple[str, ...], remembered: RememberedChoices
 ) -> dict[str, int]:
     from mulin.core.spreadsheet.fields import find_ambiguous_fields  # noqa: PLC0415
     from mulin.operations.import_commands.console import describe_remembered_columns  # noqa: PLC0415
 
-    mapped = last.choose_columns(fields, head)
-    _print_lines(describe_remembered_columns(last, head))
-    known = {one.code for one in fields}
-    for part in args.map:
-        what, equals, column = part.partition("=")
-        if what not in known:
-            raise BadTable(f"字段“{what}”不存在，可选：{'、'.join(sorted(known))}")
+    mapping = remembered.choose_columns(fields, head)
+    _print_lines(describe_remembered_columns(remembered, head))
+    field_codes = {field.code for field in fields}
+
+    for option in args.map:
+        field_code, equals, column = option.partition("=")
+        if field_code not in field_codes:
+            raise BadTable(f"字段“{field_code}”不存在，可选：{'、'.join(sorted(field_codes))}")
         if equals and not column:  # --map phone= reads no column for it
-            mapped.pop(what, None)
+            mapping.pop(field_code, None)
             continue
         if column not in head:
             raise BadTable(f"未找到“{column}”列。文件中的列：{'、'.join(filter(None, head))}")
-        mapped = {code: at for code, at in mapped.items() if head[at] != column or code not in last.columns}
-        mapped[what] = head.index(column)
-    for what, columns in find_ambiguous_fields(fields, head).items():
-        if what not in {*mapped, *last.columns} and f"{what}=" not in args.map:
-            raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
-    return mapped
+        mapping = {
+            code: index for code, index in mapping.items() if head[index] != column or code not in remembered.columns
+        }
+        mapping[field_code] = head.index(column)
+
+    for field_code, columns in find_ambiguous_fields(fields, head).items():
+        if field_code not in {*mapping, *remembered.columns} and f"{field_code}=" not in args.map:
+            raise BadTable(
+                f"有几列都可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
+            )
+    return mapping
 
 
 def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
@@ -125,12 +136,12 @@ def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft
 
     if not kind.points or "lat" not in draft.mapped:
         return ""
-    source = (
+    coordinate_system = (
         args.coordinates or detect_coordinate_system(draft.sheet.head) or find_embedded_coordinate_system(draft.sheet)
     )
-    if not source:
+    if not coordinate_system:
         sys.stdout.write("经纬度按 GPS 读。取自高德、腾讯的请加 --coordinates gcj02，取自百度的加 bd09。\n")
-    return source
+    return coordinate_system
 
 
 def _print_lines(lines: Iterable[str]) -> None:
@@ -147,24 +158,28 @@ def _resolve_columns_and_answers(
     from mulin.core.imports.plan import list_unmapped_required_fields  # noqa: PLC0415
     from mulin.operations.import_commands import console  # noqa: PLC0415
 
-    last = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
-    last = (remembered_choices.RememberedChoices(last.headings) if args.afresh else last).with_returned_columns(sheet)
-    columns = _resolve_column_mapping(args, kind.fields, sheet.head, last)
+    remembered = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
+    remembered = (
+        remembered_choices.RememberedChoices(remembered.headings) if args.afresh else remembered
+    ).with_returned_columns(sheet)
+    columns = _resolve_column_mapping(args, kind.fields, sheet.head, remembered)
     answers = console.parse_answer_options(args.answer)
-    if absent := list_unmapped_required_fields(kind.fields, columns):
+    if missing_fields := list_unmapped_required_fields(kind.fields, columns):
         _print_lines(sheet.told)
-        raise BadTable(f"无法识别以下列：{'、'.join(absent)}。请用 --map 指明。")
-    given = console.parse_measurement_unit_options(args.unit) | answers
+        raise BadTable(f"无法识别以下列：{'、'.join(missing_fields)}。请用 --map 指明。")
+
+    given_answers = console.parse_measurement_unit_options(args.unit) | answers
     draft = prepare_import_draft(
-        kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers
+        kind, sheet, columns, by=SYSTEM, community=community, given=given_answers, remembered=remembered.answers
     )
     console.validate_given_answers(draft, answers, other_sheets=args.all_sheets)
+
     _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
     if draft.unread_columns:
         _print_lines([f"未读取的列：{'、'.join(draft.unread_columns)}"])
     _print_lines(console.describe_import_questions(draft))
     console.require_all_answered(draft)
-    return draft, last.with_latest_choices(sheet.head, columns, draft)
+    return draft, remembered.with_latest_choices(sheet.head, columns, draft)
 
 
 def _import_list_file(args: argparse.Namespace) -> int:
@@ -183,81 +198,91 @@ def _import_list_file(args: argparse.Namespace) -> int:
 
     if not args.file.is_file():
         raise BadTable(f"文件不存在：{args.file}")
+
     community = list_communities().filter(code=args.community).first() if args.community else None
     if args.community and community is None:
         raise BadTable(f"未找到代号为 {args.community} 的社区（村）。")
+
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
-    original = rejected_rows.strip_error_column_and_example_rows(
+    original_sheet = rejected_rows.strip_error_column_and_example_rows(
         read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
     )
+
     kind = IMPORT_TYPES[args.kind]
     now = timezone.now()
-    draft, chosen = _resolve_columns_and_answers(args, kind, original, community)
+    draft, choices_to_remember = _resolve_columns_and_answers(args, kind, original_sheet, community)
     sheet = draft.sheet
-    mapped = draft.mapped
+    mapping = draft.mapped
     coordinates = _resolve_coordinate_system(args, kind, draft)
     kind = with_coordinate_system(kind, coordinates)
+
     if args.dry_run:
-        plan = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _print_progress_bar)
-        source = None
+        plan = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapping, _print_progress_bar)
+        import_record = None
     else:
         with transaction.atomic():
-            source = history.create_import_record(
+            import_record = history.create_import_record(
                 kind=kind.code,
                 name=args.file.name,
                 data=data,
                 by=SYSTEM,
                 now=now,
                 sheet=args.sheet,
-                memory=chosen,
+                memory=choices_to_remember,
             )
             plan = import_list(
                 kind,
                 sheet,
-                mapped,
+                mapping,
                 by=SYSTEM,
                 now=now,
                 community=community,
                 progress=_print_progress_bar,
                 leave_out=args.good_rows,
-                source=source,
+                source=import_record,
             )
             if not plan.good or (plan.problems and not args.good_rows):
                 # Rolling back also removes the `Import` row created above, so a failed import leaves no record.
                 transaction.set_rollback(True)
-                source = None
+                import_record = None
             else:
-                history.mark_import_done(source)
+                history.mark_import_done(import_record)
+
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
-    choices = rejected_rows.collect_choices_for_rejects_file(original.head, draft, coordinates)
+    choices = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
-    build = partial(rejected_rows.build_rejected_rows_file, data, original, choices=choices, quantities=quantities)
-    return _print_import_result(args, plan, source, partial(_write_errors_file, args, plan, build))
+    build_rejects_file = partial(
+        rejected_rows.build_rejected_rows_file, data, original_sheet, choices=choices, quantities=quantities
+    )
+    return _print_import_result(args, plan, import_record, partial(_write_errors_file, args, plan, build_rejects_file))
 
 
 def _print_import_result(
-    args: argparse.Namespace, plan: ImportPlan, source: Import | None, write_errors: Callable[[], None]
+    args: argparse.Namespace, plan: ImportPlan, import_record: Import | None, write_errors: Callable[[], None]
 ) -> int:
     """Print the result of an import and return the exit status."""
     sys.stdout.writelines(f"{note}\n" for note in plan.notes)
-    for one in plan.problems[:50]:
-        sys.stdout.write(f"第 {one.line} 行 {one.column}：{one.what}\n")
+    for problem in plan.problems[:50]:
+        sys.stdout.write(f"第 {problem.line} 行 {problem.column}：{problem.what}\n")
+
     if plan.problems and args.errors:
         write_errors()
-    if plan.problems and source is None:
+    if plan.problems and import_record is None:
         sys.stdout.write(f"有 {len(plan.problems)} 处需要修改，未导入任何数据。\n")
         return 1
     if not plan.good:
         sys.stdout.write("没有可导入的行，未导入任何数据。\n")
         return 1
-    said = "试运行，未导入任何数据" if args.dry_run else "导入完成"
-    sys.stdout.write(f"{said}：{plan.rows} 行，新增 {plan.new}，更新 {plan.changed}，无变化 {plan.same}\n")
+
+    heading = "试运行，未导入任何数据" if args.dry_run else "导入完成"
+    sys.stdout.write(f"{heading}：{plan.rows} 行，新增 {plan.new}，更新 {plan.changed}，无变化 {plan.same}\n")
     if plan.problems:
-        sys.stdout.write(f"有 {len({one.line for one in plan.problems})} 行未导入。\n")
-    if source is not None and plan.new and args.kind == "logins":
+        sys.stdout.write(f"有 {len({problem.line for problem in plan.problems})} 行未导入。\n")
+    if import_record is not None and plan.new and args.kind == "logins":
         sys.stdout.write("初始密码请管理员在 /desk/logins/slips/ 打印。\n")
-    if source is not None and (plan.new or plan.changed):
-        sys.stdout.write(f"如需撤销：mulin import undo {source.uuid}\n")
+    if import_record is not None and (plan.new or plan.changed):
+        sys.stdout.write(f"如需撤销：mulin import undo {import_record.uuid}\n")
+
     return 1 if plan.problems else 0
 
 
@@ -270,7 +295,7 @@ def _write_errors_file(
     if args.good_rows:
         args.errors.write_bytes(build(plan.problems).data)
     else:
-        rows = [("行", "列", "问题"), *((one.line, one.column, one.what) for one in plan.problems)]
+        rows = [("行", "列", "问题"), *((problem.line, problem.column, problem.what) for problem in plan.problems)]
         args.errors.write_bytes(build_csv(rows))
 
 
@@ -285,21 +310,23 @@ def run_undo_import_command(args: argparse.Namespace) -> int:
     from mulin.core.refusals import Refusal  # noqa: PLC0415
 
     if args.which is None:
-        for one in Import.objects.order_by("-at")[:20]:
-            at = timezone.localtime(one.at)
-            figures = f"新增 {one.new}，更新 {one.changed}，{one.get_state_display()}"
-            sys.stdout.write(f"{one.uuid}  {at:%Y-%m-%d %H:%M}  {one}：{figures}\n")
+        for recent_import in Import.objects.order_by("-at")[:20]:
+            local_time = timezone.localtime(recent_import.at)
+            figures = f"新增 {recent_import.new}，更新 {recent_import.changed}，{recent_import.get_state_display()}"
+            sys.stdout.write(f"{recent_import.uuid}  {local_time:%Y-%m-%d %H:%M}  {recent_import}：{figures}\n")
         return 0
-    source = Import.objects.filter(uuid=args.which).first()
-    if source is None:
+
+    import_record = Import.objects.filter(uuid=args.which).first()
+    if import_record is None:
         sys.stdout.write("未找到该次导入。不填编号可列出最近二十次。\n")
         return 2
     try:
-        source = undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
+        import_record = undoing.undo_whole_import(import_record, by=SYSTEM, now=timezone.now())
     except Refusal as refusal:
         sys.stdout.write(f"{refusal}\n")
         return 1
-    for stays in undoing.list_unreverted_rows(source):
-        sys.stdout.write(f"保留 {stays.who}：{stays.why}\n")
-    sys.stdout.write(f"{source.get_state_display()}\n")
-    return 0 if source.state == Import.State.UNDONE else 1
+
+    for kept_row in undoing.list_unreverted_rows(import_record):
+        sys.stdout.write(f"保留 {kept_row.who}：{kept_row.why}\n")
+    sys.stdout.write(f"{import_record.get_state_display()}\n")
+    return 0 if import_record.state == Import.State.UNDONE else 1

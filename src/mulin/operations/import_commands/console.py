@@ -33,9 +33,11 @@ def parse_measurement_unit_options(units: Sequence[str]) -> dict[str, str]:
     return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
 
 
-def _needs_explicit_answer(one: AskedQuestion) -> bool:
+def _needs_explicit_answer(asked: AskedQuestion) -> bool:
     """Return whether a question needs `--answer`; with no preview, a remembered answer cannot override a default."""
-    return not one.answer or (one.origin is AnswerOrigin.REMEMBERED and one.question.default not in {"", one.answer})
+    return not asked.answer or (
+        asked.origin is AnswerOrigin.REMEMBERED and asked.question.default not in {"", asked.answer}
+    )
 
 
 def validate_given_answers(draft: ImportDraft, given: Mapping[str, str], *, other_sheets: bool = False) -> None:
@@ -52,23 +54,27 @@ def validate_given_answers(draft: ImportDraft, given: Mapping[str, str], *, othe
 def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) -> Iterator[str]:
     """Yield a line naming the column choices reused from an earlier import, if there are any."""
     if last.columns:
-        chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
-        yield f"沿用上次导入同类表格的设置：{chosen}。如不沿用，请加 --afresh。"
+        choices_text = "，".join(
+            f"{field_code}={'不读' if index is None else head[index]}" for field_code, index in last.columns.items()
+        )
+        yield f"沿用上次导入同类表格的设置：{choices_text}。如不沿用，请加 --afresh。"
 
 
 def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
     """Yield each import question with its answer, or with the options that would answer it."""
-    for key, one in draft.asked.items():
-        question = one.question
-        if not _needs_explicit_answer(one):
-            others = "、".join(value for value, _label in question.choices if value != one.answer)
-            change = (
-                "" if one.origin is AnswerOrigin.GIVEN else f"如需修改：--answer {shlex.quote(f'{key}=…')}（{others}）"
+    for key, asked in draft.asked.items():
+        question = asked.question
+        if not _needs_explicit_answer(asked):
+            other_choices = "、".join(value for value, _label in question.choices if value != asked.answer)
+            change_hint = (
+                ""
+                if asked.origin is AnswerOrigin.GIVEN
+                else f"如需修改：--answer {shlex.quote(f'{key}=…')}（{other_choices}）"
             )
-            yield f"{question.text}{question.evidence} → {one.label}。{ORIGIN_NOTES[one.origin]}{change}"
+            yield f"{question.text}{question.evidence} → {asked.label}。{ORIGIN_NOTES[asked.origin]}{change_hint}"
         else:
-            last = f"上次导入同类表格时选的是“{one.label}”。" if one.answer else ""
-            yield f"请回答：{question.text}{question.evidence}{last}"
+            previous_answer_note = f"上次导入同类表格时选的是“{asked.label}”。" if asked.answer else ""
+            yield f"请回答：{question.text}{question.evidence}{previous_answer_note}"
             for value, label in question.choices:
                 yield f"  --answer {shlex.quote(f'{key}={value}')}  {label}"
 
@@ -84,9 +90,10 @@ def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:
     for number, cells in readings.rows:
         if read := [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]:
             yield f"第 {number} 行读作：{'；'.join(read)}"
-    for one in readings.figures:
-        total = f"合计 {one.total}，" if one.total else ""
+
+    for figure in readings.figures:
+        total = f"合计 {figure.total}，" if figure.total else ""
         yield (
-            f"{one.label}：{total}最小 {one.least}（第 {one.least_line} 行），"
-            f"最大 {one.greatest}（第 {one.greatest_line} 行）"
+            f"{figure.label}：{total}最小 {figure.least}（第 {figure.least_line} 行），"
+            f"最大 {figure.greatest}（第 {figure.greatest_line} 行）"
         )

@@ -54,27 +54,34 @@ def resolve_message_columns(
     BadTable
         A chosen column is not there, or no column holds words, or several may.
     """
-    known = {one.code for one in VOICES}
-    there = "、".join(filter(None, head))
+    field_codes = {import_field.code for import_field in VOICES}
+    headings = "、".join(filter(None, head))
     names = [name.strip().lower() for name in head]
-    found = (last or remembered_choices.RememberedChoices()).choose_columns(VOICES, head)
-    for what, name in chosen.items():
-        if what not in known:
-            raise BadTable(f"字段“{what}”不存在，可选：{'、'.join(sorted(known))}")
+    mapping = (last or remembered_choices.RememberedChoices()).choose_columns(VOICES, head)
+    for field_code, name in chosen.items():
+        if field_code not in field_codes:
+            raise BadTable(f"字段“{field_code}”不存在，可选：{'、'.join(sorted(field_codes))}")
         if not name:
-            raise BadTable(f"请写上是哪一列：--map {what}=列名。文件中的列：{there}")
+            raise BadTable(f"请写上是哪一列：--map {field_code}=列名。文件中的列：{headings}")
         if name.strip().lower() not in names:
-            raise BadTable(f"未找到“{name}”列。文件中的列：{there}")
+            raise BadTable(f"未找到“{name}”列。文件中的列：{headings}")
         column = names.index(name.strip().lower())
-        found = {code: index for code, index in found.items() if index != column or code in chosen} | {what: column}
-    for what, columns in find_ambiguous_fields(VOICES, head).items():
-        if what not in found:
-            raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
-    if "words" not in found and "title" in found:
-        found["words"] = found.pop("title")
-    if "words" not in found:
-        raise BadTable(f"无法识别反映内容所在的列。请用 --map words=列名 指明。文件中的列：{there}")
-    return found
+        mapping = {code: index for code, index in mapping.items() if index != column or code in chosen} | {
+            field_code: column
+        }
+
+    for field_code, columns in find_ambiguous_fields(VOICES, head).items():
+        if field_code not in mapping:
+            raise BadTable(
+                f"有几列都可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
+            )
+
+    if "words" not in mapping and "title" in mapping:
+        mapping["words"] = mapping.pop("title")
+    if "words" not in mapping:
+        raise BadTable(f"无法识别反映内容所在的列。请用 --map words=列名 指明。文件中的列：{headings}")
+
+    return mapping
 
 
 def import_messages_file(
@@ -103,79 +110,96 @@ def import_messages_file(
     """
     if not path.is_file():
         raise BadTable(f"文件不存在：{path}")
+
     data = path.read_bytes()
-    found = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
-    found = found.slice_rows(0, limit) if limit else found
-    found = (
-        rejected_rows.strip_error_column_and_example_rows(found)
-        if rejected_rows.CHOICES_PREFIX in found.title
-        else found
+    table = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
+    table = table.slice_rows(0, limit) if limit else table
+    table = (
+        rejected_rows.strip_error_column_and_example_rows(table)
+        if rejected_rows.CHOICES_PREFIX in table.title
+        else table
     )
     kind = IMPORT_TYPES["voices"]
-    last = remembered_choices.load_remembered_choices(kind.code, found.head, by)
-    given = console.parse_answer_options(answers)
-    last = (remembered_choices.RememberedChoices(last.headings) if afresh else last).with_returned_columns(found)
-    mapped = resolve_message_columns(found.head, chosen, last)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(last, found.head))
-    draft = prepare_import_draft(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
-    console.validate_given_answers(draft, given, other_sheets=other_sheets)
+    remembered = remembered_choices.load_remembered_choices(kind.code, table.head, by)
+    given_answers = console.parse_answer_options(answers)
+    remembered = (
+        remembered_choices.RememberedChoices(remembered.headings) if afresh else remembered
+    ).with_returned_columns(table)
+    mapping = resolve_message_columns(table.head, chosen, remembered)
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, table.head))
+
+    draft = prepare_import_draft(
+        kind, table, mapping, by=by, community=place, given=given_answers, remembered=remembered.answers
+    )
+    console.validate_given_answers(draft, given_answers, other_sheets=other_sheets)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
     console.require_all_answered(draft)
-    choices = last.with_latest_choices(found.head, mapped, draft)
-    carried = rejected_rows.collect_choices_for_rejects_file(found.head, draft) if draft.answers else {}
-    found = draft.sheet
-    mapped = draft.mapped
+
+    choices = remembered.with_latest_choices(table.head, mapping, draft)
+    choices_for_rejects = rejected_rows.collect_choices_for_rejects_file(table.head, draft) if draft.answers else {}
+    table = draft.sheet
+    mapping = draft.mapped
     outcome = MessageImportResult(
-        unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried
+        unread=draft.unread_columns, told=[*table.told, *kind.remarks(table, mapping)], choices=choices_for_rejects
     )
-    first = found if dry else found.slice_rows(0, FIRST_ROWS)
-    plan = kind.make(by=by, now=now, community=place).check(first, mapped)
+
+    rows_to_check = table if dry else table.slice_rows(0, FIRST_ROWS)
+    plan = kind.make(by=by, now=now, community=place).check(rows_to_check, mapping)
     readings = build_parsed_preview(kind.code, draft, plan)
     outcome.told += console.describe_parsed_values(readings if dry else replace(readings, figures=[]))
     if dry:
-        _add_batch_result(outcome, plan, found)
+        _add_batch_result(outcome, plan, table)
         return outcome
-    source = history.create_import_record(
+
+    import_record = history.create_import_record(
         kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices
     )
     history.mark_import_done(
-        source
+        import_record
     )  # each batch is complete: what a run that was broken off brought in can be undone too
-    outcome.source = source
-    for start in range(0, len(found.lines), BATCH):
-        part = found.slice_rows(start, start + BATCH)
+    outcome.source = import_record
+    for start in range(0, len(table.lines), BATCH):
+        batch = table.slice_rows(start, start + BATCH)
         plan = import_list(
-            kind, part, mapped, by=by, now=now, community=place, leave_out=True, source=source, whole=found
+            kind, batch, mapping, by=by, now=now, community=place, leave_out=True, source=import_record, whole=table
         )
-        _add_batch_result(outcome, plan, part)
+        _add_batch_result(outcome, plan, batch)
         _print_progress(outcome)
+
     return outcome
 
 
-def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, part: Sheet) -> None:
+def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, batch: Sheet) -> None:
     """Add a batch's counts to the result, and its invalid rows to the rejects."""
     outcome.read += plan.rows
     outcome.new += plan.new
     outcome.known += plan.same
-    why: dict[int, list[str]] = {}
-    for one in plan.problems:
-        why.setdefault(one.line, []).append(f"{one.column}：{one.what}" if one.column else one.what)
-    for line in part.lines:
-        if line.number in why:
-            cells = dict(zip(part.head, (cell.text for cell in line.cells), strict=False))
-            outcome.rejected.append((line.number, "；".join(why[line.number]), cells))
+    reasons_by_line: dict[int, list[str]] = {}
+    for problem in plan.problems:
+        reasons_by_line.setdefault(problem.line, []).append(
+            f"{problem.column}：{problem.what}" if problem.column else problem.what
+        )
+
+    for line in batch.lines:
+        if line.number in reasons_by_line:
+            cells = dict(zip(batch.head, (cell.text for cell in line.cells), strict=False))
+            outcome.rejected.append((line.number, "；".join(reasons_by_line[line.number]), cells))
 
 
 def _print_progress(outcome: MessageImportResult) -> None:
     if sys.stderr.isatty():
-        back = len(outcome.rejected)
-        sys.stderr.write(f"\r已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，退回 {back} ")
+        rejected_count = len(outcome.rejected)
+        sys.stderr.write(
+            f"\r已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，退回 {rejected_count} "
+        )
         sys.stderr.flush()
 
 
 def write_rejects_file(path: Path, outcome: MessageImportResult) -> None:
     """Write the rejected rows with their reasons to a CSV file that can be corrected and imported again."""
-    names = list(dict.fromkeys(name for _line, _why, cells in outcome.rejected for name in cells))
-    rows = [[line, why, *(cells.get(name, "") for name in names)] for line, why, cells in outcome.rejected]
-    above = [[rejected_rows.format_import_choices_line(outcome.choices)]] if outcome.choices else []
-    path.write_bytes(build_csv([*above, ["行号", "退回的原因", *names], *rows]))
+    headings = list(dict.fromkeys(heading for _line, _why, cells in outcome.rejected for heading in cells))
+    rows = [
+        [line, reason, *(cells.get(heading, "") for heading in headings)] for line, reason, cells in outcome.rejected
+    ]
+    choices_rows = [[rejected_rows.format_import_choices_line(outcome.choices)]] if outcome.choices else []
+    path.write_bytes(build_csv([*choices_rows, ["行号", "退回的原因", *headings], *rows]))

@@ -17,11 +17,11 @@ CommandHandler = Callable[[argparse.Namespace], int]
 
 def add_sheet_options(parser: argparse.ArgumentParser, run: CommandHandler) -> None:
     """Add the sheet options to a command, and have `run` called once for each chosen sheet."""
-    which = parser.add_mutually_exclusive_group()
-    which.add_argument(
+    group = parser.add_mutually_exclusive_group()
+    group.add_argument(
         "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
     )
-    which.add_argument(
+    group.add_argument(
         "--all-sheets", action="store_true", help="each sheet that holds a list, for the community it is named after"
     )
     parser.set_defaults(run=partial(_import_chosen_sheets, run))
@@ -43,28 +43,33 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     if args.sheet:
         place = None if args.community else find_community_by_worksheet_name(args.sheet)
         return run(_build_sheet_args(args, args.sheet, place.code if place else args.community))
+
     try:
         names = list_importable_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
-    except BadTable as bad:
-        sys.stdout.write(f"{explain_unreadable_file(bad)}\n")
+    except BadTable as error:
+        sys.stdout.write(f"{explain_unreadable_file(error)}\n")
         return 2
+
     statuses = {}
     for name in names:
         place = find_community_by_worksheet_name(name)
         sys.stdout.write(f"\n工作表“{name}”{f'，未填社区的行归入{place.name}' if place else ''}：\n")
         statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
-    failed = "、".join(name for name, status in statuses.items() if status)
-    sys.stdout.write(f"\n已读取 {len(names)} 个工作表。{f'以下未导入或未全部导入：{failed}' if failed else ''}\n")
+
+    failed_names = "、".join(name for name, status in statuses.items() if status)
+    sys.stdout.write(
+        f"\n已读取 {len(names)} 个工作表。{f'以下未导入或未全部导入：{failed_names}' if failed_names else ''}\n"
+    )
     return max(statuses.values())
 
 
 def _build_sheet_args(args: argparse.Namespace, name: str, community: str) -> argparse.Namespace:
     """Copy the command's options for one sheet; with several sheets, each gets its own error file."""
-    one = copy(args)
-    one.sheet = name
-    one.community = community
+    sheet_args = copy(args)
+    sheet_args.sheet = name
+    sheet_args.community = community
     for option in ("errors", "rejects") if args.all_sheets else ():
         if path := getattr(args, option, None):
-            part = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)
-            setattr(one, option, path.with_stem(f"{path.stem}-{part}"))
-    return one
+            safe_name = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)
+            setattr(sheet_args, option, path.with_stem(f"{path.stem}-{safe_name}"))
+    return sheet_args

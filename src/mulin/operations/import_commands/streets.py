@@ -21,12 +21,12 @@ HOUSES = ("building",)
 
 
 def add_streets_parser(commands: Any) -> None:
-    one: argparse.ArgumentParser = commands.add_parser("streets", help="ways, shops, buildings of a map (.osm.pbf)")
-    one.add_argument("file", type=Path)
-    one.add_argument("--name", default="", help="of the street, where none is registered yet")
-    one.add_argument("--code", default="JD", help="of that street: capital letters")
-    one.add_argument("--dry-run", action="store_true", help="read only")
-    one.set_defaults(run=run_import_streets_command)
+    parser: argparse.ArgumentParser = commands.add_parser("streets", help="ways, shops, buildings of a map (.osm.pbf)")
+    parser.add_argument("file", type=Path)
+    parser.add_argument("--name", default="", help="of the street, where none is registered yet")
+    parser.add_argument("--code", default="JD", help="of that street: capital letters")
+    parser.add_argument("--dry-run", action="store_true", help="read only")
+    parser.set_defaults(run=run_import_streets_command)
 
 
 def _print_progress(text: str) -> None:
@@ -44,16 +44,16 @@ def run_import_streets_command(args: argparse.Namespace) -> int:
     from mulin.engines import reach  # noqa: PLC0415
 
     try:
-        raw = reach.read_osm(args.file, progress=lambda ways: _print_progress(f"已读 {ways} 条路"))
-        found = list(_read_map_features(args.file))
+        network = reach.read_osm(args.file, progress=lambda ways: _print_progress(f"已读 {ways} 条路"))
+        features = list(_read_map_features(args.file))
         _print_progress("")
         if args.dry_run:
-            sys.stdout.write(f"试运行，未导入任何数据：{len(raw.flags)} 条路，{len(found)} 处设施和楼栋\n")
+            sys.stdout.write(f"试运行，未导入任何数据：{len(network.flags)} 条路，{len(features)} 处设施和楼栋\n")
             return 0
-        ways, places, houses = import_map_data(raw, found, args, now=timezone.now())
-    except (reach.ReachError, Refusal) as bad:
+        ways, places, houses = import_map_data(network, features, args, now=timezone.now())
+    except (reach.ReachError, Refusal) as error:
         _print_progress("")
-        sys.stdout.write(f"无法读取：{bad}\n")
+        sys.stdout.write(f"无法读取：{error}\n")
         return 2
     sys.stdout.write(f"导入完成：{ways} 条路，新增 {places} 处设施、{houses} 幢楼。可在 /nearby/ 查看。\n")
     return 0
@@ -63,11 +63,11 @@ def _read_map_features(path: Path) -> Iterable[Any]:
     from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
     from mulin.engines import reach  # noqa: PLC0415
 
-    for number, one in enumerate(reach.read_features(path, (*osm_tags.KEYS, *HOUSES))):
+    for number, feature in enumerate(reach.read_features(path, (*osm_tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
             _print_progress(f"已处理 {number} 处")
-        if osm_tags.get_service_type_from_osm_tags(one.tags) or osm_tags.is_residential_building(one.tags):
-            yield one
+        if osm_tags.get_service_type_from_osm_tags(feature.tags) or osm_tags.is_residential_building(feature.tags):
+            yield feature
 
 
 def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now: datetime) -> tuple[int, int, int]:
@@ -81,10 +81,10 @@ def import_map_data(raw: Any, found: list[Any], args: argparse.Namespace, *, now
     source = f"OpenStreetMap，{args.file.name}"
     with transaction.atomic():
         place = find_subdistrict() or _create_initial_street(args, now)
-        houses = _import_buildings([one for one in found if "building" in one.tags], now)
+        building_count = _import_buildings([feature for feature in found if "building" in feature.tags], now)
         survey = save_walking_network(raw=raw, source=source, credit=CREDIT, place=place, by=SYSTEM, now=now)
-        places = _import_facilities(found, source, now)
-    return survey.ways, places, houses
+        facility_count = _import_facilities(found, source, now)
+    return survey.ways, facility_count, building_count
 
 
 def _create_initial_street(args: argparse.Namespace, now: datetime) -> Any:
@@ -95,21 +95,21 @@ def _create_initial_street(args: argparse.Namespace, now: datetime) -> Any:
     from mulin.core.practices.actions import disable_optional_features, switch_feature  # noqa: PLC0415
 
     name = args.name or args.file.name.partition(".")[0]
-    made = add_place(parent=None, kind=Kind.STREET, code=args.code, name=name, by=SYSTEM, now=now)
-    add_place(parent=made, kind=Kind.COMMUNITY, code=f"{args.code}A", name=f"{name}社区", by=SYSTEM, now=now)
-    disable_optional_features(street=made, now=now)
-    switch_feature(code="nearby", place=made, on=True, by=SYSTEM, now=now)
-    return made
+    street = add_place(parent=None, kind=Kind.STREET, code=args.code, name=name, by=SYSTEM, now=now)
+    add_place(parent=street, kind=Kind.COMMUNITY, code=f"{args.code}A", name=f"{name}社区", by=SYSTEM, now=now)
+    disable_optional_features(street=street, now=now)
+    switch_feature(code="nearby", place=street, on=True, by=SYSTEM, now=now)
+    return street
 
 
-def _find_nearest_community(homes: list[Any], lon7: int, lat7: int) -> Any:
+def _find_nearest_community(communities: list[Any], lon7: int, lat7: int) -> Any:
     """Return the community nearest to a point, or the first one if none has a position."""
-    known = [home for home in homes if home.lon_e7 is not None]
+    known = [home for home in communities if home.lon_e7 is not None]
     far = lambda home: (home.lon_e7 - lon7) ** 2 + (home.lat_e7 - lat7) ** 2  # noqa: E731
-    return min(known, key=far) if known else homes[0]
+    return min(known, key=far) if known else communities[0]
 
 
-def _import_buildings(found: list[Any], now: datetime) -> int:
+def _import_buildings(features: list[Any], now: datetime) -> int:
     from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.bulk import bulk_create_places  # noqa: PLC0415
@@ -118,29 +118,31 @@ def _import_buildings(found: list[Any], now: datetime) -> int:
 
     if Place.objects.filter(kind=Kind.BUILDING).exists():
         return 0
-    homes = list(list_communities())
-    count = defaultdict[str, int](int)
-    rows = []
-    for one in found:
-        if not osm_tags.is_residential_building(one.tags):
+
+    communities = list(list_communities())
+    building_counts = defaultdict[str, int](int)
+    buildings = []
+    for feature in features:
+        if not osm_tags.is_residential_building(feature.tags):
             continue
-        home = _find_nearest_community(homes, one.lon7, one.lat7)
-        count[home.path] += 1
-        code = str(count[home.path])
-        written = one.tags.get("name") or " ".join(
-            filter(None, (one.tags.get("addr:street"), one.tags.get("addr:housenumber")))
+
+        community = _find_nearest_community(communities, feature.lon7, feature.lat7)
+        building_counts[community.path] += 1
+        code = str(building_counts[community.path])
+        written = feature.tags.get("name") or " ".join(
+            filter(None, (feature.tags.get("addr:street"), feature.tags.get("addr:housenumber")))
         )
-        rows.append(
+        buildings.append(
             Place(
-                kind=Kind.BUILDING, code=code, path=f"{home.path}{code}/", name=(written or f"{code}幢")[:80],
-                lat_e7=one.lat7, lon_e7=one.lon7,
+                kind=Kind.BUILDING, code=code, path=f"{community.path}{code}/", name=(written or f"{code}幢")[:80],
+                lat_e7=feature.lat7, lon_e7=feature.lon7,
             )
         )  # fmt: skip
-    bulk_create_places(rows=rows, by=SYSTEM, now=now)
-    return len(rows)
+    bulk_create_places(rows=buildings, by=SYSTEM, now=now)
+    return len(buildings)
 
 
-def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
+def _import_facilities(features: list[Any], source: str, now: datetime) -> int:
     from mulin.apps.nearby.actions.facilities import import_facilities  # noqa: PLC0415
     from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
     from mulin.core.dates import to_local_date  # noqa: PLC0415
@@ -148,30 +150,33 @@ def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     from mulin.core.places.models import Facility, Need  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
 
-    homes = list(list_communities())
-    called = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
-    rows = defaultdict[str, list[Facility]](list)
-    for one in found:
-        need = osm_tags.get_service_type_from_osm_tags(one.tags)
-        if need not in called:
+    communities = list(list_communities())
+    need_names = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
+    facilities_by_path = defaultdict[str, list[Facility]](list)
+    for feature in features:
+        need = osm_tags.get_service_type_from_osm_tags(feature.tags)
+        if need not in need_names:
             continue
-        home = _find_nearest_community(homes, one.lon7, one.lat7)
-        rows[home.path].append(
+
+        community = _find_nearest_community(communities, feature.lon7, feature.lat7)
+        facilities_by_path[community.path].append(
             Facility(
                 need=need,
-                name=(one.tags.get("name") or called[need])[:80],
-                name_en=one.tags.get("name:en", "")[:120],
-                place_path=home.path,
-                lat_e7=one.lat7,
-                lon_e7=one.lon7,
-                phone=one.tags.get("phone", "")[:40],
-                hours=osm_tags.get_hours_from_osm_tags(one.tags)[:200],
-                step_free=osm_tags.get_wheelchair_access_from_osm(one.tags),
-                key=f"osm:{one.kind}/{one.osm_id}",
+                name=(feature.tags.get("name") or need_names[need])[:80],
+                name_en=feature.tags.get("name:en", "")[:120],
+                place_path=community.path,
+                lat_e7=feature.lat7,
+                lon_e7=feature.lon7,
+                phone=feature.tags.get("phone", "")[:40],
+                hours=osm_tags.get_hours_from_osm_tags(feature.tags)[:200],
+                step_free=osm_tags.get_wheelchair_access_from_osm(feature.tags),
+                key=f"osm:{feature.kind}/{feature.osm_id}",
                 source=source[:200],
                 starts_on=to_local_date(now),
             )
         )
+
     return sum(
-        import_facilities(rows=some, source=source, place_path=path, by=SYSTEM, now=now) for path, some in rows.items()
+        import_facilities(rows=facilities, source=source, place_path=path, by=SYSTEM, now=now)
+        for path, facilities in facilities_by_path.items()
     )

@@ -37,21 +37,25 @@ def parse_site_address(typed: str) -> SiteAddress:
         parts = urlsplit(text if "://" in text else f"//{text}")
         port = parts.port
         [host] = address_parsing.parse_allowed_hosts(text)
-    except (ValueError, ImproperlyConfigured) as bad:
-        raise _build_address_error(typed) from bad
+    except (ValueError, ImproperlyConfigured) as error:
+        raise _build_address_error(typed) from error
+
     try:
-        number = ip_address(host.strip("[]"))
+        ip = ip_address(host.strip("[]"))
     except ValueError:
-        number = None
-    mistyped = number.is_unspecified if number else host.replace(".", "").isdecimal() or host[0] in "*."
-    if mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
+        ip = None
+
+    is_mistyped = ip.is_unspecified if ip else host.replace(".", "").isdecimal() or host[0] in "*."
+    if is_mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
         raise _build_address_error(typed)
-    local = address_parsing.is_private_host(host)
-    if parts.scheme == "https" or not (parts.scheme or local):
+
+    is_local = address_parsing.is_private_host(host)
+    if parts.scheme == "https" or not (parts.scheme or is_local):
         origin = f"https://{host}" + (f":{port}" if port not in {None, 443} else "")
-        return SiteAddress(origin, f"127.0.0.1:{PORT + (port == PORT)}", local or number is not None)
-    listen = host if number else "127.0.0.1" if host == "localhost" else "0.0.0.0"  # noqa: S104 - a name of the network
-    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen}:{port or PORT}", local)
+        return SiteAddress(origin, f"127.0.0.1:{PORT + (port == PORT)}", is_local or ip is not None)
+
+    listen = host if ip else "127.0.0.1" if host == "localhost" else "0.0.0.0"  # noqa: S104 - a name of the network
+    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen}:{port or PORT}", is_local)
 
 
 def _build_address_error(typed: str) -> NotReady:

@@ -27,15 +27,17 @@ Mulin is installed here, but its key is missing. Put its mulin.env back, or set 
 
 
 def add_init_parser(commands: Any) -> None:
-    one: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
-    one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district, or of a community alone")
-    one.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
-    one.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
-    one.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else the user's data folder")
-    one.add_argument("--settings", type=Path, metavar="FILE", help="else mulin.env in the user's settings folder")
-    one.add_argument("--bind", default="", metavar="HOST:PORT", help="where to listen; else taken from the address")
-    one.add_argument("--service", action="store_true", help="also write the files for systemd and Caddy")
-    one.set_defaults(run=run_init_command)
+    parser: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
+    parser.add_argument(
+        "--street", default="", metavar="NAME", help="name of the sub-district, or of a community alone"
+    )
+    parser.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
+    parser.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
+    parser.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else the user's data folder")
+    parser.add_argument("--settings", type=Path, metavar="FILE", help="else mulin.env in the user's settings folder")
+    parser.add_argument("--bind", default="", metavar="HOST:PORT", help="where to listen; else taken from the address")
+    parser.add_argument("--service", action="store_true", help="also write the files for systemd and Caddy")
+    parser.set_defaults(run=run_init_command)
 
 
 def run_init_command(args: argparse.Namespace) -> int:
@@ -52,23 +54,25 @@ def run_init_command(args: argparse.Namespace) -> int:
 
 
 def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
-    stored = settings_file.read_settings_file(path)
-    if not stored and sys.stdin.isatty():
+    stored_settings = settings_file.read_settings_file(path)
+    if not stored_settings and sys.stdin.isatty():
         args.street = args.street or _prompt_operator("街道或社区的名称 Name of the sub-district or community: ")
         args.address = args.address or _prompt_operator(f"访问网址 Web address [{THIS_COMPUTER}]: ")
         if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
             answer = _prompt_operator("是否生成 systemd 和 Caddy 配置文件 Write the systemd and Caddy files? [Y/n] ")
             args.service = answer.casefold() in {"", "y", "yes", "是", "好", "要"}
-    values = _merge_settings(args, path, stored)
+
+    values = _merge_settings(args, path, stored_settings)
     had_key = bool(values.get("MULIN_SECRET_KEY"))
     if not had_key:
         values["MULIN_SECRET_KEY"] = secrets.token_urlsafe(64)
+
     os.environ.update(values)
     prepare()
     name, code = _check_database(args, had_key=had_key)
     chosen = {*(["MULIN_HOSTS", "MULIN_HTTPS"] if args.address else []), "MULIN_BIND"}
     settings_file.update_settings_file(
-        path, {key: text for key, text in values.items() if key in chosen or not stored.get(key)}
+        path, {key: text for key, text in values.items() if key in chosen or not stored_settings.get(key)}
     )
     _create_tables()
     _finish_installation(args, path, name, code)
@@ -81,20 +85,24 @@ def _prompt_operator(question: str) -> str:
         return ""
 
 
-def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]) -> dict[str, str]:
+def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[str, str]) -> dict[str, str]:
     """Merge the settings: command options override the environment, which overrides the file."""
-    ours = ("MULIN_", "DATABASE_URL")
-    values = stored | {key: text for key, text in os.environ.items() if key.startswith(ours) and text}
+    setting_prefixes = ("MULIN_", "DATABASE_URL")
+    values = stored_settings | {
+        key: text for key, text in os.environ.items() if key.startswith(setting_prefixes) and text
+    }
     values = {key: text for key, text in values.items() if not key.startswith(UNSAVED_VARIABLES)}
     if values.setdefault("MULIN_MODE", "production") != "production":
         raise NotReady("mulin init 用于正式安装，请先取消设置 MULIN_MODE。 Unset MULIN_MODE first.")
+
     shared = operating_system.get_data_folder()
     home = Path(args.home or values.get("MULIN_HOME") or (path.parent if path.parent.name == ".mulin" else shared))
-    if Path(stored.get("MULIN_HOME") or home).resolve() != home.resolve():
+    if Path(stored_settings.get("MULIN_HOME") or home).resolve() != home.resolve():
         raise NotReady(
-            f"{path} 是 {stored['MULIN_HOME']} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
+            f"{path} 是 {stored_settings['MULIN_HOME']} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
             "These settings belong to another folder. For a second installation name a new file with --settings."
         )
+
     values["MULIN_HOME"] = str(home.resolve())
     if args.address or not values.get("MULIN_HOSTS"):
         address = parse_site_address(args.address or THIS_COMPUTER)
@@ -105,6 +113,7 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]
         values["MULIN_HOSTS"] = ",".join(dict.fromkeys(hosts))
         values["MULIN_HTTPS"] = str(int(address.https))
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
+
     return values | ({"MULIN_BIND": args.bind} if args.bind else {})
 
 
@@ -176,24 +185,27 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
     with transaction.atomic():
         street = _get_or_create_site(name, code)
         token = create_first_admin_link(now=timezone.now())
+
     origin = settings.MULIN_ORIGIN
-    said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
-    said.append("请按开通清单保存恢复密钥。 Keep the recovery key, as the checklist says.")
+    lines = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
+    lines.append("请按开通清单保存恢复密钥。 Keep the recovery key, as the checklist says.")
     if not settings.HTTPS:
-        said.append("未启用 HTTPS，仅适用于本机或封闭内网。 No HTTPS: for this computer or a closed network only.")
+        lines.append("未启用 HTTPS，仅适用于本机或封闭内网。 No HTTPS: for this computer or a closed network only.")
+
     if args.service:
         address = SiteAddress(origin, os.environ.get("MULIN_BIND", THIS_COMPUTER), parse_site_address(origin).private)
         commands = write_service_files(home=settings.HOME, settings=path, address=address)
-        said += ["\n以 root 身份运行 Run as root:", *(f"  {command}" for command in commands)]
+        lines += ["\n以 root 身份运行 Run as root:", *(f"  {command}" for command in commands)]
     elif settings.HTTPS:
-        said.append("\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service")
+        lines.append("\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service")
     if not args.service:
-        said.append(f"\n启动 Start:  {f'MULIN_SETTINGS={path} ' if args.settings else ''}mulin serve")
+        lines.append(f"\n启动 Start:  {f'MULIN_SETTINGS={path} ' if args.settings else ''}mulin serve")
+
     if token:
-        said.append("\n请首位管理员在三天内打开此链接，仅可使用一次。如需新链接，请重新运行 mulin init。")
-        said.append("The first administrator opens this once, within three days. `mulin init` replaces it.")
-        said.append(f"  {origin}{reverse('first-steward')}?t={token}")
+        lines.append("\n请首位管理员在三天内打开此链接，仅可使用一次。如需新链接，请重新运行 mulin init。")
+        lines.append("The first administrator opens this once, within three days. `mulin init` replaces it.")
+        lines.append(f"  {origin}{reverse('first-steward')}?t={token}")
     else:
-        said.append(f"\n已有管理员，请登录 An administrator exists; sign in: {origin}/in/staff/")
-        said.append("无法登录 Locked out: mulin steward 姓名 --login 登录名")
-    sys.stdout.write("\n".join(said) + "\n")
+        lines.append(f"\n已有管理员，请登录 An administrator exists; sign in: {origin}/in/staff/")
+        lines.append("无法登录 Locked out: mulin steward 姓名 --login 登录名")
+    sys.stdout.write("\n".join(lines) + "\n")

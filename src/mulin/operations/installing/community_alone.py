@@ -17,8 +17,8 @@ from mulin.operations.create_admin import get_or_create_street
 
 def create_community_alone(name: str, kind: Kind, code: str, now: datetime) -> Place:
     """Create a community with its committee, below a top of the tree that bears the same name."""
-    top = get_or_create_street(name, suggest_place_code(name, {code}), now)
-    community = add_place(parent=top, kind=kind, code=code, name=name, by=SYSTEM, now=now)
+    root_place = get_or_create_street(name, suggest_place_code(name, {code}), now)
+    community = add_place(parent=root_place, kind=kind, code=code, name=name, by=SYSTEM, now=now)
     create_group(
         key=f"{code}:committee",
         kind=GroupKind.COMMITTEE,

@@ -14,8 +14,8 @@ DEPLOY = PACKAGE / "deploy" if (PACKAGE / "deploy").is_dir() else PACKAGE.parent
 
 def render_systemd_unit(*, home: Path, settings: Path, address: SiteAddress) -> str:
     """Render the systemd unit, to be run as the owner of the data folder."""
-    direct = not address.bind.startswith(("127.", "[::1]"))
-    lines = {
+    serves_directly = not address.bind.startswith(("127.", "[::1]"))
+    overrides = {
         "User": home.owner(),
         "Group": home.group(),
         "Environment": "MULIN_CACHE=/var/cache/mulin",
@@ -23,21 +23,22 @@ def render_systemd_unit(*, home: Path, settings: Path, address: SiteAddress) -> 
         "WorkingDirectory": str(home),
         "ExecStart": f'"{sys.executable}" -m mulin serve',
         "ProtectHome": f'read-only\nReadWritePaths="{home}"',  # program and data may lie in a user's folder
-        "IPAddressAllow": "any" if direct else "localhost",
+        "IPAddressAllow": "any" if serves_directly else "localhost",
     }
-    kept = []
+    unit_lines = []
     for line in (DEPLOY / "mulin.service").read_text(encoding="utf-8").splitlines():
         key = line.partition("=")[0]
         if not key.startswith("StateDirectory"):
-            kept.append(f"{key}={lines[key].replace('%', '%%')}" if key in lines else line)
-    return "\n".join(kept) + "\n"
+            unit_lines.append(f"{key}={overrides[key].replace('%', '%%')}" if key in overrides else line)
+
+    return "\n".join(unit_lines) + "\n"
 
 
 def render_caddyfile(address: SiteAddress) -> str:
     """Render the Caddyfile; for a private address, Caddy acts as its own certificate authority."""
     text = (DEPLOY / "Caddyfile").read_text(encoding="utf-8")
-    head = f"{address.origin} {{" + ("\n\ttls internal" if address.private else "")
-    text = re.sub(r"(?m)^mulin\.example\.cn \{", head, text)
+    site_line = f"{address.origin} {{" + ("\n\ttls internal" if address.private else "")
+    text = re.sub(r"(?m)^mulin\.example\.cn \{", site_line, text)
     return text.replace("reverse_proxy 127.0.0.1:8000", f"reverse_proxy {address.bind}")
 
 
@@ -55,4 +56,5 @@ def write_service_files(*, home: Path, settings: Path, address: SiteAddress) -> 
     if address.https:
         (folder / "Caddyfile").write_text(render_caddyfile(address), encoding="utf-8")
         commands.append(f"install -b -m 0644 '{folder}/Caddyfile' /etc/caddy/ && systemctl reload caddy")
+
     return commands

@@ -50,19 +50,25 @@ def create_first_admin(request: Request) -> HttpResponse:
         request.session[SESSION_KEY] = tokens.compute_macs_for_all_keys(PURPOSE, request.GET["t"])
         # The redirect takes the token out of the address bar; the session keeps only its MACs.
         return redirect("first-steward")
+
     macs = request.session.get(SESSION_KEY, [])
     now = timezone.now()
     form = FirstAdminForm(request.POST or None) if macs and is_first_admin_link_valid(macs, now=now) else None
     if form is not None and form.is_valid():
-        data = form.cleaned_data
+        cleaned_data = form.cleaned_data
         with refusal_as_form_error(form), transaction.atomic():
             login = create_first_admin_login(
-                macs, name=data["name"], username=data["username"], password=data["password"], now=now
+                macs,
+                name=cleaned_data["name"],
+                username=cleaned_data["username"],
+                password=cleaned_data["password"],
+                now=now,
             )
             events.publish_event(events.FirstAdminCreated(now))
             actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
             return redirect("access:second")
+
     return render(request, "installing/first_steward.html", {"form": form}, status=get_form_status_code(request))
 
 
@@ -74,7 +80,7 @@ class RecoverAdminForm(forms.Form):
 
 
 def _reset_admin(username: str, key: str) -> tuple[Login, str]:
-    """Return an administrator and her new initial password; her second factor is reset."""
+    """Return an administrator's login and new initial password; the second factor is reset."""
     now = timezone.now()
     if not rate_limits.consume_rate_limit_attempt("recover:", limit=RECOVERY_TRIES, window=RECOVERY_WINDOW, now=now):
         raise TooManyTries
@@ -100,7 +106,7 @@ def _reset_admin(username: str, key: str) -> tuple[Login, str]:
 @sensitive_post_parameters("key")
 @never_cache
 def recover_admin(request: Request) -> HttpResponse:
-    """Let an administrator who lost her password or codes back in, with the recovery key and at this computer."""
+    """Let an administrator who lost the password or codes back in, with the recovery key and at this computer."""
     form = RecoverAdminForm(request.POST or None) if is_at_office_computer(request) else None
     context: dict[str, object] = {"form": form}
     if form is not None and form.is_valid():

@@ -21,11 +21,11 @@ VERIFY = ("mulin", "verify")
 
 
 def add_move_parser(commands: Any) -> None:
-    one = commands.add_parser("move", help="carry everything into another, empty database")
+    parser = commands.add_parser("move", help="carry everything into another, empty database")
     targets = "postgresql://… or sqlite:///path/mulin.sqlite3; for the files alone: store (MULIN_S3_*) or home"
-    one.add_argument("--to", required=True, metavar="URL", help=targets)
-    one.add_argument("--schema", default="", metavar="NAME", help="the PostgreSQL schema to live in")
-    one.set_defaults(run=run_move_command)
+    parser.add_argument("--to", required=True, metavar="URL", help=targets)
+    parser.add_argument("--schema", default="", metavar="NAME", help="the PostgreSQL schema to live in")
+    parser.set_defaults(run=run_move_command)
 
 
 def run_move_command(args: argparse.Namespace) -> int:
@@ -33,15 +33,17 @@ def run_move_command(args: argparse.Namespace) -> int:
     prepare()
     if args.to in {"store", "home"}:
         return _run_file_move(into_store=args.to == "store")
-    where = "MULIN_HOME/files" if storage.is_storage_local() else storage.get_storage_backend().describe()
+
+    files_location = "MULIN_HOME/files" if storage.is_storage_local() else storage.get_storage_backend().describe()
     try:
-        rows, url = move_database(args.to, args.schema, progress=_print_progress_bar)
-    except (NotMoved, schemas.BadSchema) as no:
-        sys.stderr.write(f"\n✗ {redact_secrets(str(no), [args.to])}\n")
+        row_count, url = move_database(args.to, args.schema, progress=_print_progress_bar)
+    except (NotMoved, schemas.BadSchema) as error:
+        sys.stderr.write(f"\n✗ {redact_secrets(str(error), [args.to])}\n")
         return 2
+
     sys.stdout.write(
-        f"\n✓ 迁移完成，原数据库未改动 · moved: {rows} 行 rows\n  今后使用 from now on: {redact_secrets(url)}\n"
-        f"  附件仍在 {where}。 Files stay in {where}.\n"
+        f"\n✓ 迁移完成，原数据库未改动 · moved: {row_count} 行 rows\n  今后使用 from now on: {redact_secrets(url)}\n"
+        f"  附件仍在 {files_location}。 Files stay in {files_location}.\n"
     )
     return 0
 
@@ -51,8 +53,8 @@ def _run_file_move(*, into_store: bool) -> int:
 
     try:
         count, source, target = move_stored_files(into_store=into_store, progress=_print_progress_bar)
-    except NotMoved as no:
-        sys.stderr.write(f"\n✗ {no}\n")
+    except NotMoved as error:
+        sys.stderr.write(f"\n✗ {error}\n")
         return 2
     sys.stdout.write(
         f"\n✓ 迁移完成 · moved: {count} 个文件 files → {target}\n"
@@ -66,8 +68,8 @@ def _run_file_move(*, into_store: bool) -> int:
 
 def _print_progress_bar(name: str, done: int, size: int) -> None:
     if sys.stderr.isatty():
-        part = PROGRESS_BAR_WIDTH if not size else PROGRESS_BAR_WIDTH * done // size
-        sys.stderr.write(f"\r[{'█' * part}{' ' * (PROGRESS_BAR_WIDTH - part)}] {done}/{size} {name:32}")
+        filled = PROGRESS_BAR_WIDTH if not size else PROGRESS_BAR_WIDTH * done // size
+        sys.stderr.write(f"\r[{'█' * filled}{' ' * (PROGRESS_BAR_WIDTH - filled)}] {done}/{size} {name:32}")
         sys.stderr.flush()
 
 
@@ -81,44 +83,44 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
     """
     from mulin.operations.moving import destinations  # noqa: PLC0415 - Django is set up by now
 
-    place = destinations.build_move_destination(url, schema)
-    with destinations.freeze_source_database() as still:
-        place.prepare()
+    destination = destinations.build_move_destination(url, schema)
+    with destinations.freeze_source_database() as is_source_unchanged:
+        destination.prepare()
         try:
             _run_command_on_target_database(
-                place.working_url, MIGRATE, "目标数据库建表失败。 The tables of the target could not be made."
+                destination.working_url, MIGRATE, "目标数据库建表失败。 The tables of the target could not be made."
             )
-            tables = place.fill(progress)
+            tables = destination.fill(progress)
             # A write to the source during the copy would be missing from the target.
-            _require_unchanged_source_database(still())
+            _require_unchanged_source_database(is_source_unchanged())
             _run_command_on_target_database(
-                place.working_url, VERIFY, "目标数据库未通过校验。 The target does not verify."
+                destination.working_url, VERIFY, "目标数据库未通过校验。 The target does not verify."
             )
-            place.finish()
+            destination.finish()
         except BaseException:
-            place.forget()
+            destination.forget()
             raise
-    return sum(table.rows for table in tables), place.url
+    return sum(table.rows for table in tables), destination.url
 
 
-def _require_unchanged_source_database(still: bool) -> None:  # noqa: FBT001 - one answer
-    if not still:
+def _require_unchanged_source_database(is_unchanged: bool) -> None:  # noqa: FBT001 - one answer
+    if not is_unchanged:
         raise NotMoved(
             "迁移期间原数据库有写入，请停止服务后重试。 The source was written to meanwhile: stop the server."
         )
 
 
-def _run_command_on_target_database(url: str, command: tuple[str, ...], failed: str) -> None:
+def _run_command_on_target_database(url: str, command: tuple[str, ...], failure_message: str) -> None:
     """Run a command in a process that sees only the target, so data migrations cannot touch the source."""
-    told = subprocess.run(  # noqa: S603 - our own commands
+    process = subprocess.run(  # noqa: S603 - our own commands
         [sys.executable, "-m", *command],
         env={**os.environ, **build_database_env(url)},
         capture_output=True,
         text=True,
         check=False,
     )
-    if told.returncode:
-        raise NotMoved(f"{failed}\n{(told.stdout + told.stderr)[-800:]}")
+    if process.returncode:
+        raise NotMoved(f"{failure_message}\n{(process.stdout + process.stderr)[-800:]}")
 
 
 def build_database_env(url: str) -> dict[str, str]:

@@ -22,7 +22,7 @@ from django.db import connections, models
 from mulin.core.records import appendonly
 
 BATCH = 1000
-# whoever is signed in signs in again; the search index is built anew from the texts
+# Users sign in again, and the search index is rebuilt from the texts.
 SKIPPED_TABLES = frozenset({"django_session", "records_findable"})
 
 CopyProgress = Callable[[str, int, int], None]
@@ -39,27 +39,27 @@ class CopiedTable:
 
 def list_models_to_copy() -> list[type[models.Model]]:
     """List the models to copy, referenced models first; a cycle is broken where it is met."""
-    everyone = [
+    all_models = [
         model
         for model in apps.get_models(include_auto_created=True)
         if model._meta.managed and not model._meta.proxy and model._meta.db_table not in SKIPPED_TABLES  # noqa: SLF001
     ]
-    ordered: list[type[models.Model]] = []
-    seen: set[type[models.Model]] = set()
+    ordered_models: list[type[models.Model]] = []
+    visited_models: set[type[models.Model]] = set()
 
     def add_after_dependencies(model: type[models.Model]) -> None:
-        if model in seen:
+        if model in visited_models:
             return
-        seen.add(model)
-        for one in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
-            target = one.related_model
-            if isinstance(target, type) and issubclass(target, models.Model) and target in everyone:
+        visited_models.add(model)
+        for field in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
+            target = field.related_model
+            if isinstance(target, type) and issubclass(target, models.Model) and target in all_models:
                 add_after_dependencies(target)
-        ordered.append(model)
+        ordered_models.append(model)
 
-    for model in everyone:
+    for model in all_models:
         add_after_dependencies(model)
-    return ordered
+    return ordered_models
 
 
 def _normalize_for_hash(value: Any) -> Any:
@@ -72,12 +72,13 @@ def _normalize_for_hash(value: Any) -> Any:
         return bytes(value).hex()
     if isinstance(value, UUID):
         return str(value)
+
     return value
 
 
 def read_table_rows(model: type[models.Model], using: str) -> Iterator[tuple[Any, ...]]:
     """Yield a model's rows in primary key order."""
-    names = [one.attname for one in model._meta.concrete_fields]  # noqa: SLF001 - Django's documented options
+    names = [field.attname for field in model._meta.concrete_fields]  # noqa: SLF001 - Django's documented options
     rows = model._base_manager.using(using).order_by("pk").values_list(*names)  # noqa: SLF001
     yield from rows.iterator(chunk_size=BATCH)
 
@@ -92,15 +93,16 @@ def hash_table_rows(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
     >>> hash_table_rows([(1, b"a")]) == hash_table_rows([(1, memoryview(b"a"))])
     True
     """
-    total = hashlib.sha256()
+    digest = hashlib.sha256()
     count = 0
     for row in rows:
         line = json.dumps(
             [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
         )
-        total.update(line.encode("utf-8", "surrogatepass") + b"\n")
+        digest.update(line.encode("utf-8", "surrogatepass") + b"\n")
         count += 1
-    return count, total.hexdigest()
+
+    return count, digest.hexdigest()
 
 
 def insert_table_rows(
@@ -111,29 +113,33 @@ def insert_table_rows(
     meta = model._meta  # noqa: SLF001 - Django's documented options
     fields = meta.concrete_fields
     quote = connection.ops.quote_name
-    columns = ", ".join(quote(one.column) for one in fields)
+    columns = ", ".join(quote(field.column) for field in fields)
     statement = f"INSERT INTO {quote(meta.db_table)} ({columns}) VALUES ({', '.join(['%s'] * len(fields))})"  # noqa: S608
-    total = hashlib.sha256()
+
+    digest = hashlib.sha256()
     count = 0
     with connection.cursor() as cursor:
-        while some := list(islice(rows, BATCH)):
+        while batch := list(islice(rows, BATCH)):
             cursor.executemany(
                 statement,
                 [
-                    [one.get_db_prep_save(value, connection) for one, value in zip(fields, row, strict=True)]
-                    for row in some
+                    [field.get_db_prep_save(value, connection) for field, value in zip(fields, row, strict=True)]
+                    for row in batch
                 ],
             )
-            for row in some:
+            for row in batch:
                 line = json.dumps(
                     [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
                 )
-                total.update(line.encode("utf-8", "surrogatepass") + b"\n")
-            count += len(some)
-            told(len(some))
-        for reset in connection.ops.sequence_reset_sql(no_style(), [model]):
-            cursor.execute(reset)
-    return CopiedTable(meta.db_table, count, total.hexdigest())
+                digest.update(line.encode("utf-8", "surrogatepass") + b"\n")
+
+            count += len(batch)
+            told(len(batch))
+
+        for reset_statement in connection.ops.sequence_reset_sql(no_style(), [model]):
+            cursor.execute(reset_statement)
+
+    return CopiedTable(meta.db_table, count, digest.hexdigest())
 
 
 def empty_target_tables(using: str) -> None:
@@ -148,28 +154,28 @@ def empty_target_tables(using: str) -> None:
 
 def copy_all_tables(source: str, target: str, progress: CopyProgress) -> list[CopiedTable]:
     """Copy every table within the caller's transactions; return each table's row count and hash."""
-    every = list_models_to_copy()
-    size = sum(model._base_manager.using(source).count() for model in every)  # noqa: SLF001
-    done = 0
-    found = []
-    for model in every:
+    all_models = list_models_to_copy()
+    total_rows = sum(model._base_manager.using(source).count() for model in all_models)  # noqa: SLF001
+    copied_rows = 0
+    copied_tables = []
+    for model in all_models:
         name = model._meta.db_table  # noqa: SLF001
 
         def report_progress(rows: int, name: str = name) -> None:
-            nonlocal done
-            done += rows
-            progress(name, done, size)
+            nonlocal copied_rows
+            copied_rows += rows
+            progress(name, copied_rows, total_rows)
 
-        progress(name, done, size)
-        found.append(insert_table_rows(model, read_table_rows(model, source), target, report_progress))
-    return found
+        progress(name, copied_rows, total_rows)
+        copied_tables.append(insert_table_rows(model, read_table_rows(model, source), target, report_progress))
+    return copied_tables
 
 
 def compare_copied_tables(tables: Iterable[CopiedTable], target: str) -> Iterator[str]:
     """Yield a message for each table whose content in the target differs from what was read in the source."""
-    wanted = {table.name: table for table in tables}
+    tables_by_name = {table.name: table for table in tables}
     for model in list_models_to_copy():
-        table = wanted[model._meta.db_table]  # noqa: SLF001
+        table = tables_by_name[model._meta.db_table]  # noqa: SLF001
         count, sha = hash_table_rows(read_table_rows(model, target))
         if count != table.rows:
             yield f"{table.name}：{table.rows} → {count} 行。 rows differ."

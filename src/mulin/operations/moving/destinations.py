@@ -70,11 +70,11 @@ def build_move_destination(url: str, schema: str) -> MoveDestination:
 
 
 def _copy_and_verify(entry: dict[str, Any], progress: MoveProgress) -> list[copying.CopiedTable]:
-    at = ""
+    current_table = ""
 
     def report_progress(name: str, done: int, size: int) -> None:
-        nonlocal at
-        at = name
+        nonlocal current_table
+        current_table = name
         progress(name, done, size)
 
     with register_target_connection(entry):
@@ -84,10 +84,12 @@ def _copy_and_verify(entry: dict[str, Any], progress: MoveProgress) -> list[copy
                 tables = copying.copy_all_tables("default", TARGET, report_progress)
                 search.rebuild_search_index(using=TARGET, progress=report_progress)
         except (DatabaseError, ValueError) as error:  # a NUL, a number or a text the target has no room for
-            raise NotMoved(f"表 {at} 有一行无法写入目标数据库。 A row of {at} does not fit: {error}") from error
-        wrong = list(copying.compare_copied_tables(tables, TARGET))
-    if wrong:
-        raise NotMoved("迁移后的数据不一致。 The copied data differs.\n" + "\n".join(wrong[:20]))
+            raise NotMoved(
+                f"表 {current_table} 有一行无法写入目标数据库。 A row of {current_table} does not fit: {error}"
+            ) from error
+        differences = list(copying.compare_copied_tables(tables, TARGET))
+    if differences:
+        raise NotMoved("迁移后的数据不一致。 The copied data differs.\n" + "\n".join(differences[:20]))
     return tables
 
 
@@ -99,9 +101,10 @@ class PostgresDestination:
             entry = build_database_entry(url, settings.HOME)
         except ImproperlyConfigured as error:
             raise NotMoved(f"地址格式有误。 {error}") from error
+
         self.schema = schemas.validate_schema_name(schema or schemas.get_configured_schema(entry))
         self.url = replace_url_schema(url, self.schema)
-        self.half = f"{self.schema}{TEMPORARY_SUFFIX}"
+        self.half = f"{self.schema}{TEMPORARY_SUFFIX}"  # the temporary schema
         self.working_url = replace_url_schema(url, self.half)
         self.entry = build_database_entry(self.working_url, settings.HOME)
 
@@ -199,17 +202,20 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
         raise NotMoved(
             "原数据库尚未升级，请先运行 mulin migrate。 The source is not up to date: run mulin migrate first."
         )
+
     if connection.vendor == "sqlite":
         connection.ensure_connection()
-        with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=20)) as watch:
-            before = watch.execute("PRAGMA data_version").fetchone()
+        with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=20)) as watcher:
+            initial_version = watcher.execute("PRAGMA data_version").fetchone()
             connection.connection.execute("BEGIN DEFERRED")
             try:
                 connection.connection.execute("SELECT 1 FROM django_migrations LIMIT 1").fetchall()
-                yield lambda: bool(watch.execute("PRAGMA data_version").fetchone() == before)
+                yield lambda: bool(watcher.execute("PRAGMA data_version").fetchone() == initial_version)
             finally:
                 connection.connection.execute("ROLLBACK")
+
         return
+
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL lock_timeout = '5s'")
         tables = ", ".join(f'"{model._meta.db_table}"' for model in copying.list_models_to_copy())  # noqa: SLF001
@@ -219,4 +225,5 @@ def freeze_source_database() -> Iterator[Callable[[], bool]]:
             raise NotMoved(
                 "原数据库正在写入，请停止服务后再迁移。 The source is written to: stop the server."
             ) from error
+
         yield lambda: True

@@ -26,28 +26,35 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
     """
     if storage.is_storage_local():
         raise NotMoved("未配置对象存储，请先配置 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
+
     store = storage.get_storage_backend()
     home = DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
     if peer_checks.is_object_store_claimed_elsewhere():
         raise NotMoved(peer_checks.OTHER_STREET.format(where=store.describe()))
-    running = NotMoved("睦邻正在运行，请停止服务后再迁移。 Mulin is running: stop every server first.")
+
+    still_running_error = NotMoved("睦邻正在运行，请停止服务后再迁移。 Mulin is running: stop every server first.")
     if peer_checks.is_any_worker_running():
-        raise running
-    with destinations.freeze_source_database() as still:
-        wanted = set(Attachment.objects.values_list("path", flat=True))
+        raise still_running_error
+
+    with destinations.freeze_source_database() as is_source_unchanged:
+        attachment_paths = set(Attachment.objects.values_list("path", flat=True))
         names = [
             file.name
             for file in source.list_files()
             # a photo without a row was erased since an earlier run, and must not come back
-            if not file.name.startswith(FOLDER) and (file.name in wanted or not ATTACHMENT.fullmatch(file.name))
+            if not file.name.startswith(FOLDER)
+            and (file.name in attachment_paths or not ATTACHMENT.fullmatch(file.name))
         ]
         copy_files(names, source, target, progress)
-        if not still():
-            raise running
+        if not is_source_unchanged():
+            raise still_running_error
+
         for file in [] if into_store else home.list_files():  # nor may it stay from before the move into the store
-            if ATTACHMENT.fullmatch(file.name) and file.name not in wanted:
+            if ATTACHMENT.fullmatch(file.name) and file.name not in attachment_paths:
                 target.delete(file.name)
+
         if into_store:
             peer_checks.claim_object_store()
+
     return len(names), source.describe(), target.describe()

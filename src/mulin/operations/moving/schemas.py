@@ -41,8 +41,8 @@ def validate_schema_name(name: str) -> str:
 def get_configured_schema(entry: dict[str, Any]) -> str:
     """Return the schema that a Django database settings entry uses."""
     options = str(entry.get("OPTIONS", {}).get("options", ""))
-    found = re.search(r"search_path=(\w+)", options)
-    return found[1] if found else DEFAULT
+    match = re.search(r"search_path=(\w+)", options)
+    return match[1] if match else DEFAULT
 
 
 def schema_exists(cursor: Any, name: str) -> bool:
@@ -98,6 +98,7 @@ def move_schema_contents(cursor: Any, *, source: str, target: str) -> None:
     )
     for (table,) in cursor.fetchall():  # indexes, own sequences and triggers go along
         cursor.execute(f'ALTER TABLE "{source}"."{table}" SET SCHEMA "{target}"')
+
     cursor.execute(
         "SELECT p.oid::regprocedure::text FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace "
         "WHERE n.nspname = %s",
@@ -105,5 +106,6 @@ def move_schema_contents(cursor: Any, *, source: str, target: str) -> None:
     )
     for (function,) in cursor.fetchall():
         cursor.execute(f'ALTER ROUTINE {function} SET SCHEMA "{target}"')
+
     if source != DEFAULT:
         cursor.execute(f'DROP SCHEMA "{source}"')

@@ -27,16 +27,16 @@ class ClockJumpDetector:
     def is_clock_trusted(self, now: datetime, *, uptime: float) -> bool:
         """Return whether the time is plausible enough to act on; `uptime` is in seconds and includes sleep."""
         if self.last is None:  # a machine with a flat battery starts in the past, and its correction is no jump
-            written = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
-            self.last = max(now, written or now), uptime
+            last_entry_time = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
+            self.last = max(now, last_entry_time or now), uptime
 
         last_time, last_uptime = self.last
-        expected = last_time + timedelta(seconds=uptime - last_uptime)
-        is_ahead = now - expected > JUMP_THRESHOLD
+        expected_time = last_time + timedelta(seconds=uptime - last_uptime)
+        is_ahead = now - expected_time > JUMP_THRESHOLD
         if is_ahead and not self.jumped:
             self.uptime_at_jump = uptime
 
         self.jumped = is_ahead and timedelta(seconds=uptime - self.uptime_at_jump) < TRUST_AGAIN_AFTER
         if not self.jumped:
-            self.last = max(now, expected), uptime
+            self.last = max(now, expected_time), uptime
         return not self.jumped

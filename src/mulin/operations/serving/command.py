@@ -21,16 +21,17 @@ DEFAULT_BIND = "127.0.0.1:8000"
 
 def add_serving_parsers(commands: Any) -> None:
     """Add the `serve` and `work` subcommands."""
-    one: argparse.ArgumentParser = commands.add_parser("serve", help="run it: the web server and the worker")
-    one.add_argument(
+    parser: argparse.ArgumentParser = commands.add_parser("serve", help="run it: the web server and the worker")
+    parser.add_argument(
         "--bind", default="", metavar="HOST:PORT", help=f"or unix:/path; else MULIN_BIND, or {DEFAULT_BIND}"
     )
-    one.add_argument("--workers", type=int, default=0, metavar="N", help="web processes; else MULIN_WORKERS")
-    one.add_argument("--web-of", type=int, default=0, help=argparse.SUPPRESS)  # the web child of that process
-    one.set_defaults(run=run_serve_command)
-    one = commands.add_parser("work", help="only the worker: does the jobs, and what falls due each minute")
-    one.add_argument("--of", type=int, default=0, help=argparse.SUPPRESS)
-    one.set_defaults(run=run_work_command)
+    parser.add_argument("--workers", type=int, default=0, metavar="N", help="web processes; else MULIN_WORKERS")
+    parser.add_argument("--web-of", type=int, default=0, help=argparse.SUPPRESS)  # the web child of that process
+    parser.set_defaults(run=run_serve_command)
+
+    parser = commands.add_parser("work", help="only the worker: does the jobs, and what falls due each minute")
+    parser.add_argument("--of", type=int, default=0, help=argparse.SUPPRESS)
+    parser.set_defaults(run=run_work_command)
 
 
 def _require_valid_port(bind: str) -> None:
@@ -45,9 +46,9 @@ def _print_startup_warnings(bind: str) -> None:
     from mulin.operations.checking import environment  # noqa: PLC0415
     from mulin.operations.checking.finding import UNSAFE  # noqa: PLC0415
 
-    for one in environment.check_environment():
-        if one.level == UNSAFE:
-            sys.stderr.write(f"{one}\n")
+    for finding in environment.check_environment():
+        if finding.level == UNSAFE:
+            sys.stderr.write(f"{finding}\n")
     if ports.is_port_in_use(bind):
         sys.stderr.write(
             f"{bind} 已被其他程序占用，正在等待释放。更换端口：--bind\n"
@@ -103,11 +104,13 @@ def run_serve_command(args: argparse.Namespace) -> int:
     sizes.get_thread_count()  # refuses a wrong setting before a child would
     if workers < 1:
         raise NotReady("--workers 不能小于 1。 --workers must be at least 1.")
+
     if args.web_of:
         prepare()
         operating_system.exit_with_parent(args.web_of)
         _run_gunicorn(args.bind, workers)
         return 0
+
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))  # the first process of a container has no default for it
     startup.wait_until_ready(static=True)
     with suppress(OSError):  # the log may lie on a disk that is full
@@ -117,10 +120,10 @@ def run_serve_command(args: argparse.Namespace) -> int:
         run_one_process(args.bind, lambda: announce_ready(args.bind))
         return 0
 
-    me = [sys.executable, "-m", "mulin"]
-    this = str(os.getpid())
-    web = [*me, "serve", "--bind", args.bind, "--workers", str(workers), "--web-of", this]
-    children = json.dumps([web, [*me, "work", "--of", this]])
+    mulin_command = [sys.executable, "-m", "mulin"]
+    pid = str(os.getpid())
+    web_command = [*mulin_command, "serve", "--bind", args.bind, "--workers", str(workers), "--web-of", pid]
+    children = json.dumps([web_command, [*mulin_command, "work", "--of", pid]])
     # the same process goes on without Django, whose memory it does not need for watching two children
     return os.execv(sys.executable, [sys.executable, "-m", supervisor.__name__, children])  # noqa: S606
 

@@ -67,16 +67,19 @@ def check_storage_matches_database() -> str:
     backend = storage.get_storage_backend()
     if backend.is_local and not servers.supports_multiple_servers():
         return ""
-    newest = list(Attachment.objects.order_by("-pk").values_list("path", flat=True)[:SAMPLE_SIZE])
+
+    newest_paths = list(Attachment.objects.order_by("-pk").values_list("path", flat=True)[:SAMPLE_SIZE])
     if backend.is_local:
-        return NO_FOLDER.format(where=backend.describe()) if newest and not backend.exists("") else ""
+        return NO_FOLDER.format(where=backend.describe()) if newest_paths and not backend.exists("") else ""
+
     try:
         if is_object_store_claimed_elsewhere():
             return OTHER_STREET.format(where=backend.describe())
-        if newest and not backend.exists(OWNER) and not any(map(backend.exists, newest)):
+        if newest_paths and not backend.exists(OWNER) and not any(map(backend.exists, newest_paths)):
             return EMPTY_STORE.format(where=backend.describe())
     except storage.StorageUnavailable as error:
         return command_errors.explain_storage_error(error)
+
     return ""
 
 
@@ -90,12 +93,12 @@ def _sign_with_secret_key(name: str) -> str:
 
 
 def _list_running_server_marker_files() -> dict[int, storage.StoredFile]:
-    found = {}
+    files_by_lock_id = {}
     for file in storage.list_files(FOLDER):
         with suppress(FileNotFoundError):  # its server has just stopped
             if file.name.endswith(RUNNING):
-                found[_compute_server_presence_lock_id(file.name)] = file
-    return found
+                files_by_lock_id[_compute_server_presence_lock_id(file.name)] = file
+    return files_by_lock_id
 
 
 def find_server_conflict() -> str:
@@ -103,14 +106,16 @@ def find_server_conflict() -> str:
     tokens = servers.list_running_server_tokens() if servers.supports_multiple_servers() else set()
     if not tokens:
         return ""
-    signs = _list_running_server_marker_files()
+
+    marker_files = _list_running_server_marker_files()
     for token in tokens & servers.list_running_server_tokens():  # asked again: one may have stopped meanwhile
-        if token not in signs:
+        if token not in marker_files:
             return OTHER_FILES.format(where=storage.get_storage_backend().describe())
-        name = signs[token].name
+        name = marker_files[token].name
         # The file holds only an HMAC of its own name, so secret keys are compared without being stored.
         if (said := json.loads(storage.read_file(name) or b"{}")) and said["key"] != _sign_with_secret_key(name):
             return OTHER_KEY.format(server=said["server"])
+
     return ""
 
 
@@ -149,17 +154,20 @@ class WorkerPresence:
         claim_object_store()
         if not servers.supports_multiple_servers():
             return
+
         if not storage.get_storage_backend().exists(self.name):
             storage.save_file(
                 self.name,
                 json.dumps({"server": servers.describe_server(), "key": _sign_with_secret_key(self.name)}).encode(),
             )
+
         token = _compute_server_presence_lock_id(self.name)
         connection.ensure_connection()
         if self.held_by is connection.connection:
             if token == self.token:
                 return
             servers.release_advisory_lock(self.token, shared=True)
+
         servers.hold_server_running_lock(token)
         self.token = token
         self.held_by = connection.connection
@@ -169,11 +177,13 @@ class WorkerPresence:
         self.announce_worker()
         if servers.supports_multiple_servers():
             tokens = servers.list_running_server_tokens()
-            living = {file.name for token, file in _list_running_server_marker_files().items() if token in tokens}
+            live_names = {file.name for token, file in _list_running_server_marker_files().items() if token in tokens}
             for file in storage.list_files(FOLDER):
-                passing = file.name != OWNER and not file.name.endswith(".json")
-                if passing and file.name not in living and now - file.modified > LEFT_BEHIND:
+                is_temporary = file.name != OWNER and not file.name.endswith(".json")
+                if is_temporary and file.name not in live_names and now - file.modified > LEFT_BEHIND:
                     storage.delete_file(file.name)
+
         if is_object_store_claimed_elsewhere():
             return OTHER_STREET.format(where=storage.get_storage_backend().describe())
+
         return find_server_conflict()

@@ -31,10 +31,12 @@ A newer version has migrated this database ({step}). Install it again, or restor
 def check_unknown_migrations() -> str:
     """Return an error message if the database has migrations that this version does not know, else ""."""
     loader = MigrationLoader(connection)
-    known = {*loader.disk_migrations, *(old for one in loader.disk_migrations.values() for old in one.replaces)}
-    ours = {config.label for config in apps.get_app_configs()}  # an outside app may have been taken out again
-    unknown = sorted(step for step in loader.applied_migrations if step[0] in ours and step not in known)
-    return DATABASE_NEWER.format(step=".".join(unknown[0])) if unknown else ""
+    known_steps = {*loader.disk_migrations, *(old for one in loader.disk_migrations.values() for old in one.replaces)}
+    app_labels = {config.label for config in apps.get_app_configs()}  # an outside app may have been taken out again
+    unknown_steps = sorted(
+        step for step in loader.applied_migrations if step[0] in app_labels and step not in known_steps
+    )
+    return DATABASE_NEWER.format(step=".".join(unknown_steps[0])) if unknown_steps else ""
 
 
 def count_pending_migrations() -> int:
@@ -50,12 +52,13 @@ def diagnose_database() -> str:
             return RESTORING
         if not MigrationRecorder(connection).has_table():
             return EMPTY
-        if why := check_unknown_migrations():
-            return why
-        steps = count_pending_migrations()
+        if message := check_unknown_migrations():
+            return message
+        pending_count = count_pending_migrations()
     except DatabaseError as error:
         return command_errors.explain_database_error(error)
-    return MIGRATIONS_PENDING.format(n=steps) if steps else ""
+
+    return MIGRATIONS_PENDING.format(n=pending_count) if pending_count else ""
 
 
 def diagnose_database_error(fault: Error) -> str:
@@ -75,6 +78,7 @@ def find_startup_obstacle() -> str:
         return NOT_PRODUCTION
     if not settings.ALLOWED_HOSTS:
         return NO_HOSTS
+
     try:
         if restore_marker.has_unfinished_restore(
             settings.HOME

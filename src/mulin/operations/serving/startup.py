@@ -23,17 +23,18 @@ def wait_until_ready(*, static: bool) -> None:
     NotReady
         Waiting would not help.
     """
-    said = ""
+    previous_obstacle = ""
     for attempt in count():
-        why = _attempt_startup(static=static)
-        if not why:
+        obstacle = _attempt_startup(static=static)
+        if not obstacle:
             return
-        if why not in command_errors.TRANSIENT_ERRORS:
-            raise NotReady(why)
-        if why != said or attempt % REMINDER == 0:
+        if obstacle not in command_errors.TRANSIENT_ERRORS:
+            raise NotReady(obstacle)
+        if obstacle != previous_obstacle or attempt % REMINDER == 0:
             with suppress(OSError):  # the log may lie on the disk that is full
-                sys.stderr.write(f"{why}\n{WAITING}\n")
-        said = why
+                sys.stderr.write(f"{obstacle}\n{WAITING}\n")
+
+        previous_obstacle = obstacle
         sleep(RETRY_SECONDS)
 
 
@@ -44,15 +45,15 @@ def _attempt_startup(*, static: bool) -> str:
 
         from mulin.operations.serving.preflight import find_startup_obstacle  # noqa: PLC0415
 
-        why = find_startup_obstacle() or _check_shared_storage(peers=static)
+        obstacle = find_startup_obstacle() or _check_shared_storage(peers=static)
         connections.close_all()
-        if static and not why:
+        if static and not obstacle:
             _collect_static()
     except (OSError, NotReady) as error:
         if not command_errors.is_disk_full_error(error):
             raise
         return command_errors.DISK_FULL
-    return why
+    return obstacle
 
 
 def _check_shared_storage(*, peers: bool) -> str:
@@ -75,9 +76,9 @@ def _collect_static() -> None:
     from django.conf import settings  # noqa: PLC0415
     from django.core.management import call_command  # noqa: PLC0415
 
-    mark = settings.HOME / ".collecting"
+    marker = settings.HOME / ".collecting"
     # The marker file outlives only a run that was interrupted.
-    cut_off = mark.exists()
-    mark.touch()
-    call_command("collectstatic", interactive=False, verbosity=0, clear=cut_off)
-    mark.unlink(missing_ok=True)
+    was_interrupted = marker.exists()
+    marker.touch()
+    call_command("collectstatic", interactive=False, verbosity=0, clear=was_interrupted)
+    marker.unlink(missing_ok=True)

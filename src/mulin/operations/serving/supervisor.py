@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from mulin.operations.log_format import JsonFormatter
 
 POLL_SECONDS = 0.2  # seconds between two looks at the children
-HEALTHY_AFTER_SECONDS = 60.0  # seconds after which a child counts as well
-LONGEST_PAUSE = 10.0  # what keeps dying costs a start each time; what is mended is back soon
+HEALTHY_AFTER_SECONDS = 60.0  # a child that has run this long counts as healthy
+LONGEST_PAUSE = 10.0  # seconds; limits the restarts of a dying child, yet a repaired one is back soon
 GRACE = 40.0  # seconds for everything to end
 STOP_ALL = 78  # the status of a child that found this server must not run (EX_CONFIG)
 log = logging.getLogger("mulin.operations.serving.supervisor")  # also when it runs as __main__
@@ -46,10 +46,12 @@ class SupervisedProcess:
         status = self.process.poll() if self.process else None
         if status is None:
             return
+
         if status == STOP_ALL:
             self.process = None
             self.refused = True
             return
+
         self.pause = (
             1.0 if now - self.began >= HEALTHY_AFTER_SECONDS or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
         )
@@ -66,29 +68,34 @@ class SupervisedProcess:
 def supervise_processes(commands: Sequence[Sequence[str]]) -> int:
     """Keep one process per command alive until SIGTERM or SIGINT, then stop them; return 0 if all end cleanly."""
     stop = threading.Event()
-    for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, lambda *_: stop.set())
+    for signal_number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(signal_number, lambda *_: stop.set())
+
     children = [SupervisedProcess(command) for command in commands]
     while not stop.is_set() and not any(child.refused for child in children):
         for child in children:
             child.poll_or_start(time.monotonic())
         stop.wait(POLL_SECONDS)
+
     for child in children:
-        child.schedule_restart_if_dead(time.monotonic())  # one that died since the last look did not fail to end
+        # A child that died since the last poll is not counted as a failed stop.
+        child.schedule_restart_if_dead(time.monotonic())
         child.send_signal(signal.SIGTERM)
-    until = time.monotonic() + GRACE
-    statuses = [_wait_or_kill(child, until) for child in children]
+
+    deadline = time.monotonic() + GRACE
+    statuses = [_wait_or_kill(child, deadline) for child in children]
     if any(child.refused for child in children):
         return 2
-    # ended by the signal itself: it had only just been started and held nothing yet
+
+    # A child that the signal itself ended had only just started and held nothing yet.
     return 0 if all(status in {0, -signal.SIGTERM} for status in statuses) else 1
 
 
-def _wait_or_kill(child: SupervisedProcess, until: float) -> int:
+def _wait_or_kill(child: SupervisedProcess, deadline: float) -> int:
     if child.process is None:
         return 0
     try:
-        return child.process.wait(max(0.0, until - time.monotonic()))
+        return child.process.wait(max(0.0, deadline - time.monotonic()))
     except subprocess.TimeoutExpired:
         child.process.kill()
         return child.process.wait()

@@ -43,34 +43,37 @@ def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = Non
 
     Errors are logged and the work is retried: a worker ends only when it is told to.
     """
-    with ExitStack() as held:
+    with ExitStack() as stack:
         # The lock tells a restore that this installation is in use. A second worker goes on without it.
         with suppress(operating_system.LockBusyError, OSError):
-            held.enter_context(operating_system.lock_file(settings.HOME / RUNNING_LOCK, wait=False))
+            stack.enter_context(operating_system.lock_file(settings.HOME / RUNNING_LOCK, wait=False))
         _run_until_stopped(stop, presence)
 
 
 def _run_until_stopped(stop: threading.Event, presence: WorkerPresence | None) -> None:
-    ticked = -float(MINUTE)
+    last_tick = -float(MINUTE)
     clock = ClockJumpDetector()
     alerts = AlertSender()
     while not stop.is_set():
-        if time.monotonic() - ticked >= MINUTE:
-            ticked = time.monotonic()
+        if time.monotonic() - last_tick >= MINUTE:
+            last_tick = time.monotonic()
             _run_periodic_tasks_if_clock_trusted(clock)
             if presence:
                 _sync_with_other_servers(presence, clock)
             _send_due_alerts(alerts, clock)
+
         try:
             shared_cache.apply_pending_cache_invalidations()
-            rest = IDLE_SECONDS if run_next_job(timezone.now, stop.is_set) is None else 0
+            pause_seconds = IDLE_SECONDS if run_next_job(timezone.now, stop.is_set) is None else 0
         except Stopped:
             break
         except Exception:
             log.exception("taking a job failed")
             connections.close_all()
-            rest = ERROR_BACKOFF_SECONDS
-        stop.wait(rest)
+            pause_seconds = ERROR_BACKOFF_SECONDS
+
+        stop.wait(pause_seconds)
+
     operating_system.cancel_alarm()
     connections.close_all()
 
@@ -139,6 +142,6 @@ def install_stop_handlers() -> threading.Event:
         stop.set()
         operating_system.set_alarm(STOP_GRACE_SECONDS, interrupt_job)
 
-    for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, request_stop)
+    for signal_number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(signal_number, request_stop)
     return stop

@@ -43,7 +43,7 @@ def register(name: str, list_alarms: Callable[[datetime], Iterable[OperatorAlarm
 
 def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAlarm]:
     """List the problems that need an operator, grave ones first."""
-    found = [
+    alarms = [
         *_list_job_and_storage_alarms(facts, now),
         *_list_backup_alarms(facts, now),
         *_list_incomplete_backup_alarms(facts),
@@ -51,31 +51,38 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
         *_list_register_alarms(facts, now),
         *(alarm for list_alarms in _sources.values() for alarm in list_alarms(now)),
     ]
-    return sorted(found, key=lambda one: not one.grave)
+    return sorted(alarms, key=lambda alarm: not alarm.grave)
 
 
 def _list_job_and_storage_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
-    start = _("请重启睦邻（systemctl restart mulin），并查看日志（journalctl -u mulin）。")
+    restart_advice = _("请重启睦邻（systemctl restart mulin），并查看日志（journalctl -u mulin）。")
     if settings.MULIN_DESKTOP:
-        start = _("请关闭睦邻窗口，再双击“启动睦邻”。")
+        restart_advice = _("请关闭睦邻窗口，再双击“启动睦邻”。")
+
     if facts.overdue_since and now - facts.overdue_since > MAX_WORKER_DELAY:
-        yield OperatorAlarm(True, _("后台服务无响应：有任务已排队超过十分钟。"), start)
+        yield OperatorAlarm(True, _("后台服务无响应：有任务已排队超过十分钟。"), restart_advice)
     elif facts.worker_seen and now - facts.worker_seen > MAX_WORKER_DELAY:
-        yield OperatorAlarm(True, _("后台服务已停止超过十分钟，时限计算、校验码封存和夜间备份将受影响。"), start)
+        yield OperatorAlarm(
+            True, _("后台服务已停止超过十分钟，时限计算、校验码封存和夜间备份将受影响。"), restart_advice
+        )
+
     if facts.store_away:
         yield OperatorAlarm(True, _("无法连接对象存储，照片无法查看和保存。"), _("请运行 mulin check 查看详情。"))
+
     if facts.servers_differ:
         yield OperatorAlarm(
             True,
             _("各服务器使用的文件或密钥不一致。"),
             _("请先停止后启动的服务器，再查看日志（journalctl -u mulin）。"),
         )
+
     if facts.failed_lately:
         yield OperatorAlarm(
             False,
             _("近 7 天有后台任务执行失败。"),
             _("请在下方查看失败的任务和原因，排除问题后点击“重试”。"),
         )
+
     if facts.disk_free < LOW_DISK_BYTES:
         yield OperatorAlarm(
             facts.disk_free < CRITICAL_DISK_BYTES,
@@ -89,24 +96,28 @@ def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operator
         yield OperatorAlarm(True, facts.backups_unreadable, _("请修正环境变量 MULIN_BACKUP_KEEP，并重启睦邻。"))
     elif facts.production and not facts.backups_on:
         yield OperatorAlarm(True, _("夜间备份未开启。"), _("请将环境变量 MULIN_BACKUP 设为 on，并重启睦邻。"))
+
     if facts.backups_on and (facts.backup is None or abs(now - facts.backup.at) > NIGHTLY_INTERVAL):
         yield OperatorAlarm(
             True,
             _("最近一天没有成功的备份。"),
             _("请点击“备份”重试并查看提示，同时检查磁盘是否已满、备份文件夹是否可写。"),
         )
+
     if facts.backup and facts.production and not facts.encrypted and not settings.MULIN_DESKTOP:
         yield OperatorAlarm(
             False,
             _("备份未加密，任何取得硬盘的人都能读取。"),
             _("请运行 mulin backup --new-key，将输出的公钥设为 MULIN_BACKUP_RECIPIENT，私钥另行保管。"),
         )
+
     if facts.backup and (facts.drill is None or now - facts.drill.at > NIGHTLY_INTERVAL + timedelta(days=1)):
         yield OperatorAlarm(
             False,
             _("近期未进行恢复演练，无法确认备份可用。"),
             _("请运行 mulin drill。演练在临时位置恢复并校验，随后自动清除，不影响正式数据。"),
         )
+
     if facts.drill and not facts.drill.good:
         yield OperatorAlarm(
             True,
@@ -120,12 +131,14 @@ def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlar
         yield OperatorAlarm(
             True, _("最近的备份未复制到第二备份位置。"), _("请检查 U 盘或硬盘是否已连接、空间是否充足，再点击“备份”。")
         )
+
     if facts.backup and facts.backup.missing:
         yield OperatorAlarm(
             False,
             _("部分照片或附件已从磁盘丢失，最近的备份中也没有。"),
             _("请运行 mulin backup 查看缺失的文件，并在旧备份过期前从中找回。"),
         )
+
     if facts.backup and facts.backup.overtaken_by:
         yield OperatorAlarm(
             True,
@@ -150,14 +163,17 @@ def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operat
             _("本机时间早于台账最后一条记录的时间。"),
             _("请先校准时间（timedatectl set-ntp true）再继续使用，时限和校验码均以本机时间为准。"),
         )
+
     if facts.verified and facts.verified.found:
         yield OperatorAlarm(
             True,
             _("台账校验发现异常。"),
             _("请勿重启或修改数据。请运行 mulin verify 查明异常记录，由两人共同与已张贴的校验码比对。"),
         )
+
     if facts.verified and now - facts.verified.at > NIGHTLY_INTERVAL + timedelta(days=1):
         yield OperatorAlarm(False, _("台账已连续两晚未校验。"), _("开机后将自动补做，也可立即运行 mulin verify。"))
+
     if facts.sealed_day and to_local_date(now) - facts.sealed_day > timedelta(days=1):
         yield OperatorAlarm(
             True,

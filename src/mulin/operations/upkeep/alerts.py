@@ -37,8 +37,8 @@ log = logging.getLogger(__name__)
 def list_alert_recipients() -> list[tuple[Channel, str]]:
     """List the (channel, address) pairs configured in MULIN_ALERT_TO."""
     return [
-        (Channel.EMAIL if "@" in to else Channel.SMS, to)
-        for to in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
+        (Channel.EMAIL if "@" in address else Channel.SMS, address)
+        for address in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
     ]
 
 
@@ -51,13 +51,16 @@ class _Destination(NamedTuple):
 def _list_destinations() -> list[_Destination]:
     host = next(iter(settings.ALLOWED_HOSTS), "")
     destinations = [
-        _Destination(gateway, to, f"{host} " if way == Channel.EMAIL else "")  # SMS providers refuse a host name
-        for way, to in list_alert_recipients()
-        if (gateway := backends.find_channel_backend(way))
+        _Destination(
+            gateway, address, f"{host} " if channel == Channel.EMAIL else ""
+        )  # SMS providers refuse a host name
+        for channel, address in list_alert_recipients()
+        if (gateway := backends.find_channel_backend(channel))
     ]
     with suppress(backends.SettingError):  # `mulin check` names it
         if robot := find_group_robot():
             destinations.append(_Destination(robot, "robot", ""))
+
     return destinations
 
 
@@ -101,18 +104,20 @@ class AlertSender:
         self.minutes = 1 if has_slept else self.minutes + 1
         if self.minutes % CHECK_INTERVAL_MINUTES or not _list_destinations() or rules.skip_quiet_hours(now) != now:
             return
-        found = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
+
+        problems = [_("服务器时间突然快了一天以上，请校准。")] if clock_jumped else list_grave_problems(now)
         today = to_local_date(now)
-        for (port, to, prefix), trouble in product(_list_destinations(), found):
-            if self.sent.get((to, trouble)) == today:
+        for (gateway, to, prefix), problem in product(_list_destinations(), problems):
+            if self.sent.get((to, problem)) == today:
                 continue
-            text = f"{prefix}{trouble}"
+
+            text = f"{prefix}{problem}"
             key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:32]
             try:
                 if not _was_alert_sent(key):
-                    port.send(to=to, text=text, key=key)
+                    gateway.send(to=to, text=text, key=key)
                     _mark_alert_sent(key)
             except Exception:  # whatever one gateway raises, the other recipients are still told
                 log.exception("an alert was not sent")
             else:
-                self.sent[to, trouble] = today
+                self.sent[to, problem] = today

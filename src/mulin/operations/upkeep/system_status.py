@@ -74,21 +74,23 @@ def _get_database_version_and_size() -> tuple[str, int]:
         file = Path(connection.settings_dict["NAME"])
         parts = (file, file.with_name(file.name + "-wal"))
         return f"SQLite {sqlite3.sqlite_version}", sum(part.stat().st_size for part in parts if part.exists())
+
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT current_setting('server_version'), sum(pg_total_relation_size(c.oid)) FROM pg_class c"
             " WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'r'"
         )
         number, size = cursor.fetchone()
+
     return f"PostgreSQL {number.split()[0]}", int(size or 0)
 
 
 def _find_last_verification() -> VerificationResult | None:
-    row = Job.objects.filter(kind=VERIFY, state=State.DONE).order_by("-ended_at").first()
-    if row is None or row.ended_at is None:
+    job = Job.objects.filter(kind=VERIFY, state=State.DONE).order_by("-ended_at").first()
+    if job is None or job.ended_at is None:
         return None
-    told = json.loads(row.told)
-    return VerificationResult(row.ended_at, told["found"], told["rows"])
+    counters = json.loads(job.told)
+    return VerificationResult(job.ended_at, counters["found"], counters["rows"])
 
 
 def _find_worker_heartbeat() -> datetime | None:
@@ -111,23 +113,27 @@ def collect_system_status(now: datetime) -> SystemStatus:
     """Collect the status of the database, the disk, the worker and the backups."""
     database, size = _get_database_version_and_size()
     disk = shutil.disk_usage(settings.HOME)
-    latest = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
-    heads = list(Chain.objects.order_by("name").annotate(written=latest).values_list("name", "seq", "head", "written"))
+    last_entry_time = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
+    chains = list(
+        Chain.objects.order_by("name").annotate(written=last_entry_time).values_list("name", "seq", "head", "written")
+    )
     day = find_latest_day_with_checksum()
-    overdue = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
-    unreadable = ""
-    plan = None
+    overdue_since = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
+
+    settings_error = ""
+    backup_settings = None
     try:
-        plan = status.read_backup_settings()
-    except Unusable as no:
-        unreadable = str(no)
+        backup_settings = status.read_backup_settings()
+    except Unusable as error:
+        settings_error = str(error)
+
     store_away = _is_store_unreachable()
     reports = [] if store_away else server_reports.load_server_reports()
-    only_here = plan.root if plan and store_away else None
-    backup = status.find_latest_backup(only_here) if plan else None
-    seen = [
+    local_root = backup_settings.root if backup_settings and store_away else None
+    backup = status.find_latest_backup(local_root) if backup_settings else None
+    heartbeats = [
         _find_worker_heartbeat(),
-        *(datetime.fromisoformat(one["worked_at"]) for one in reports if "worked_at" in one),
+        *(datetime.fromisoformat(report["worked_at"]) for report in reports if "worked_at" in report),
     ]
     return SystemStatus(
         production=settings.PRODUCTION,
@@ -138,20 +144,22 @@ def collect_system_status(now: datetime) -> SystemStatus:
         files_size=Attachment.objects.aggregate(size=Sum("size"))["size"] or 0,
         disk_free=disk.free,
         disk_total=disk.total,
-        overdue_since=overdue,
-        worker_seen=max(filter(None, seen), default=None),
+        overdue_since=overdue_since,
+        worker_seen=max(filter(None, heartbeats), default=None),
         failed_lately=Job.objects.filter(state=State.FAILED, ended_at__gte=now - timedelta(days=7)).count(),
         verified=_find_last_verification(),
-        backups_on=bool(plan and plan.on),
-        backups_unreadable=unreadable,
-        encrypted=bool(plan and plan.recipient),
+        backups_on=bool(backup_settings and backup_settings.on),
+        backups_unreadable=settings_error,
+        encrypted=bool(backup_settings and backup_settings.recipient),
         backup=backup,
-        copy_missing=bool(plan and backup and not status.is_backup_mirrored(plan, backup)),
+        copy_missing=bool(backup_settings and backup and not status.is_backup_mirrored(backup_settings, backup)),
         store_away=store_away,
-        servers_differ=any(one.get("conflict") and server_reports.is_server_report_recent(one, now) for one in reports),
-        drill=status.find_latest_restore_drill(only_here) if plan else None,
-        written=heads[0][3] if heads else None,
+        servers_differ=any(
+            report.get("conflict") and server_reports.is_server_report_recent(report, now) for report in reports
+        ),
+        drill=status.find_latest_restore_drill(local_root) if backup_settings else None,
+        written=chains[0][3] if chains else None,
         sealed_day=day.date if day else None,
         sealed_code=day.code if day else "",
-        chains=tuple((name, seq, head) for name, seq, head, _written in heads),
+        chains=tuple((name, seq, head) for name, seq, head, _written in chains),
     )

@@ -21,8 +21,8 @@ FAILED_NIGHT = "upkeep.night"
 
 def list_failed_nightly_jobs() -> QuerySet[Job]:
     """Return the backup, drill and verification jobs whose most recent run failed."""
-    later = Job.objects.filter(kind=OuterRef("kind"), pk__gt=OuterRef("pk"), state__in=[State.DONE, State.FAILED])
-    return Job.objects.filter(~Exists(later), kind__in=[BACKUP, DRILL, VERIFY], state=State.FAILED)
+    later_runs = Job.objects.filter(kind=OuterRef("kind"), pk__gt=OuterRef("pk"), state__in=[State.DONE, State.FAILED])
+    return Job.objects.filter(~Exists(later_runs), kind__in=[BACKUP, DRILL, VERIFY], state=State.FAILED)
 
 
 def _list_visible_failed_jobs(viewer: Viewer, _now: datetime) -> QuerySet[Job]:

@@ -31,16 +31,16 @@ def _build_sent_key(task: tasks.Task) -> str:
 def announce_new_urgent_tasks(now: datetime) -> None:
     """Send one text about the urgent tasks that the group has not heard of, by day and night; raise OSError."""
     robot = find_group_robot()
-    top = find_subdistrict() if robot else None
-    if robot is None or top is None:
+    subdistrict = find_subdistrict() if robot else None
+    if robot is None or subdistrict is None:
         return
 
-    urgent_tasks = _list_urgent_tasks(top.path, now)
+    urgent_tasks = _list_urgent_tasks(subdistrict.path, now)
     new_tasks = [task for task in urgent_tasks if not idempotency.is_form_token_used(_build_sent_key(task))]
     if not new_tasks:
         return
 
-    counts = Counter((get_community_title(task.place or top.path), str(task.kind.title)) for task in new_tasks)
+    counts = Counter((get_community_title(task.place or subdistrict.path), str(task.kind.title)) for task in new_tasks)
     lines = [
         _("%(place)s：%(title)s（%(n)s 项）") % {"place": place, "title": title, "n": count}
         for (place, title), count in sorted(counts.items())

@@ -31,8 +31,12 @@ def show_system_status(request: Request) -> HttpResponse:
     now = timezone.now()
     facts = collect_system_status(now)
     counts = queries.count_jobs_by_state(viewer)
-    top = find_subdistrict()
-    may_back_up = top is not None and viewer.can("access.manage", top.path) and viewer.can("system.run", top.path)
+    subdistrict = find_subdistrict()
+    may_back_up = (
+        subdistrict is not None
+        and viewer.can("access.manage", subdistrict.path)
+        and viewer.can("system.run", subdistrict.path)
+    )
     backup_link = [Link(_("备份"), reverse("checklist:backup"))] if may_back_up else []
     listing = Listing(
         title=_("运行状态"),

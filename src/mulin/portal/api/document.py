@@ -20,13 +20,13 @@ DISTRICT_KEY = {"type": "http", "scheme": "bearer", "description": "A key that t
 
 
 def _build_parameter_spec(parameter: Parameter) -> Schema:
-    found: Schema = {
+    spec: Schema = {
         "name": parameter.name,
         "in": parameter.where,
         "description": parameter.about,
         "schema": dict(parameter.schema),
     }
-    return found | ({"required": True} if parameter.where == "path" else {})
+    return spec | ({"required": True} if parameter.where == "path" else {})
 
 
 def _build_response_spec(about: str, schema: Any) -> Schema:
@@ -42,14 +42,16 @@ def _build_operation_spec(endpoint: Endpoint) -> Schema:
     }
     if {"number", "cursor"} & {parameter.name for parameter in endpoint.parameters}:
         responses["404"] = _build_response_spec("There is none.", schemas.PROBLEM)
-    more: Schema = {}
+
+    optional_fields: Schema = {}
     if endpoint.scope:
         responses["401"] = _build_response_spec("The key is missing, wrong or revoked.", schemas.PROBLEM)
-        more["security"] = [{"districtKey": []}]
+        optional_fields["security"] = [{"districtKey": []}]
     if endpoint.body is not None:
-        more["requestBody"] = {"required": True, "content": {"application/json": {"schema": endpoint.body}}}
+        optional_fields["requestBody"] = {"required": True, "content": {"application/json": {"schema": endpoint.body}}}
+
     return {
-        **more,
+        **optional_fields,
         "operationId": endpoint.name,
         "tags": ["District" if endpoint.scope else "Read"],
         "summary": str(endpoint.summary),
@@ -60,7 +62,10 @@ def _build_operation_spec(endpoint: Endpoint) -> Schema:
 
 def build_openapi_document() -> Schema:
     """Return the OpenAPI document of the whole API."""
-    paths: Schema = {one.path: {"post" if one.body else "get": _build_operation_spec(one)} for one in list_endpoints()}
+    paths: Schema = {
+        endpoint.path: {"post" if endpoint.body else "get": _build_operation_spec(endpoint)}
+        for endpoint in list_endpoints()
+    }
     paths["/api/v1/matters.csv"] = {
         "get": {
             "operationId": "matters_csv",
@@ -91,13 +96,13 @@ def build_openapi_document() -> Schema:
 def serve_openapi_document(request: Request) -> HttpResponse:  # noqa: ARG001
     """Return the OpenAPI document as JSON, in English."""
     with translation.override("en"):  # as such documents are read
-        whole = build_openapi_document()
-    return add_cors_headers(JsonResponse(whole, json_dumps_params={"ensure_ascii": False}))
+        document = build_openapi_document()
+    return add_cors_headers(JsonResponse(document, json_dumps_params={"ensure_ascii": False}))
 
 
 @declare_page_access(everybody=True)
 def show_api_overview(request: Request) -> HttpResponse:
     """Show the page that describes the public API endpoints."""
-    public = [one for one in list_endpoints() if not one.scope]
-    context = {"endpoints": public, "a_minute": REQUESTS_PER_MINUTE, "street": find_subdistrict()}
+    public_endpoints = [endpoint for endpoint in list_endpoints() if not endpoint.scope]
+    context = {"endpoints": public_endpoints, "a_minute": REQUESTS_PER_MINUTE, "street": find_subdistrict()}
     return render(request, "portal/api.html", context)

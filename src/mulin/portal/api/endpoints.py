@@ -99,34 +99,41 @@ def parse_api_parameter(parameter: Parameter, text: str) -> Any:
                 % {"name": parameter.name, "least": schema.get("minimum", 0), "most": schema["maximum"]}
             )
         return int(text)
+
     if "enum" in schema and text not in schema["enum"]:
         raise BadQuestion(
             _("%(name)s 只能是：%(values)s") % {"name": parameter.name, "values": "、".join(schema["enum"])}
         )
+
     if len(text) > schema.get("maxLength", 200) or not re.search(schema.get("pattern", ""), text):
         raise BadQuestion(_("%(name)s 格式不正确。") % {"name": parameter.name})
+
     return text
 
 
 def _parse_request_parameters(endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str]) -> dict[str, Any]:
-    found: dict[str, Any] = {}
+    parsed_values: dict[str, Any] = {}
     for parameter in endpoint.parameters:
         if parameter.where == "path":
-            found[parameter.name] = path[parameter.name]
+            parsed_values[parameter.name] = path[parameter.name]
             continue
+
         values = request.GET.getlist(parameter.name)
         if len(values) > 1:
             raise BadQuestion(_("%(name)s 不能重复。") % {"name": parameter.name})
+
         if values:
-            found[parameter.name] = parse_api_parameter(parameter, values[0])
+            parsed_values[parameter.name] = parse_api_parameter(parameter, values[0])
         elif "default" in parameter.schema:
-            found[parameter.name] = parameter.schema["default"]
+            parsed_values[parameter.name] = parameter.schema["default"]
+
     if endpoint.body is not None:
         try:
-            found["body"] = json.loads(request.body)
+            parsed_values["body"] = json.loads(request.body)
         except (ValueError, RecursionError) as error:
             raise BadQuestion(_("%(name)s 格式不正确。") % {"name": "JSON"}) from error
-    return found
+
+    return parsed_values
 
 
 def build_error_response(status: int, sentence: str) -> JsonResponse:
@@ -179,8 +186,8 @@ def api_endpoint(
     """Return a decorator that declares an API endpoint and turns its handler into a view."""
 
     def decorate_handler(work: EndpointHandler) -> Callable[..., HttpResponse]:
-        declared = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
-        _endpoints.add(name, declared)
+        endpoint = Endpoint(path, name, summary, (*parameters, LANG), schema, work, scope, body)
+        _endpoints.add(name, endpoint)
 
         @wraps(work)
         def serve_endpoint(request: HttpRequest, **given: str) -> HttpResponse:
@@ -189,10 +196,10 @@ def api_endpoint(
             with translation.override(language if language in LANG.schema["enum"] else settings.LANGUAGE_CODE):
                 if scope:
                     return check_api_rate_limit(request, now) or _serve_authenticated_endpoint(
-                        declared, request, given, now
+                        endpoint, request, given, now
                     )
                 return check_api_rate_limit(request, now) or add_cors_headers(
-                    _serve_json_endpoint(declared, request, given, now)
+                    _serve_json_endpoint(endpoint, request, given, now)
                 )
 
         return declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)(
@@ -203,38 +210,41 @@ def api_endpoint(
 
 
 def _serve_authenticated_endpoint(
-    declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+    endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
 ) -> HttpResponse:
     """Serve an endpoint that needs an API key; no cache and no other origin gets the response.
 
     The key comes in a header, never in the URL, which is logged.
     """
-    sent = _BEARER.fullmatch(request.headers.get("Authorization", ""))
-    key = find_api_key_by_token(sent[1]) if sent else None
-    if key is None or key.scope != declared.scope:
+    bearer_match = _BEARER.fullmatch(request.headers.get("Authorization", ""))
+    key = find_api_key_by_token(bearer_match[1]) if bearer_match else None
+    if key is None or key.scope != endpoint.scope:
         response: HttpResponse = build_error_response(401, _("密钥不正确或已作废。"))
         response["WWW-Authenticate"] = "Bearer"
     else:
         record_api_key_use(key, address=get_client_ip(request), now=now)
-        response = _serve_json_endpoint(declared, request, path, now)
+        response = _serve_json_endpoint(endpoint, request, path, now)
+
     response["Cache-Control"] = "private, no-store"
     return response
 
 
 def _serve_json_endpoint(
-    declared: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
+    endpoint: Endpoint, request: HttpRequest, path: Mapping[str, str], now: datetime
 ) -> HttpResponse:
     try:
-        answer = declared.work(_parse_request_parameters(declared, request, path), now)
-    except BadQuestion as bad:
-        return build_error_response(400, str(bad))
+        answer = endpoint.work(_parse_request_parameters(endpoint, request, path), now)
+    except BadQuestion as error:
+        return build_error_response(400, str(error))
     except Http404:
         return build_error_response(404, _("记录不存在。"))
+
     body = json.dumps(answer.value, ensure_ascii=False).encode("utf-8", "replace")
     etag = quote_etag(hashlib.sha256(body).hexdigest()[:32])
-    changed = int(answer.changed.timestamp()) if answer.changed else None
+    last_modified = int(answer.changed.timestamp()) if answer.changed else None
     response = HttpResponse(body, content_type="application/json")
     response["ETag"] = etag
-    if changed is not None:
-        response["Last-Modified"] = http_date(changed)
-    return get_conditional_response(request, etag=etag, last_modified=changed, response=response) or response
+    if last_modified is not None:
+        response["Last-Modified"] = http_date(last_modified)
+
+    return get_conditional_response(request, etag=etag, last_modified=last_modified, response=response) or response

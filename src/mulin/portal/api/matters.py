@@ -48,8 +48,8 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
         category=given.get("category", ""),
         words=given.get("q", ""),
     )
-    rows = gate.filter_visible(list_visible_matters(ANONYMOUS, filters, now=now), ANONYMOUS, "export")
-    return rows.order_by("-opened_at", "-pk")
+    matters = gate.filter_visible(list_visible_matters(ANONYMOUS, filters, now=now), ANONYMOUS, "export")
+    return matters.order_by("-opened_at", "-pk")
 
 
 @api_endpoint(
@@ -72,18 +72,25 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
 )
 def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of public matters; the cursor is the register number of the last one returned."""
-    rows = _filter_public_matters(given, now)
+    matters = _filter_public_matters(given, now)
     limit = given["limit"]
     if "cursor" in given:
-        last = Matter.objects.filter(thread__number=given["cursor"]).values("opened_at", "pk").first()
-        if last is None:
+        last_matter = Matter.objects.filter(thread__number=given["cursor"]).values("opened_at", "pk").first()
+        if last_matter is None:
             raise Http404
-        rows = rows.filter(Q(opened_at__lt=last["opened_at"]) | Q(opened_at=last["opened_at"], pk__lt=last["pk"]))
+        matters = matters.filter(
+            Q(opened_at__lt=last_matter["opened_at"]) | Q(opened_at=last_matter["opened_at"], pk__lt=last_matter["pk"])
+        )
+
     # One row more than the limit shows whether there is a next page.
-    found = list(rows[: limit + 1])
-    near = map_communities_by_path()
-    more = build_next_page_url(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
-    return ApiResult({"items": [serialize_matter(row, near) for row in found[:limit]], "next": more})
+    page_matters = list(matters[: limit + 1])
+    communities = map_communities_by_path()
+    next_url = (
+        build_next_page_url(PATH, given, page_matters[limit - 1].thread.number) if len(page_matters) > limit else None
+    )
+    return ApiResult(
+        {"items": [serialize_matter(matter, communities) for matter in page_matters[:limit]], "next": next_url}
+    )
 
 
 @api_endpoint(
@@ -95,39 +102,41 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
 )
 def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return a matter's public data, commitments and timeline; a merged one names its successor."""
-    rows = Matter.objects.select_related("thread", "holder")
-    row = gate.get_visible_or_404(rows, ANONYMOUS, "export", thread__number=given["number"])
-    promises = Commitment.objects.filter(matter=row).select_related("owner").order_by("round", "promised_at", "pk")
+    matters = Matter.objects.select_related("thread", "holder")
+    matter = gate.get_visible_or_404(matters, ANONYMOUS, "export", thread__number=given["number"])
+    commitments = (
+        Commitment.objects.filter(matter=matter).select_related("owner").order_by("round", "promised_at", "pk")
+    )
     value = {
-        **serialize_matter(row, map_communities_by_path()),
+        **serialize_matter(matter, map_communities_by_path()),
         "promises": [
             {
-                "owner": one.owner.name,
-                "owner_en": one.owner.name_en,
-                "what": one.what,
-                "due_on": one.due_on.isoformat(),
-                "first_due_on": (one.first_on or one.due_on).isoformat(),
-                "asked_due_on": one.wanted_on.isoformat() if one.wanted_on and one.asks else None,
-                "promised_at": format_local_timestamp(one.promised_at),
-                "delivered_at": format_local_timestamp(one.delivered_at),
-                "dropped_at": format_local_timestamp(one.dropped_at),
+                "owner": commitment.owner.name,
+                "owner_en": commitment.owner.name_en,
+                "what": commitment.what,
+                "due_on": commitment.due_on.isoformat(),
+                "first_due_on": (commitment.first_on or commitment.due_on).isoformat(),
+                "asked_due_on": commitment.wanted_on.isoformat() if commitment.wanted_on and commitment.asks else None,
+                "promised_at": format_local_timestamp(commitment.promised_at),
+                "delivered_at": format_local_timestamp(commitment.delivered_at),
+                "dropped_at": format_local_timestamp(commitment.dropped_at),
             }
-            for one in promises
+            for commitment in commitments
         ],
         "timeline": [
             {
-                "seq": one.seq,
-                "at": format_local_timestamp(one.at),
-                "verb": one.verb,
-                "who": one.who,
-                "what": one.what,
-                "text": one.text,
+                "seq": entry.seq,
+                "at": format_local_timestamp(entry.at),
+                "verb": entry.verb,
+                "who": entry.who,
+                "what": entry.what,
+                "text": entry.text,
             }
-            for one in build_thread_history(row.thread)
+            for entry in build_thread_history(matter.thread)
         ],
-        "merged_into": row.merged_into or None,
+        "merged_into": matter.merged_into or None,
     }
-    return ApiResult(value, row.thread.changed_at)
+    return ApiResult(value, matter.thread.changed_at)
 
 
 @lru_cache(maxsize=2)
@@ -141,16 +150,19 @@ def _build_matters_csv(_etag: str) -> tuple[bytes, ...]:
 def download_matters_csv(request: Request) -> HttpResponse:
     """Return every public matter as an open-data CSV file."""
     now = timezone.now()
-    refused = check_api_rate_limit(request, now)
-    if refused is not None:
-        return refused
+    rate_limit_response = check_api_rate_limit(request, now)
+    if rate_limit_response is not None:
+        return rate_limit_response
+
     # The tag holds the day, because a place can be renamed without a register entry.
     etag = f'W/"{get_latest_register_hash()[:32]}-{to_local_date(now)}-{get_language()}"'
-    if unchanged := get_conditional_response(request, etag=etag):
-        unchanged["ETag"] = etag
-        return add_cors_headers(unchanged)
+    if not_modified_response := get_conditional_response(request, etag=etag):
+        not_modified_response["ETag"] = etag
+        return add_cors_headers(not_modified_response)
+
     with _building:
         chunks = _build_matters_csv(etag)
+
     response = StreamingHttpResponse(chunks, content_type="text/csv; charset=utf-8", headers={"ETag": etag})
     response["Content-Length"] = sum(map(len, chunks))
     mark_as_download(response, f"matters-{to_local_date(now)}.csv", discloses=NOBODY)

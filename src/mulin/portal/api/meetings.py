@@ -28,22 +28,22 @@ from mulin.portal.api.parameters import AFTER_NUMBER, LIMIT, NUMBER, PLACE, buil
 PATH = "/api/v1/meetings"
 
 
-def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
-    home = get_community_path(row.place_path)
-    place = near.get(home)
+def _serialize_meeting(meeting: Meeting, communities: dict[str, Place]) -> dict[str, Any]:
+    community_path = get_community_path(meeting.place_path)
+    community = communities.get(community_path)
     return {
-        "number": row.thread.number,
-        "kind": row.kind,
-        "kind_name": str(row.get_kind_display()),
-        "title": row.title,
-        "place": home,
-        "place_name": place.name if place else "",
-        "place_name_en": place.name_en if place else "",
-        "room": row.room,
-        "starts_at": format_local_timestamp(row.starts_at),
-        "state": row.state,
-        "convenor": row.convenor.name if row.convenor else None,
-        "convenor_en": row.convenor.name_en if row.convenor else None,
+        "number": meeting.thread.number,
+        "kind": meeting.kind,
+        "kind_name": str(meeting.get_kind_display()),
+        "title": meeting.title,
+        "place": community_path,
+        "place_name": community.name if community else "",
+        "place_name_en": community.name_en if community else "",
+        "room": meeting.room,
+        "starts_at": format_local_timestamp(meeting.starts_at),
+        "state": meeting.state,
+        "convenor": meeting.convenor.name if meeting.convenor else None,
+        "convenor_en": meeting.convenor.name_en if meeting.convenor else None,
     }
 
 
@@ -62,19 +62,25 @@ def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
 def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return one page of meetings; the cursor is the register number of the last one returned."""
     limit = given["limit"]
-    rows = Meeting.objects.filter(place_path__startswith=given.get("place", ""))
-    rows = gate.filter_visible(rows, ANONYMOUS, "export").select_related("thread", "convenor").order_by("-pk")
+    meetings = Meeting.objects.filter(place_path__startswith=given.get("place", ""))
+    meetings = gate.filter_visible(meetings, ANONYMOUS, "export").select_related("thread", "convenor").order_by("-pk")
     if "state" in given:
-        rows = rows.filter(state=given["state"])
+        meetings = meetings.filter(state=given["state"])
+
     if "cursor" in given:
-        last = Meeting.objects.filter(thread__number=given["cursor"]).values_list("pk", flat=True).first()
-        if last is None:
+        last_meeting_id = Meeting.objects.filter(thread__number=given["cursor"]).values_list("pk", flat=True).first()
+        if last_meeting_id is None:
             raise Http404
-        rows = rows.filter(pk__lt=last)
-    found = list(rows[: limit + 1])
-    near = map_communities_by_path()
-    more = build_next_page_url(PATH, given, found[limit - 1].thread.number) if len(found) > limit else None
-    return ApiResult({"items": [_serialize_meeting(row, near) for row in found[:limit]], "next": more})
+        meetings = meetings.filter(pk__lt=last_meeting_id)
+
+    page_meetings = list(meetings[: limit + 1])
+    communities = map_communities_by_path()
+    next_url = (
+        build_next_page_url(PATH, given, page_meetings[limit - 1].thread.number) if len(page_meetings) > limit else None
+    )
+    return ApiResult(
+        {"items": [_serialize_meeting(meeting, communities) for meeting in page_meetings[:limit]], "next": next_url}
+    )
 
 
 @api_endpoint(
@@ -86,24 +92,25 @@ def list_meetings_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  #
 )
 def get_meeting_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return a meeting's public data: agenda, votes, attendance counts and invitees."""
-    rows = Meeting.objects.select_related("thread", "convenor", "place")
-    row = gate.get_visible_or_404(rows, ANONYMOUS, "export", thread__number=given["number"])
-    there = build_meeting_page(load_meeting_record(row), ANONYMOUS, now=now)
+    meetings = Meeting.objects.select_related("thread", "convenor", "place")
+    meeting = gate.get_visible_or_404(meetings, ANONYMOUS, "export", thread__number=given["number"])
+    page = build_meeting_page(load_meeting_record(meeting), ANONYMOUS, now=now)
     value = {
-        **_serialize_meeting(row, map_communities_by_path()),
-        "notice": row.notice,
-        "summary": row.summary,
-        "agenda": [_serialize_agenda_item(topic) for topic in there.topics],
+        **_serialize_meeting(meeting, map_communities_by_path()),
+        "notice": meeting.notice,
+        "summary": meeting.summary,
+        "agenda": [_serialize_agenda_item(topic) for topic in page.topics],
         "present": {
-            "total": there.total,
-            "by_capacity": [{"capacity": name, "count": count} for name, count in there.present],
+            "total": page.total,
+            "by_capacity": [{"capacity": name, "count": count} for name, count in page.present],
         },
         "power": [
-            {"name": one.name, "asked": one.asked, "came": one.came, "answer": one.answer} for one in there.powers
+            {"name": power.name, "asked": power.asked, "came": power.came, "answer": power.answer}
+            for power in page.powers
         ],
     }
-    resolved = [one.thread.changed_at for topic in there.topics for one in topic.resolutions]
-    return ApiResult(value, max([row.thread.changed_at, *resolved]))
+    resolution_times = [resolution.thread.changed_at for topic in page.topics for resolution in topic.resolutions]
+    return ApiResult(value, max([meeting.thread.changed_at, *resolution_times]))
 
 
 def _serialize_agenda_item(topic: AgendaItemSummary) -> dict[str, Any]:
@@ -113,30 +120,30 @@ def _serialize_agenda_item(topic: AgendaItemSummary) -> dict[str, Any]:
         "about": topic.item.about or None,
         "disposition": topic.item.disposition,
         "postponed": topic.item.postponed,
-        "votes": [_serialize_vote(one) for one in topic.votes if not one.amends],
+        "votes": [_serialize_vote(vote) for vote in topic.votes if not vote.amends],
         "duties": [
             {
-                "resolution": one.duty.resolution.thread.number,
-                "what": one.duty.what,
-                "owner": one.duty.owner.name,
-                "owner_en": one.duty.owner.name_en,
-                "due_on": one.duty.due_on.isoformat(),
-                "budget_fen": one.duty.budget,
-                "matter": one.duty.number or None,
-                "done_at": format_local_timestamp(one.duty.done_at),
+                "resolution": owed.duty.resolution.thread.number,
+                "what": owed.duty.what,
+                "owner": owed.duty.owner.name,
+                "owner_en": owed.duty.owner.name_en,
+                "due_on": owed.duty.due_on.isoformat(),
+                "budget_fen": owed.duty.budget,
+                "matter": owed.duty.number or None,
+                "done_at": format_local_timestamp(owed.duty.done_at),
             }
-            for one in topic.owed
+            for owed in topic.owed
         ],
     }
 
 
 def _serialize_vote(vote: CountedMotion) -> dict[str, Any]:
-    counted = vote.counted
+    tally = vote.counted
     return {
         "text": vote.text,
-        **{name: getattr(counted, name) for name in ("passed", "entitled", "present", "conflicted", "needed")},
+        **{name: getattr(tally, name) for name in ("passed", "entitled", "present", "conflicted", "needed")},
         "channels": [
-            {name: getattr(one, name) for name in ("channel", "yes", "no", "abstain", "invalid")}
-            for one in counted.counts
+            {name: getattr(channel_count, name) for name in ("channel", "yes", "no", "abstain", "invalid")}
+            for channel_count in tally.counts
         ],
     }

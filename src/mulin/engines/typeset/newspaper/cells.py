@@ -48,18 +48,18 @@ class StoryPart:
     part: int
     runs: tuple[LineBlock, ...]
     photo: tuple[int, int] | None  # pixels
-    follows: str = ""  # where the part before it stands
+    follows: str = ""  # the line that names the page of the previous part
     table: Table | None = None
 
     @property
     def lines(self) -> int:
         """Return the number of lines in the story part's text."""
-        return sum(len(run.lines) for run in self.runs)
+        return sum(len(block.lines) for block in self.runs)
 
     @property
     def headings(self) -> int:
         """Return the number of subheadings in the story part's text."""
-        return sum(run.kind == "head" for run in self.runs)
+        return sum(block.kind == "head" for block in self.runs)
 
 
 class CellSketch(NamedTuple):
@@ -123,21 +123,23 @@ class CellLayouts:
     def get_headline(self, index: int, columns: int) -> Headline:
         """Return a story's headline laid out over the given number of columns."""
         if (index, columns) not in self._heads:
-            item = self.items[index]
-            weight = item.story.priority
-            modest = 0 if weight >= 8 else 1 if weight >= 5 else 2
-            if weight < LEAD_PRIORITY:  # standing wide for want of others makes nothing more important
-                modest += max(0, columns - get_preferred_story_width(weight))
-            story = replace(item.story, byline="") if item.part else item.story
+            story_part = self.items[index]
+            priority = story_part.story.priority
+            sizes_to_skip = 0 if priority >= 8 else 1 if priority >= 5 else 2
+            if priority < LEAD_PRIORITY:  # standing wide for want of others makes nothing more important
+                sizes_to_skip += max(0, columns - get_preferred_story_width(priority))
+
+            story = replace(story_part.story, byline="") if story_part.part else story_part.story
             self._heads[index, columns] = lay_out_headline(
                 story,
-                item.follows or story.deck,
+                story_part.follows or story.deck,
                 columns,
                 grid=self.grid,
                 seams=self._seams,
                 widths=self._widths,
-                modest=modest + 2 * bool(item.part),
+                modest=sizes_to_skip + 2 * bool(story_part.part),
             )
+
         return self._heads[index, columns]
 
     def get_caption_lines(self, index: int, columns: int) -> tuple[str, ...]:
@@ -145,8 +147,8 @@ class CellLayouts:
         photo = self.items[index].story.photo
         if photo is None:
             return ()
-        words = f"{photo.caption}　{photo.credit} 摄" if photo.credit else photo.caption
-        return break_into_lines(words, int(self.grid.get_span_width(columns) / SMALL), 0, self._widths)
+        caption = f"{photo.caption}　{photo.credit} 摄" if photo.credit else photo.caption
+        return break_into_lines(caption, int(self.grid.get_span_width(columns) / SMALL), 0, self._widths)
 
     def get_wrapped_table(self, index: int, columns: int) -> WrappedTable | None:
         """Return a story's table laid out over the given columns; None if it has none or the width is too small."""
@@ -168,111 +170,149 @@ class CellLayouts:
 
     def _get_plans_by_height(self, index: int, columns: int) -> dict[int, CellPlan]:
         if (index, columns) not in self._plans:
-            head = self.get_headline(index, columns).rows
-            shapes = self._list_photo_sizes(index, columns)
-            found = {}
-            for height in range(head + GAP + LEAST_TEXT, self.rows + GAP + 1):
-                body = height - GAP - head
+            headline_rows = self.get_headline(index, columns).rows
+            photo_sizes = self._list_photo_sizes(index, columns)
+            plans = {}
+            for height in range(headline_rows + GAP + LEAST_TEXT, self.rows + GAP + 1):
+                body_rows = height - GAP - headline_rows
                 sketches = [
                     sketch
                     for air in (0, 1)
-                    for shape in shapes
+                    for photo_size in photo_sizes
                     if (
-                        sketch := self._allocate_rows_below_headline(self.items[index], columns, body - air, air, shape)
+                        sketch := self._allocate_rows_below_headline(
+                            self.items[index], columns, body_rows - air, air, photo_size
+                        )
                     )
                 ]
-                poured = (
-                    self._flow_text_into_balanced_columns(self.items[index], columns, body, sketch)
+                candidate_plans = (
+                    self._flow_text_into_balanced_columns(self.items[index], columns, body_rows, sketch)
                     for sketch in sorted(sketches)
                 )
-                if plan := next(filter(None, poured), None):
-                    found[height] = plan
-            self._plans[index, columns] = found
+                if plan := next(filter(None, candidate_plans), None):
+                    plans[height] = plan
+
+            self._plans[index, columns] = plans
+
         return self._plans[index, columns]
 
     def _list_photo_sizes(self, index: int, columns: int) -> list[tuple[int, int, int]]:
         """Return each possible size of a story's photo or table as (columns, fewest rows, most rows)."""
         if self.items[index].table:
-            tables = [(across, self.get_wrapped_table(index, across)) for across in {max(1, columns - 1), columns}]
-            return [(across, *table.get_row_range(self.grid.pitch)) for across, table in tables if table]
+            tables = [(span, self.get_wrapped_table(index, span)) for span in {max(1, columns - 1), columns}]
+            return [(span, *table.get_row_range(self.grid.pitch)) for span, table in tables if table]
+
         photo = self.items[index].photo
         if photo is None:
             return [(0, 0, 0)]
-        shapes = []
-        weight = self.items[index].story.priority
-        least_across = 2 if weight == LEAD_PRIORITY and columns > 2 else 1  # the lead is seen from across the street
-        for across in range(least_across, min(columns, 2 if weight < 8 else COLUMNS) + 1):
-            high = self.grid.get_span_width(across) * photo[1] / photo[0]
-            below = len(self.get_caption_lines(index, across)) * CAPTION + 9
-            least, most = ((high * crop + below) / self.grid.pitch for crop in CROP)
-            if math.ceil(least) <= math.floor(most):
-                shapes.append((across, math.ceil(least), math.floor(most)))
-        return shapes
+
+        sizes = []
+        priority = self.items[index].story.priority
+        min_span = 2 if priority == LEAD_PRIORITY and columns > 2 else 1  # the lead is seen from across the street
+        for span in range(min_span, min(columns, 2 if priority < 8 else COLUMNS) + 1):
+            photo_height = self.grid.get_span_width(span) * photo[1] / photo[0]
+            caption_height = len(self.get_caption_lines(index, span)) * CAPTION + 9
+            min_rows, max_rows = ((photo_height * crop + caption_height) / self.grid.pitch for crop in CROP)
+            if math.ceil(min_rows) <= math.floor(max_rows):
+                sizes.append((span, math.ceil(min_rows), math.floor(max_rows)))
+
+        return sizes
 
     def _allocate_rows_below_headline(
-        self, item: StoryPart, columns: int, body: int, air: int, shape: tuple[int, int, int]
+        self, story_part: StoryPart, columns: int, body_rows: int, air: int, photo_size: tuple[int, int, int]
     ) -> CellSketch | None:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
-        across, least, most = shape
-        spare = columns * body - item.lines
-        under = 0 if item.table and across < columns else LEAST_TEXT  # a table may stand beside its text
-        rows = min(most, max(least, (spare - item.headings) // across), body - under) if across else 0
-        spare -= across * rows
-        if spare < 0 or rows < least:
+        photo_columns, min_photo_rows, max_photo_rows = photo_size
+        spare_lines = columns * body_rows - story_part.lines
+        min_text_rows = (
+            0 if story_part.table and photo_columns < columns else LEAST_TEXT
+        )  # a table may stand beside its text
+        photo_rows = (
+            min(
+                max_photo_rows,
+                max(min_photo_rows, (spare_lines - story_part.headings) // photo_columns),
+                body_rows - min_text_rows,
+            )
+            if photo_columns
+            else 0
+        )
+        spare_lines -= photo_columns * photo_rows
+        if spare_lines < 0 or photo_rows < min_photo_rows:
             return None
-        filler = 0
-        if self._fillers and (spare - item.headings) // columns >= FILLER_ROW_RANGE[0]:
-            filler = (spare - item.headings) // columns
-            spare -= filler * columns
-        if filler > FILLER_ROW_RANGE[1] or spare > 3 * columns + item.headings or body - filler - rows < under:
+
+        filler_rows = 0
+        if self._fillers and (spare_lines - story_part.headings) // columns >= FILLER_ROW_RANGE[0]:
+            filler_rows = (spare_lines - story_part.headings) // columns
+            spare_lines -= filler_rows * columns
+        if (
+            filler_rows > FILLER_ROW_RANGE[1]
+            or spare_lines > 3 * columns + story_part.headings
+            or body_rows - filler_rows - photo_rows < min_text_rows
+        ):
             return None
+
         cost = (
-            EMPTY_LINE_COST * max(0, spare - item.headings)
-            + TIGHT_HEADING_COST * max(0, item.headings - spare)
+            EMPTY_LINE_COST * max(0, spare_lines - story_part.headings)
+            + TIGHT_HEADING_COST * max(0, story_part.headings - spare_lines)
             + APPEARANCE_COST * air
-            + self._compute_story_shape_penalty(item, columns, body - filler, across)
+            + self._compute_story_shape_penalty(story_part, columns, body_rows - filler_rows, photo_columns)
             + 3
             * APPEARANCE_COST
-            * max(0, rows - MAX_PHOTO_ROWS)
-            * (across > 1 and item.story.priority < 9 and not item.table)
+            * max(0, photo_rows - MAX_PHOTO_ROWS)
+            * (photo_columns > 1 and story_part.story.priority < 9 and not story_part.table)
         )
-        cost += FILLER_BOX_COST + FILLER_LINE_COST * filler * columns if filler else 0
-        return CellSketch(cost, air, across, rows, filler, spare)
+        cost += FILLER_BOX_COST + FILLER_LINE_COST * filler_rows * columns if filler_rows else 0
+        return CellSketch(cost, air, photo_columns, photo_rows, filler_rows, spare_lines)
 
     def _flow_text_into_balanced_columns(
-        self, item: StoryPart, columns: int, body: int, sketch: CellSketch
+        self, story_part: StoryPart, columns: int, body_rows: int, sketch: CellSketch
     ) -> CellPlan | None:
         """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
-        cost, air, across, rows, filler, spare = sketch
-        rooms = [body - air - filler - (rows if column >= columns - across else 0) for column in range(columns)]
-        for loose in range(min(spare, item.headings), -1, -1):
-            level = list(rooms)
-            for gone in range(spare - loose):
-                level[-1 - gone % columns] -= 1
-            for tried in (level, rooms):
-                placed = flow_into_columns(item.runs, tried, loose)
-                if placed is not None:
-                    white = self._count_empty_lines(placed, rooms)
-                    cost += EMPTY_LINE_COST * (white - max(0, spare - item.headings))
-                    return CellPlan(cost, air, across, rows, filler, white, tuple(placed))
+        cost, air, photo_columns, photo_rows, filler_rows, spare_lines = sketch
+        column_heights = [
+            body_rows - air - filler_rows - (photo_rows if column >= columns - photo_columns else 0)
+            for column in range(columns)
+        ]
+
+        for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
+            balanced_heights = list(column_heights)
+            for line in range(spare_lines - spaced_headings):
+                balanced_heights[-1 - line % columns] -= 1
+
+            for heights in (balanced_heights, column_heights):
+                placed_blocks = flow_into_columns(story_part.runs, heights, spaced_headings)
+                if placed_blocks is not None:
+                    empty_lines = self._count_empty_lines(placed_blocks, column_heights)
+                    cost += EMPTY_LINE_COST * (empty_lines - max(0, spare_lines - story_part.headings))
+                    return CellPlan(
+                        cost, air, photo_columns, photo_rows, filler_rows, empty_lines, tuple(placed_blocks)
+                    )
+
         return None
 
-    def _count_empty_lines(self, placed: Sequence[PlacedBlock], rooms: Sequence[int]) -> int:
+    def _count_empty_lines(self, placed_blocks: Sequence[PlacedBlock], column_heights: Sequence[int]) -> int:
         """Return the number of lines left empty at the bottom of the columns."""
-        feet = [0] * len(rooms)
-        for column, row, run in placed:
-            feet[column] = row + len(run.lines)
-        return sum(rooms) - sum(feet)
+        filled_rows = [0] * len(column_heights)
+        for column, row, block in placed_blocks:
+            filled_rows[column] = row + len(block.lines)
+        return sum(column_heights) - sum(filled_rows)
 
-    def _compute_story_shape_penalty(self, item: StoryPart, columns: int, body: int, across: int) -> int:
+    def _compute_story_shape_penalty(
+        self, story_part: StoryPart, columns: int, body_rows: int, photo_columns: int
+    ) -> int:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
-        weight = item.story.priority
-        wider = columns - get_preferred_story_width(weight)
-        cost = wider * 2 * APPEARANCE_COST if wider > 0 else -wider * (30 if weight >= 8 else 5) * APPEARANCE_COST
-        cost += APPEARANCE_COST * max(0, body - 34) + APPEARANCE_COST * max(0, 2 + 2 * columns - body)
-        if across and not item.table:
-            cost += 8 * APPEARANCE_COST * (across > 2 and weight < 9)  # the lead has the largest photo
-            cost += (60 if weight >= 9 else 20 if weight == 8 else 2) * APPEARANCE_COST * (
-                across == 1 < columns
-            ) + 2 * APPEARANCE_COST * (across == columns == COLUMNS)
+        priority = story_part.story.priority
+        extra_columns = columns - get_preferred_story_width(priority)
+        cost = (
+            extra_columns * 2 * APPEARANCE_COST
+            if extra_columns > 0
+            else -extra_columns * (30 if priority >= 8 else 5) * APPEARANCE_COST
+        )
+        cost += APPEARANCE_COST * max(0, body_rows - 34) + APPEARANCE_COST * max(0, 2 + 2 * columns - body_rows)
+        if photo_columns and not story_part.table:
+            cost += 8 * APPEARANCE_COST * (photo_columns > 2 and priority < 9)  # the lead has the largest photo
+            cost += (60 if priority >= 9 else 20 if priority == 8 else 2) * APPEARANCE_COST * (
+                photo_columns == 1 < columns
+            ) + 2 * APPEARANCE_COST * (photo_columns == columns == COLUMNS)
+
         return cost

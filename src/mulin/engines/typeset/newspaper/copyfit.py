@@ -13,8 +13,8 @@ from typing import Final, Literal
 
 EM: Final = 1000
 HALF: Final = EM // 2
-LOOSEST: Final = EM * 5 // 4  # what a line may lack before it looks torn
-RAGGED: Final = EM * 2  # from here on it is left as it is, with a blank at its end to say so
+LOOSEST: Final = EM * 5 // 4  # the most that a line may fall short and still be justified well
+RAGGED: Final = EM * 2  # a line this much too short is not justified; a trailing space marks it
 CLOSING: Final = frozenset("，。、；：．！？）〕］｝》〉」』】〗”’")
 OPENING: Final = frozenset("（〔［｛《〈「『【〖“‘")
 MARKS: Final = CLOSING | OPENING
@@ -84,44 +84,52 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
 
     """
     limit = measure * EM
-    made: list[list[str]] = [[]]
+    line_groups: list[list[str]] = [[]]
     width = _compute_first_line_indent(text, indent)
-    before = ""
+    previous_char = ""
     for group in _split_into_unbreakable_text_runs(text, limit, widths):
-        grown = width + _measure_text_advance_width(group, before, widths)
-        if made[-1] and grown - (HALF if group[-1] in CLOSING else 0) > limit and not group.isspace():
-            made.append([])
-            grown = _measure_text_advance_width(group, "", widths) - (HALF if group[0] in OPENING else 0)
-        if made[-1] or not group.isspace():
-            made[-1].append(group)
-            width = grown
-            before = group[-1]
-    if len(made) > 1 and len(made[-1]) == 1 and HAN.match(made[-1][0]):
-        _avoid_single_character_last_line(made, limit, _compute_first_line_indent(text, indent), widths)
-    found = ["".join(groups).strip() for groups in made]
-    for order, line in enumerate(found[:-1]):
+        new_width = width + _measure_text_advance_width(group, previous_char, widths)
+        if line_groups[-1] and new_width - (HALF if group[-1] in CLOSING else 0) > limit and not group.isspace():
+            line_groups.append([])
+            new_width = _measure_text_advance_width(group, "", widths) - (HALF if group[0] in OPENING else 0)
+        if line_groups[-1] or not group.isspace():
+            line_groups[-1].append(group)
+            width = new_width
+            previous_char = group[-1]
+
+    if len(line_groups) > 1 and len(line_groups[-1]) == 1 and HAN.match(line_groups[-1][0]):
+        _avoid_single_character_last_line(line_groups, limit, _compute_first_line_indent(text, indent), widths)
+
+    lines = ["".join(groups).strip() for groups in line_groups]
+    for index, line in enumerate(lines[:-1]):
         if (
             line
             and limit
             - _measure_text_advance_width(line, "", widths)
-            - (0 if order else _compute_first_line_indent(text, indent))
+            - (0 if index else _compute_first_line_indent(text, indent))
             >= RAGGED
         ):
-            found[order] = line + " "
-    return tuple(found)
+            lines[index] = line + " "
+
+    return tuple(lines)
 
 
-def _avoid_single_character_last_line(made: list[list[str]], limit: int, indent: int, widths: CharWidths) -> None:
+def _avoid_single_character_last_line(
+    line_groups: list[list[str]], limit: int, indent: int, widths: CharWidths
+) -> None:
     """Avoid a single character on the last line by moving line ends down until a line can spare one."""
-    moved = [list(groups) for groups in made]
-    for at in range(len(made) - 2, -1, -1):
-        moved[at + 1].insert(0, moved[at].pop())
-        below = "".join(moved[at + 1])
-        line = "".join(moved[at])
-        if _measure_text_advance_width(below, "", widths) - (HALF if below[-1] in CLOSING else 0) > limit or not line:
+    new_groups = [list(groups) for groups in line_groups]
+    for index in range(len(line_groups) - 2, -1, -1):
+        new_groups[index + 1].insert(0, new_groups[index].pop())
+        next_line = "".join(new_groups[index + 1])
+        line = "".join(new_groups[index])
+        if (
+            _measure_text_advance_width(next_line, "", widths) - (HALF if next_line[-1] in CLOSING else 0) > limit
+            or not line
+        ):
             return
-        if limit - _measure_text_advance_width(line, "", widths) - (0 if at else indent) <= LOOSEST:
-            made[:] = moved
+        if limit - _measure_text_advance_width(line, "", widths) - (0 if index else indent) <= LOOSEST:
+            line_groups[:] = new_groups
             return
 
 
@@ -139,6 +147,7 @@ def _measure_text_advance_width(group: str, before: str, widths: CharWidths) -> 
         elif before and ((LETTER.match(char) and HAN.match(before)) or (HAN.match(char) and LETTER.match(before))):
             total += EM // 4
         before = char
+
     return total
 
 
@@ -148,11 +157,12 @@ def _split_into_unbreakable_text_runs(text: str, limit: int, widths: CharWidths)
     for unit in UNIT.findall(text):
         if unit[0] in CLOSING and len(groups) > 1 and groups[-1].isspace():
             groups[-2:] = ["".join(groups[-2:])]
-        stays = groups and not unit.isspace() and not groups[-1].isspace()
-        if stays and (unit[0] in NEVER_FIRST or groups[-1][-1] in NEVER_LAST or not widths[unit[0]]):
+        touches_previous = groups and not unit.isspace() and not groups[-1].isspace()
+        if touches_previous and (unit[0] in NEVER_FIRST or groups[-1][-1] in NEVER_LAST or not widths[unit[0]]):
             groups[-1] += unit
         else:
             groups.append(unit)
+
     return [
         part
         for group in groups
@@ -175,18 +185,21 @@ def split_text_at_line_limit(
     ['head', 'text']
 
     """
-    first: list[LineBlock] = []
+    first_part: list[LineBlock] = []
     rest = list(runs)
     while rest and len(rest[0].lines) <= most:
         most -= len(rest[0].lines)
-        first.append(rest.pop(0))
+        first_part.append(rest.pop(0))
+
     if rest and rest[0].kind == "text" and most > 0:
-        run = rest[0]
-        first.append(replace(run, lines=run.lines[:most], closes=False))
-        rest[0] = replace(run, lines=run.lines[most:], opens=False)
-    while rest and first and first[-1].kind == "head":
-        rest.insert(0, first.pop())
-    return tuple(first), tuple(rest)
+        block = rest[0]
+        first_part.append(replace(block, lines=block.lines[:most], closes=False))
+        rest[0] = replace(block, lines=block.lines[most:], opens=False)
+
+    while rest and first_part and first_part[-1].kind == "head":
+        rest.insert(0, first_part.pop())
+
+    return tuple(first_part), tuple(rest)
 
 
 PlacedBlock = tuple[int, int, LineBlock]
@@ -218,29 +231,39 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
     True
 
     """
-    placed: list[PlacedBlock] = []
-    at = 0  # the run that stands next
-    done = 0  # how many of its lines stand already
-    for column, room in enumerate(rooms):
+    placed_blocks: list[PlacedBlock] = []
+    block_index = 0  # the next block to place
+    lines_placed = 0  # of that block
+    for column, column_height in enumerate(rooms):
         row = 0
-        while at < len(runs) and row < room:
-            run = runs[at]
-            size = len(run.lines) - done
-            if run.kind == "head":
+        while block_index < len(runs) and row < column_height:
+            block = runs[block_index]
+            lines_left = len(block.lines) - lines_placed
+            if block.kind == "head":
                 air = int(loose > 0 and row > 0)
-                if row + air + size + 2 > room:
+                # A heading needs at least two lines of text below it.
+                if row + air + lines_left + 2 > column_height:
                     break
                 row = row + air
                 loose = loose - air
-            if run.kind == "code" and size > room - row:
+
+            if block.kind == "code" and lines_left > column_height - row:
                 break
-            if size <= room - row:
-                part = replace(run, lines=run.lines[done:], opens=False) if done else run
-                at = at + 1
-                done = 0
+
+            if lines_left <= column_height - row:
+                part = replace(block, lines=block.lines[lines_placed:], opens=False) if lines_placed else block
+                block_index = block_index + 1
+                lines_placed = 0
             else:
-                part = replace(run, lines=run.lines[done : done + room - row], opens=not done, closes=False)
-                done += room - row
-            placed.append((column, row, part))
+                part = replace(
+                    block,
+                    lines=block.lines[lines_placed : lines_placed + column_height - row],
+                    opens=not lines_placed,
+                    closes=False,
+                )
+                lines_placed += column_height - row
+
+            placed_blocks.append((column, row, part))
             row += len(part.lines)
-    return None if at < len(runs) else placed
+
+    return None if block_index < len(runs) else placed_blocks

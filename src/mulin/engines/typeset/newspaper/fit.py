@@ -73,88 +73,118 @@ def fit_stories_to_pages(
     """
     pins = pins or {}
     _validate_newspaper_issue_input(items, pages, pins)
+
     book = book or FontBook.of_machine()
-    ink = TextSanitizer(book, measuring.ANY_LENGTH)
-    stories = [measuring.make_story_printable(story, ink) for story in items]
-    small = tuple(measuring.make_filler_text_printable(filler, ink) for filler in fillers)
-    plain, bold = measuring.measure_char_widths(
+    sanitizer = TextSanitizer(book, measuring.ANY_LENGTH)
+    stories = [measuring.make_story_printable(story, sanitizer) for story in items]
+    printable_fillers = tuple(measuring.make_filler_text_printable(filler, sanitizer) for filler in fillers)
+    body_widths, headline_widths = measuring.measure_char_widths(
         book, [text for story in stories for text in measuring.list_story_texts(story)]
     )
-    seams = HeadlineBreakCosts([block.text for story in stories for block in story.text])
-    broken = [(story, measuring.break_story_into_lines(story, grid.measure, plain, bold)) for story in stories]
-    rows = [grid.rows - (FOLIO_ROWS if page else MASTHEAD_ROWS) for page in range(pages)]
+    break_costs = HeadlineBreakCosts([block.text for story in stories for block in story.text])
+    stories_with_lines = [
+        (story, measuring.break_story_into_lines(story, grid.measure, body_widths, headline_widths))
+        for story in stories
+    ]
+    rows_by_page = [grid.rows - (FOLIO_ROWS if page else MASTHEAD_ROWS) for page in range(pages)]
+
     dropped: list[DroppedStory] = []
     while True:
-        pieces, places, refused = _split_stories_and_pin_pages(broken, grid, pins, pages)
-        cells = CellLayouts(grid, pieces, seams, bold, fillers=bool(small), rows=max(rows))
-        search = PageAssignmentSearch(cells, PageSolver(cells, fillers=bool(small)), rows, places)
+        story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(stories_with_lines, grid, pins, pages)
+        cells = CellLayouts(
+            grid, story_parts, break_costs, headline_widths, fillers=bool(printable_fillers), rows=max(rows_by_page)
+        )
+        search = PageAssignmentSearch(
+            cells, PageSolver(cells, fillers=bool(printable_fillers)), rows_by_page, pinned_pages
+        )
         search.run(random.Random(seed), node_budget)  # noqa: S311 - a search, not a secret
-        solved = [search.get_solved_page(page) for page in range(pages)]
-        frames = [position_stories_on_page(cells, search.pages, number, page) for number, page in enumerate(solved)]
-        standing = {(frame.story.key, frame.part) for page in frames for frame in page}
-        # A long story whose continuation found no place is dropped whole, and the issue is fitted again.
-        torn = {item.story.key for item in pieces if item.part and (item.story.key, item.part) not in standing}
-        if not torn:
-            break
-        dropped += [
-            DroppedStory(key, "它长到要接排几版，而后面的版放不下。请删短、加版，或分几期登。") for key in sorted(torn)
+        solved_pages = [search.get_solved_page(page) for page in range(pages)]
+        frames = [
+            position_stories_on_page(cells, search.pages, number, page) for number, page in enumerate(solved_pages)
         ]
-        broken = [(story, runs) for story, runs in broken if story.key not in torn]
-    dropped += refused
+
+        placed_parts = {(frame.story.key, frame.part) for page in frames for frame in page}
+        # A long story whose continuation found no place is dropped whole, and the issue is fitted again.
+        incomplete_keys = {
+            story_part.story.key
+            for story_part in story_parts
+            if story_part.part and (story_part.story.key, story_part.part) not in placed_parts
+        }
+        if not incomplete_keys:
+            break
+
+        dropped += [
+            DroppedStory(key, "它长到要接排几版，而后面的版放不下。请删短、加版，或分几期登。")
+            for key in sorted(incomplete_keys)
+        ]
+        stories_with_lines = [
+            (story, blocks) for story, blocks in stories_with_lines if story.key not in incomplete_keys
+        ]
+
+    dropped += refused_stories
     dropped += [
-        DroppedStory(item.story.key, _explain_why_story_was_dropped(item.story, search.estimate_story_area(index)))
-        for index, item in enumerate(pieces)
-        if (item.story.key, item.part) not in standing
+        DroppedStory(
+            story_part.story.key, _explain_why_story_was_dropped(story_part.story, search.estimate_story_area(index))
+        )
+        for index, story_part in enumerate(story_parts)
+        if (story_part.story.key, story_part.part) not in placed_parts
     ]
-    strips = [find_empty_rows_at_page_bottom(page, grid) for page in solved]
-    bare = [strip.rows if strip and not _can_filler_text_fill_gap(strip, small) else 0 for strip in strips]
+
+    strips = [find_empty_rows_at_page_bottom(page, grid) for page in solved_pages]
+    empty_rows_by_page = [
+        strip.rows if strip and not _can_filler_text_fill_gap(strip, printable_fillers) else 0 for strip in strips
+    ]
     return Layout(
         grid=grid,
         pages=tuple(map(tuple, frames)),
         strips=tuple(strips),
-        fillers=small,
+        fillers=printable_fillers,
         dropped=tuple(dropped),
-        remarks=tuple(_list_editor_warnings([frame for page in frames for frame in page], bare)),
-        missing=ink.missing,
-        white=sum(bare) * COLUMNS + sum(frame.white for page in frames for frame in page),
-        room=sum(rows) * COLUMNS,
+        remarks=tuple(_list_editor_warnings([frame for page in frames for frame in page], empty_rows_by_page)),
+        missing=sanitizer.missing,
+        white=sum(empty_rows_by_page) * COLUMNS + sum(frame.white for page in frames for frame in page),
+        room=sum(rows_by_page) * COLUMNS,
         nodes=search.pages.nodes,
     )
 
 
 def _split_stories_and_pin_pages(
-    broken: Sequence[tuple[Story, tuple[LineBlock, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
+    stories_with_lines: Sequence[tuple[Story, tuple[LineBlock, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
 ) -> tuple[list[StoryPart], dict[int, int], list[DroppedStory]]:
     """Return the story parts to lay out, the pages of those pinned to one, and the stories that cannot fit."""
-    pieces: list[StoryPart] = []
-    places: dict[int, int] = {}
-    refused: list[DroppedStory] = []
-    for story, runs in broken:
-        first = pins.get(story.key, 1) - 1
-        found = measuring.split_long_story(story, runs, grid, first, pages)
-        if isinstance(found, DroppedStory):
-            refused.append(found)
+    story_parts: list[StoryPart] = []
+    pinned_pages: dict[int, int] = {}
+    refused_stories: list[DroppedStory] = []
+    for story, blocks in stories_with_lines:
+        first_page = pins.get(story.key, 1) - 1
+        parts = measuring.split_long_story(story, blocks, grid, first_page, pages)
+        if isinstance(parts, DroppedStory):
+            refused_stories.append(parts)
             continue
-        if len(found) > 1 or story.key in pins:
-            given = [first + item.part for item in found]
-            if any(list(places.values()).count(page) >= MOST_ON_A_PAGE for page in given):
-                refused.append(
-                    DroppedStory(story.key, f"第 {first + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。")
+
+        if len(parts) > 1 or story.key in pins:
+            part_pages = [first_page + story_part.part for story_part in parts]
+            if any(list(pinned_pages.values()).count(page) >= MOST_ON_A_PAGE for page in part_pages):
+                refused_stories.append(
+                    DroppedStory(story.key, f"第 {first_page + 1} 版指定的稿件太多，一版最多 {MOST_ON_A_PAGE} 篇。")
                 )
                 continue
-            places |= {len(pieces) + order: page for order, page in enumerate(given)}
-        pieces += found
-    return pieces, places, refused
+            pinned_pages |= {len(story_parts) + offset: page for offset, page in enumerate(part_pages)}
+
+        story_parts += parts
+
+    return story_parts, pinned_pages, refused_stories
 
 
-def _validate_newspaper_issue_input(items: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
-    keys = {story.key for story in items}
-    if not 1 <= len(items) <= MOST_PIECES:
+def _validate_newspaper_issue_input(stories: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
+    keys = {story.key for story in stories}
+    if not 1 <= len(stories) <= MOST_PIECES:
         raise BadSheet("稿件", f"要有 1 到 {MOST_PIECES} 篇")
-    if len(keys) < len(items):
+    if len(keys) < len(stories):
         raise BadSheet("稿件", "有两篇用了同一个编号")
     if not 1 <= pages <= MOST_PAGES:
         raise BadSheet("版数", f"要在 1 到 {MOST_PAGES} 之间")
+
     for key, page in pins.items():
         if key not in keys or not 1 <= page <= pages:
             raise BadSheet("指定的版", f"没有这篇稿件或这一版：{key}，第 {page} 版")
@@ -172,13 +202,15 @@ def _explain_why_story_was_dropped(story: Story, area: int) -> str:
     return f"版面已满：它约占 {area} 行，权重是 {story.priority}，让给了别的稿件。可以删短、指定版面或设为必登。"
 
 
-def _list_editor_warnings(frames: Sequence[Frame], bare: Sequence[int]) -> list[str]:
+def _list_editor_warnings(frames: Sequence[Frame], empty_rows_by_page: Sequence[int]) -> list[str]:
     """Return warnings for the editor about empty rows and about long or doubtfully broken headlines."""
-    found = [f"第 {page + 1} 版下面空着 {rows} 行，可以再放稿件。" for page, rows in enumerate(bare) if rows]
+    warnings = [
+        f"第 {page + 1} 版下面空着 {rows} 行，可以再放稿件。" for page, rows in enumerate(empty_rows_by_page) if rows
+    ]
     for frame in frames:
         title = "／".join(frame.head.lines)
         if len(frame.head.lines) > 3:
-            found.append(f"标题太长，占了 {len(frame.head.lines)} 行：{title}")
+            warnings.append(f"标题太长，占了 {len(frame.head.lines)} 行：{title}")
         elif frame.head.doubtful:
-            found.append(f"标题断在这里合适吗？不合适就自己换行：{title}")
-    return found
+            warnings.append(f"标题断在这里合适吗？不合适就自己换行：{title}")
+    return warnings

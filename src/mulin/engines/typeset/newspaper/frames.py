@@ -22,35 +22,38 @@ def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int,
     """Position a page's stories, mirroring every other row of stories so that wide ones do not line up."""
     frames = []
     row = FOLIO_ROWS if number else MASTHEAD_ROWS
-    for order, band in enumerate(page.bands):
+    for band_index, band in enumerate(page.bands):
         column = 0
-        for width, pieces in band.columns if (order + number) % 2 == 0 else band.columns[::-1]:
+        for width, pieces in band.columns if (band_index + number) % 2 == 0 else band.columns[::-1]:
             top = row
             for piece, height in zip(pieces, pages.split_column_height(width, pieces, band.height), strict=True):
                 frames.append(_build_positioned_story_frame(cells, piece, Box(column, top, width, height)))
                 top += height
             column += width
         row += band.height
+
     return frames
 
 
 def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
     plan = cells.get_cell_plan(piece, box.columns, box.rows)
-    head = cells.get_headline(piece, box.columns)
-    top = box.row + head.rows + plan.air
-    beside = box.columns - plan.photo_columns
+    headline = cells.get_headline(piece, box.columns)
+    top = box.row + headline.rows + plan.air
+    first_photo_column = box.columns - plan.photo_columns
     return Frame(
         story=cells.items[piece].story,
         part=cells.items[piece].part,
         box=box,
-        head=head,
+        head=headline,
         air=plan.air,
-        photo=Box(box.column + beside, top, plan.photo_columns, plan.photo_rows) if plan.photo_columns else None,
+        photo=Box(box.column + first_photo_column, top, plan.photo_columns, plan.photo_rows)
+        if plan.photo_columns
+        else None,
         caption=cells.get_caption_lines(piece, plan.photo_columns) if plan.photo_columns else (),
         table=cells.get_wrapped_table(piece, plan.photo_columns) if plan.photo_columns else None,
         text=tuple(
-            (box.column + column, top + row + (plan.photo_rows if column >= beside else 0), run)
-            for column, row, run in plan.text
+            (box.column + column, top + row + (plan.photo_rows if column >= first_photo_column else 0), block)
+            for column, row, block in plan.text
         ),
         filler=Box(box.column, box.row + box.rows - GAP - plan.filler, box.columns, plan.filler)
         if plan.filler

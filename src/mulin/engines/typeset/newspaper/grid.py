@@ -56,12 +56,12 @@ def scale_grid_for_large_print(grid: Grid, measure: int) -> Grid:
     [(10.0, 72), (11.5, 62), (13.6, 53)]
 
     """
-    times = grid.get_span_width(COLUMNS) / replace(grid, measure=measure).get_span_width(COLUMNS)
+    scale = grid.get_span_width(COLUMNS) / replace(grid, measure=measure).get_span_width(COLUMNS)
     return replace(
         grid,
-        width=grid.width / times,
-        height=grid.height / times,
+        width=grid.width / scale,
+        height=grid.height / scale,
         measure=measure,
-        rows=int(grid.rows / times),
-        times=grid.times * times,
+        rows=int(grid.rows / scale),
+        times=grid.times * scale,
     )

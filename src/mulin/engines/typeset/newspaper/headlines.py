@@ -83,6 +83,7 @@ class HeadlineBreakCosts:
             return FORBIDDEN_BREAK_COST
         if before in CLOSING or before.isspace() or after.isspace():
             return 0
+
         if (
             before + after in WORDS
             or after in BAD_LINE_STARTS
@@ -90,9 +91,11 @@ class HeadlineBreakCosts:
             or (LETTER.match(before) and after in MEASURE_WORDS)
         ):
             return INSIDE_WORD_COST
-        met = self._pairs[before + after]
-        if met > 1 and met * 3 >= min(self._single[before], self._single[after]):
+
+        pair_count = self._pairs[before + after]
+        if pair_count > 1 and pair_count * 3 >= min(self._single[before], self._single[after]):
             return INSIDE_WORD_COST
+
         return (
             20 if before in GOOD_LINE_ENDS or after in GOOD_LINE_STARTS or not HAN.match(after) else DOUBTFUL_BREAK_COST
         )
@@ -117,10 +120,10 @@ class Headline:
 
 def _compute_chinese_latin_spacing(text: str) -> list[int]:
     """Return the space set before each character: a quarter em between Chinese and a letter or digit."""
-    mixed = (
+    script_changes = (
         any(HAN.match(char) for char in pair) and any(LETTER.match(char) for char in pair) for pair in pairwise(text)
     )
-    return [0, *(EM // 4 if spaced else 0 for spaced in mixed)]
+    return [0, *(EM // 4 if changes_script else 0 for changes_script in script_changes)]
 
 
 def _measure_headline(text: str, widths: CharWidths) -> int:
@@ -147,35 +150,42 @@ def break_headline_into_lines(
     (0, ('路灯修好了，', '夜里不再怕'))
 
     """
-    own = split_title_lines(title)
-    if 1 < len(own) <= most and all(_measure_headline(line, widths) <= room for line in own):
-        return 0, own
-    title = "".join(own)
+    typed_lines = split_title_lines(title)
+    if 1 < len(typed_lines) <= most and all(_measure_headline(line, widths) <= room for line in typed_lines):
+        return 0, typed_lines
+
+    title = "".join(typed_lines)
     gaps = _compute_chinese_latin_spacing(title)
-    sums = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
-    if sums[-1] - sum(gaps) - HALF > room * most:
+    offsets = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
+    if offsets[-1] - sum(gaps) - HALF > room * most:
         return None
 
     def measure_line_width(start: int, end: int) -> int:
-        return sums[end] - sums[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
+        return offsets[end] - offsets[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
 
     @cache
     def find_best_line_breaks(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
         if measure_line_width(start, len(title)) <= room:
             return 0, 0, (title[start:].strip(),)
-        found = None
+
+        best = None
         for end in range(start + 1, len(title)) if left > 1 else ():
             if measure_line_width(start, end) > room:
                 break
-            if after := find_best_line_breaks(end, left - 1):
-                seam = seams.compute_break_cost(title, end)
-                uneven = abs(measure_line_width(start, end) - sums[-1] // most) // 200
-                cost = (after[0] + seam + uneven, max(seam, after[1]), (title[start:end].strip(), *after[2]))
-                found = cost if found is None else min(found, cost)
-        return found
+            if rest := find_best_line_breaks(end, left - 1):
+                break_cost = seams.compute_break_cost(title, end)
+                unevenness = abs(measure_line_width(start, end) - offsets[-1] // most) // 200
+                candidate = (
+                    rest[0] + break_cost + unevenness,
+                    max(break_cost, rest[1]),
+                    (title[start:end].strip(), *rest[2]),
+                )
+                best = candidate if best is None else min(best, candidate)
 
-    made = find_best_line_breaks(0, most)
-    return None if made is None else (made[1], made[2])
+        return best
+
+    best_breaks = find_best_line_breaks(0, most)
+    return None if best_breaks is None else (best_breaks[1], best_breaks[2])
 
 
 def lay_out_headline(
@@ -222,6 +232,7 @@ def lay_out_headline(
     )
     if not broken:
         return Headline((), size, (), (), UNFIT, doubtful=False)
+
     below = break_into_lines(deck, int(width / DECK), 0, widths) if deck else ()
     writer = break_into_lines(story.byline, int(width / SMALL), 0, widths) if story.byline else ()
     head = Headline(broken, size, below, writer, 0, doubtful=seam >= DOUBTFUL_BREAK_COST)

@@ -27,25 +27,25 @@ from mulin.engines.typeset.newspaper.layout import DroppedStory
 from mulin.engines.typeset.newspaper.story import Filler, Story
 from mulin.engines.typeset.rendering import TEMPLATES
 
-ANY_LENGTH: Final = 10**6  # long runs are broken here, not by places to break
+ANY_LENGTH: Final = 10**6  # the sanitiser adds no break points, since copyfitting breaks long runs
 MAX_PART_SHARE: Final = 0.6  # of a page's lines, for one part of a piece
 FIRST_PART_SHARE: Final = 0.35  # of a page's lines, before the first jump
 
 
 def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidths, CharWidths]:
     """Ask typst for the widths of the texts' non-Chinese characters in the body and headline fonts."""
-    others = sorted({char for text in texts for char in text if char.isprintable() and not HAN.match(char)} - MARKS)
+    chars = sorted({char for text in texts for char in text if char.isprintable() and not HAN.match(char)} - MARKS)
     compiler = typst.Compiler(
         str(TEMPLATES / "widths.typ"),
         root=str(TEMPLATES),
         font_paths=book.handle,
-        sys_inputs={"content": json.dumps({"fonts": book.chains, "pieces": [], "chars": others}, ensure_ascii=False)},
+        sys_inputs={"content": json.dumps({"fonts": book.chains, "pieces": [], "chars": chars}, ensure_ascii=False)},
         package_path=str(TEMPLATES),  # holds no package, and nothing is fetched
         package_cache_path=str(TEMPLATES),
     )
-    plain, bold = json.loads(compiler.query("<widths>", field="value", one=True))
-    return CharWidths(zip(others, map(round, plain), strict=True)), CharWidths(
-        zip(others, map(round, bold), strict=True)
+    measured_body, measured_headline = json.loads(compiler.query("<widths>", field="value", one=True))
+    return CharWidths(zip(chars, map(round, measured_body), strict=True)), CharWidths(
+        zip(chars, map(round, measured_headline), strict=True)
     )
 
 
@@ -54,10 +54,10 @@ T = TypeVar("T")
 
 def _copy_with_unvalidated_changes(thing: T, **changes: object) -> T:
     """Copy an object with other field values, skipping validation: a rare character's placeholder is longer."""
-    changed = copy(thing)
+    duplicate = copy(thing)
     for name, value in changes.items():
-        object.__setattr__(changed, name, value)
-    return changed
+        object.__setattr__(duplicate, name, value)
+    return duplicate
 
 
 def make_story_printable(story: Story, ink: TextSanitizer) -> Story:
@@ -87,10 +87,18 @@ def make_story_printable(story: Story, ink: TextSanitizer) -> Story:
 
 def list_story_texts(story: Story) -> list[str]:
     """Return every text of a story whose width affects the layout."""
-    photo = [story.photo.caption, story.photo.credit] if story.photo else []
-    table = [cell for row in story.table.rows for cell in row] if story.table else []
-    heads = [column.title for column in story.table.columns] if story.table else []
-    return [story.title, story.deck, story.byline, *photo, *heads, *table, *(block.text for block in story.text)]
+    photo_texts = [story.photo.caption, story.photo.credit] if story.photo else []
+    cells = [cell for row in story.table.rows for cell in row] if story.table else []
+    headings = [column.title for column in story.table.columns] if story.table else []
+    return [
+        story.title,
+        story.deck,
+        story.byline,
+        *photo_texts,
+        *headings,
+        *cells,
+        *(block.text for block in story.text),
+    ]
 
 
 def make_filler_text_printable(filler: Filler, ink: TextSanitizer) -> Filler:
@@ -104,18 +112,21 @@ def make_filler_text_printable(filler: Filler, ink: TextSanitizer) -> Filler:
 
 def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: CharWidths) -> tuple[LineBlock, ...]:
     """Break a story's text into lines, followed by its QR code; a trailing heading is left out."""
-    runs: list[LineBlock] = []
+    line_blocks: list[LineBlock] = []
     for block in story.text:
-        for part in split_paragraphs([block.text]):
+        for paragraph in split_paragraphs([block.text]):
             if isinstance(block, Heading):
-                runs.append(LineBlock("head", break_into_lines(part, measure, 0, bold)))
+                line_blocks.append(LineBlock("head", break_into_lines(paragraph, measure, 0, bold)))
             else:
-                runs.append(LineBlock("text", break_into_lines(part, measure, 2, plain)))
-    while runs[-1].kind == "head":
-        runs.pop()
+                line_blocks.append(LineBlock("text", break_into_lines(paragraph, measure, 2, plain)))
+
+    while line_blocks[-1].kind == "head":
+        line_blocks.pop()
+
     if story.link:
-        runs.append(LineBlock("code", ("扫码打开", story.number, "", "")))
-    return tuple(runs)
+        line_blocks.append(LineBlock("code", ("扫码打开", story.number, "", "")))
+
+    return tuple(line_blocks)
 
 
 def split_long_story(
@@ -123,23 +134,30 @@ def split_long_story(
 ) -> list[StoryPart] | DroppedStory:
     """Split a story that is too long for one page over consecutive pages, or return why it must be dropped."""
     photo = story.photo.size() if story.photo else None
-    total = sum(len(run.lines) for run in runs)
-    room = grid.rows * COLUMNS
-    longest = int(room * MAX_PART_SHARE)
-    if total <= longest:
+    total_lines = sum(len(block.lines) for block in runs)
+    page_lines = grid.rows * COLUMNS
+    max_part_lines = int(page_lines * MAX_PART_SHARE)
+    if total_lines <= max_part_lines:
         return [StoryPart(story, 0, runs, photo, table=story.table)]
-    more = -(-(total - int(room * FIRST_PART_SHARE)) // longest)
-    if not story.must or page + more >= pages:
-        why = "又不是必登稿" if not story.must else f"从第 {page + 1} 版起接排也放不下"
-        return DroppedStory(story.key, f"正文有 {total} 行，一版里一篇最多排 {longest} 行，{why}。请删短，或分几期登。")
-    made = []
+
+    continuations = -(-(total_lines - int(page_lines * FIRST_PART_SHARE)) // max_part_lines)  # rounded up
+    if not story.must or page + continuations >= pages:
+        reason = "又不是必登稿" if not story.must else f"从第 {page + 1} 版起接排也放不下"
+        return DroppedStory(
+            story.key, f"正文有 {total_lines} 行，一版里一篇最多排 {max_part_lines} 行，{reason}。请删短，或分几期登。"
+        )
+
+    story_parts = []
     rest = runs
-    most = int(room * FIRST_PART_SHARE)
-    for part in range(more + 1):
-        first, rest = split_text_at_line_limit(rest, most if part < more else total)
-        if part < more:
-            first += (LineBlock("jump", (f"（下转第{page + part + 2}版）",)),)
+    line_limit = int(page_lines * FIRST_PART_SHARE)
+    for part in range(continuations + 1):
+        part_blocks, rest = split_text_at_line_limit(rest, line_limit if part < continuations else total_lines)
+        if part < continuations:
+            part_blocks += (LineBlock("jump", (f"（下转第{page + part + 2}版）",)),)
         follows = f"（上接第{page + part}版）" if part else ""
-        made.append(StoryPart(story, part, first, None if part else photo, follows, None if part else story.table))
-        most = -(-sum(len(run.lines) for run in rest) // max(1, more - part))
-    return made
+        story_parts.append(
+            StoryPart(story, part, part_blocks, None if part else photo, follows, None if part else story.table)
+        )
+        line_limit = -(-sum(len(block.lines) for block in rest) // max(1, continuations - part))
+
+    return story_parts

@@ -55,18 +55,22 @@ def fit_to_fewest_pages(
             items, pages, grid, pins=pins, seed=seed, node_budget=nodes, fillers=fillers, book=book
         )
 
-    least = max((pins or {}).values(), default=1)
-    enough = [pages for pages in choices if pages >= least and pages * MOST_ON_A_PAGE >= len(items)] or choices[-1:]
+    last_pinned_page = max((pins or {}).values(), default=1)
+    page_counts = [
+        pages for pages in choices if pages >= last_pinned_page and pages * MOST_ON_A_PAGE >= len(items)
+    ] or choices[-1:]
     layouts = []
-    for pages in enough:
+    for pages in page_counts:
         layouts.append(try_newspaper_layout(pages, A3.measure))
         if len(layouts[-1].dropped) <= len(items) // DROP_ONE_IN:
             break
+
     best = min(layouts, key=lambda layout: len(layout.dropped))
     for measure in LARGER_PRINT_MEASURES:
-        other = try_newspaper_layout(len(best.pages), measure)
-        if len(other.dropped) > len(best.dropped):
+        larger_print = try_newspaper_layout(len(best.pages), measure)
+        if len(larger_print.dropped) > len(best.dropped):
             break
-        if other.white_percent <= max(FULL_PAGE_WHITE_PERCENT, best.white_percent):
-            best = other
+        if larger_print.white_percent <= max(FULL_PAGE_WHITE_PERCENT, best.white_percent):
+            best = larger_print
+
     return try_newspaper_layout(len(best.pages), best.grid.measure, node_budget)

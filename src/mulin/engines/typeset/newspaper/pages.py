@@ -46,10 +46,12 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
     """
     if len(band) == 1:
         return [((COLUMNS, band),)]
+
     lead, *others = band
     first = (lead,)
     if len(band) == 2:
-        return [((mine, first), (COLUMNS - mine, (others[0],))) for mine in (3, 4, 2)]
+        return [((lead_width, first), (COLUMNS - lead_width, (others[0],))) for lead_width in (3, 4, 2)]
+
     second = (others[0],)
     third = (others[1],)
     return [
@@ -73,12 +75,16 @@ def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[
     ((1, (0,)), (3, (0, 1)), (5, (0, 2)), (7, (0, 1, 2)))
 
     """
-    found = []
+    steps_by_set = []
     for placed in range(1 << count):
-        left = [place for place in range(count) if not placed >> place & 1]
-        bands = [(left[0], *chosen) for others in range(min(3, len(left))) for chosen in combinations(left[1:], others)]
-        found.append(tuple((placed | sum(1 << place for place in band), band) for band in bands))
-    return tuple(found)
+        unplaced = [position for position in range(count) if not placed >> position & 1]
+        bands = [
+            (unplaced[0], *companions)
+            for companion_count in range(min(3, len(unplaced)))
+            for companions in combinations(unplaced[1:], companion_count)
+        ]
+        steps_by_set.append(tuple((placed | sum(1 << position for position in band), band) for band in bands))
+    return tuple(steps_by_set)
 
 
 @dataclass(frozen=True)
@@ -104,19 +110,27 @@ class PageSolver:
 
     def __init__(self, cells: CellLayouts, *, fillers: bool) -> None:
         self._cells = cells
-        parted = {item.story.key for item in cells.items if item.part}
-        self._whole = {piece for piece, item in enumerate(cells.items) if item.story.key in parted}  # all parts or none
-        size = cells.rows + GAP + 2  # the last place stands for what cannot be
-        down = np.arange(size)[:, None] - np.arange(size)[None, :]
-        self._shift = np.where(down < 0, size - 1, down)
+        split_story_keys = {story_part.story.key for story_part in cells.items if story_part.part}
+        self._whole = {
+            piece for piece, story_part in enumerate(cells.items) if story_part.story.key in split_story_keys
+        }  # all parts or none
+
+        size = cells.rows + GAP + 2  # the last entry always holds IMPOSSIBLE_COST
+        height_differences = np.arange(size)[:, None] - np.arange(size)[None, :]
+        # `_shift[total, lower]` is the height left for the upper block, or the last entry if there is none.
+        self._shift = np.where(height_differences < 0, size - 1, height_differences)
         self._shift[-1] = size - 1
+
         self._bands: dict[tuple[int, ...], tuple[CostsByHeight, tuple[CostsByHeight, ...]]] = {}
         self._stacks: dict[tuple[int, tuple[int, ...]], CostsByHeight] = {}
         self._solved: dict[tuple[int, tuple[int, ...]], SolvedPage] = {}
         self._strip = COLUMNS * EMPTY_LINE_COST * np.arange(size, dtype=np.int64)
         if fillers:
-            low, high = FILLER_ROW_RANGE
-            self._strip[low : high + 1] = FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * np.arange(low, high + 1)
+            min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
+            self._strip[min_filler_rows : max_filler_rows + 1] = (
+                FILLER_BOX_COST + COLUMNS * FILLER_LINE_COST * np.arange(min_filler_rows, max_filler_rows + 1)
+            )
+
         self.nodes = 0
 
     def _combine_stacked_story_costs(self, above: CostsByHeight, below: CostsByHeight) -> CostsByHeight:
@@ -125,10 +139,10 @@ class PageSolver:
         heights = np.flatnonzero(below < IMPOSSIBLE_COST)
         if not len(heights):
             return below
-        joined: CostsByHeight = np.minimum(
+        stacked_costs: CostsByHeight = np.minimum(
             (above[self._shift[:, heights]] + below[heights]).min(axis=1), IMPOSSIBLE_COST
         )
-        return joined
+        return stacked_costs
 
     def _get_column_layout_costs(self, width: int, pieces: tuple[int, ...]) -> CostsByHeight:
         if len(pieces) == 1:
@@ -140,13 +154,14 @@ class PageSolver:
 
     def _get_story_row_layout_costs(self, band: tuple[int, ...]) -> tuple[CostsByHeight, tuple[CostsByHeight, ...]]:
         if band not in self._bands:
-            ways = []
-            for way in list_band_arrangements(band):
+            costs_by_arrangement = []
+            for arrangement in list_band_arrangements(band):
                 total = np.minimum(
-                    sum(self._get_column_layout_costs(width, pieces) for width, pieces in way), IMPOSSIBLE_COST
+                    sum(self._get_column_layout_costs(width, pieces) for width, pieces in arrangement), IMPOSSIBLE_COST
                 )
-                ways.append(total + (SINGLE_STORY_BAND_COST if len(band) == 1 else 0))
-            self._bands[band] = np.minimum.reduce(ways), tuple(ways)
+                costs_by_arrangement.append(total + (SINGLE_STORY_BAND_COST if len(band) == 1 else 0))
+            self._bands[band] = np.minimum.reduce(costs_by_arrangement), tuple(costs_by_arrangement)
+
         return self._bands[band]
 
     def get_omission_cost(self, piece: int) -> int:
@@ -163,74 +178,91 @@ class PageSolver:
         return self._solved[rows, pieces]
 
     def _solve_page_by_dynamic_programming(self, size: int, pieces: tuple[int, ...]) -> SolvedPage:
-        whole = (1 << len(pieces)) - 1
-        start = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
-        start[0] = 0
-        costs: dict[int, CostsByHeight] = {0: start}
-        came: dict[int, list[tuple[int, tuple[int, ...]]]] = {}
-        for placed in range(whole):
+        all_placed = (1 << len(pieces)) - 1
+        start_costs = np.full(len(self._strip), IMPOSSIBLE_COST, dtype=np.int64)
+        start_costs[0] = 0
+        costs: dict[int, CostsByHeight] = {0: start_costs}
+        predecessors: dict[int, list[tuple[int, tuple[int, ...]]]] = {}
+
+        for placed in range(all_placed):
             if placed not in costs:
                 continue
-            here = costs[placed]
-            for after, places in list_possible_next_story_groups(len(pieces))[placed]:
-                band = tuple(pieces[place] for place in places)
-                below = self._get_story_row_layout_costs(band)[0]
-                if below.min() < IMPOSSIBLE_COST:
-                    reached = self._combine_stacked_story_costs(here, below)
-                    costs[after] = np.minimum(costs[after], reached) if after in costs else reached
-                    came.setdefault(after, []).append((placed, band))
-            first = list_possible_next_story_groups(len(pieces))[placed][0][1][0]
-            after = placed | 1 << first
-            reached = np.minimum(here + self.get_omission_cost(pieces[first]), IMPOSSIBLE_COST)
-            costs[after] = np.minimum(costs[after], reached) if after in costs else reached
-            came.setdefault(after, []).append((placed, ()))
-        ends = costs[whole][size::-1] + self._strip[: size + 1]
-        strip = int(ends.argmin())
+
+            current_costs = costs[placed]
+            for next_placed, positions in list_possible_next_story_groups(len(pieces))[placed]:
+                band = tuple(pieces[position] for position in positions)
+                band_costs = self._get_story_row_layout_costs(band)[0]
+                if band_costs.min() < IMPOSSIBLE_COST:
+                    new_costs = self._combine_stacked_story_costs(current_costs, band_costs)
+                    costs[next_placed] = (
+                        np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
+                    )
+                    predecessors.setdefault(next_placed, []).append((placed, band))
+
+            first_unplaced = list_possible_next_story_groups(len(pieces))[placed][0][1][0]
+            next_placed = placed | 1 << first_unplaced
+            new_costs = np.minimum(current_costs + self.get_omission_cost(pieces[first_unplaced]), IMPOSSIBLE_COST)
+            costs[next_placed] = np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
+            predecessors.setdefault(next_placed, []).append((placed, ()))
+
+        costs_by_empty_rows = costs[all_placed][size::-1] + self._strip[: size + 1]
+        empty_rows = int(costs_by_empty_rows.argmin())
         return self._reconstruct_cheapest_page_layout(
-            costs, came, pieces, (int(ends[strip]), whole, size - strip, strip)
+            costs,
+            predecessors,
+            pieces,
+            (int(costs_by_empty_rows[empty_rows]), all_placed, size - empty_rows, empty_rows),
         )
 
     def _reconstruct_cheapest_page_layout(
         self,
         costs: dict[int, CostsByHeight],
-        came: dict[int, list[tuple[int, tuple[int, ...]]]],
+        predecessors: dict[int, list[tuple[int, tuple[int, ...]]]],
         pieces: tuple[int, ...],
         end: tuple[int, int, int, int],
     ) -> SolvedPage:
         """Reconstruct the cheapest page by walking back through the dynamic programme's costs."""
-        total, placed, row, strip = end
+        total_cost, placed, row, empty_rows = end
         bands: list[Band] = []
-        out: list[int] = []
+        left_out: list[int] = []
         while placed:
-            before, band, height = self._find_previous_layout_step(costs, came, pieces, placed, row)
+            previous_placed, band, height = self._find_previous_layout_step(costs, predecessors, pieces, placed, row)
             if band:
-                ways = self._get_story_row_layout_costs(band)[1]
-                way = min(range(len(ways)), key=lambda index: int(ways[index][height]))
-                bands.append(Band(list_band_arrangements(band)[way], height))
+                costs_by_arrangement = self._get_story_row_layout_costs(band)[1]
+                cheapest = min(
+                    range(len(costs_by_arrangement)), key=lambda index: int(costs_by_arrangement[index][height])
+                )
+                bands.append(Band(list_band_arrangements(band)[cheapest], height))
             else:
-                out.append(pieces[(placed ^ before).bit_length() - 1])
-            placed = before
+                left_out.append(pieces[(placed ^ previous_placed).bit_length() - 1])
+
+            placed = previous_placed
             row = row - height
-        return SolvedPage(total, tuple(reversed(bands)), tuple(out), strip)
+
+        return SolvedPage(total_cost, tuple(reversed(bands)), tuple(left_out), empty_rows)
 
     def _find_previous_layout_step(
         self,
         costs: dict[int, CostsByHeight],
-        came: dict[int, list[tuple[int, tuple[int, ...]]]],
+        predecessors: dict[int, list[tuple[int, tuple[int, ...]]]],
         pieces: tuple[int, ...],
         placed: int,
         row: int,
     ) -> tuple[int, tuple[int, ...], int]:
-        for before, band in came[placed]:
+        for previous_placed, band in predecessors[placed]:
             if not band:
-                gone = pieces[(placed ^ before).bit_length() - 1]
-                if costs[before][row] + self.get_omission_cost(gone) == costs[placed][row]:
-                    return before, band, 0
+                omitted_piece = pieces[(placed ^ previous_placed).bit_length() - 1]
+                if costs[previous_placed][row] + self.get_omission_cost(omitted_piece) == costs[placed][row]:
+                    return previous_placed, band, 0
                 continue
-            sums = costs[before][row::-1] + self._get_story_row_layout_costs(band)[0][: row + 1]
-            height = int(sums.argmin())
-            if sums[height] == costs[placed][row]:
-                return before, band, height
+
+            costs_by_band_height = (
+                costs[previous_placed][row::-1] + self._get_story_row_layout_costs(band)[0][: row + 1]
+            )
+            height = int(costs_by_band_height.argmin())
+            if costs_by_band_height[height] == costs[placed][row]:
+                return previous_placed, band, height
+
         raise AssertionError("a page that was reached can be walked back")
 
     def split_column_height(self, width: int, pieces: tuple[int, ...], height: int) -> tuple[int, ...]:
@@ -238,5 +270,5 @@ class PageSolver:
         if len(pieces) == 1:
             return (height,)
         above, below = (self._cells.get_costs_by_height(piece, width) for piece in pieces)
-        upper = int((above[: height + 1] + below[height::-1]).argmin())
-        return upper, height - upper
+        upper_height = int((above[: height + 1] + below[height::-1]).argmin())
+        return upper_height, height - upper_height

@@ -25,25 +25,26 @@ def remove_photo_from_pdf(pdf: bytes, photo: Photo) -> bytes:
     """
     parts = []
     end = 0
-    for found in PICTURE.finditer(pdf):
-        length, width, height = map(int, found.groups())
-        start = found.end()
+    for match in PICTURE.finditer(pdf):
+        length, width, height = map(int, match.groups())
+        start = match.end()
         if _are_images_alike(pdf[start : start + length], photo.crop_to_jpeg(width, height)):
             # Pad the replacement to the old length, so that the PDF's byte offsets stay valid.
             parts += [pdf[end:start], _build_blank_jpeg(width, height).ljust(length, b"\0")]
             end = start + length
+
     return b"".join([*parts, pdf[end:]])
 
 
 def render_pdf_page_png(pdf: Path, number: int, *, ppi: int) -> bytes:
     """Render one page of a PDF file as a PNG."""
-    asked = {"file": f"/{pdf.name}", "page": str(number)}
-    return cast("bytes", typst.Compiler(PAGE, root=str(pdf.parent), sys_inputs=asked).compile(format="png", ppi=ppi))
+    inputs = {"file": f"/{pdf.name}", "page": str(number)}
+    return cast("bytes", typst.Compiler(PAGE, root=str(pdf.parent), sys_inputs=inputs).compile(format="png", ppi=ppi))
 
 
-def _are_images_alike(one: bytes, other: bytes) -> bool:
-    with Image.open(io.BytesIO(one)) as left, Image.open(io.BytesIO(other)) as right:
-        return max(ImageStat.Stat(ImageChops.difference(left, right)).mean) < MAX_PIXEL_DIFFERENCE
+def _are_images_alike(first_jpeg: bytes, second_jpeg: bytes) -> bool:
+    with Image.open(io.BytesIO(first_jpeg)) as first, Image.open(io.BytesIO(second_jpeg)) as second:
+        return max(ImageStat.Stat(ImageChops.difference(first, second)).mean) < MAX_PIXEL_DIFFERENCE
 
 
 def _build_blank_jpeg(width: int, height: int) -> bytes:

@@ -64,62 +64,65 @@ def render_issue_pdf(paper: Newspaper, layout: Layout, *, book: FontBook | None 
 def render_issue_pngs(paper: Newspaper, layout: Layout, *, ppi: int = 90, book: FontBook | None = None) -> list[bytes]:
     """Render a laid-out newspaper issue as one PNG per page, for the editor's preview."""
     compiler, _ = _build_typst_compiler(paper, layout, book or FontBook.of_machine())
-    drawn = cast("bytes | list[bytes]", compiler.compile(format="png", ppi=ppi))
-    return [drawn] if isinstance(drawn, bytes) else drawn
+    images = cast("bytes | list[bytes]", compiler.compile(format="png", ppi=ppi))
+    return [images] if isinstance(images, bytes) else images
 
 
 def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> list[list[PageElement]]:
     """Return the drawing elements of each page of an issue, in reading order."""
-    waiting = list(layout.fillers)
+    filler_queue = list(layout.fillers)
     pages = []
     for number, frames in enumerate(layout.pages):
-        marks = [*(_draw_page_header(paper, layout, number, ink) if number else _draw_masthead(paper, layout, ink))]
-        marks += [mark for frame in frames for mark in _draw_story(layout.grid, frame, paper.colour)]
-        marks += _draw_story_separators(layout.grid, frames)
+        elements = [*(_draw_page_header(paper, layout, number, ink) if number else _draw_masthead(paper, layout, ink))]
+        elements += [element for frame in frames for element in _draw_story(layout.grid, frame, paper.colour)]
+        elements += _draw_story_separators(layout.grid, frames)
         for box in [*(frame.filler for frame in frames), layout.strips[number]]:
             if box:
-                marks += _draw_filler_panel(layout.grid, box, waiting, paper.colour)
+                elements += _draw_filler_panel(layout.grid, box, filler_queue, paper.colour)
+
         grid = layout.grid
         if paper.imprint and not number:
-            words = [ink.make_printable(paper.imprint)]
-            marks.append(
+            lines = [ink.make_printable(paper.imprint)]
+            elements.append(
                 _build_text_element(
                     grid.get_column_left(0),
                     grid.get_row_top(grid.rows) + 2,
                     grid.get_span_width(COLUMNS),
-                    words,
+                    lines,
                     7.5 / grid.times,
                     align="center",
                 )
             )
         elif paper.proof and number == len(layout.pages) - 1:
-            words = [ink.make_printable(paper.proof)]
-            marks.append(
+            lines = [ink.make_printable(paper.proof)]
+            elements.append(
                 _build_text_element(
                     grid.get_column_left(0),
                     grid.get_row_top(grid.rows) + 5,
                     grid.get_span_width(COLUMNS),
-                    words,
+                    lines,
                     8,
                     align="center",
                     colour=SOFT,
                 )
             )
-        pages.append(marks)
+
+        pages.append(elements)
+
     return pages
 
 
 def _build_typst_compiler(
     paper: Newspaper, layout: Layout, book: FontBook, watched: str = ""
 ) -> tuple[typst.Compiler, tuple[str, ...]]:
-    ink = TextSanitizer(book, ANY_LENGTH)
+    sanitizer = TextSanitizer(book, ANY_LENGTH)
     grid = layout.grid
     content = {
         "fonts": book.chains,
-        "title": ink.make_printable(f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name),
+        "title": sanitizer.make_printable(f"{paper.name} 第{paper.issue}期" if paper.numbered else paper.name),
         "pieces": [],
         "grid": {name: getattr(grid, name) for name in ("width", "height", "size", "pitch", "times")},
-        "pages": build_page_elements(paper, layout, ink),
+        "pages": build_page_elements(paper, layout, sanitizer),
     }
     compiler = typst.Compiler(
         str(TEMPLATES / "newspaper.typ"),
@@ -129,69 +132,87 @@ def _build_typst_compiler(
         package_path=str(TEMPLATES),  # holds no package, and nothing is fetched
         package_cache_path=str(TEMPLATES),
     )
-    return compiler, tuple(dict.fromkeys([*layout.missing, *ink.missing]))
+    return compiler, tuple(dict.fromkeys([*layout.missing, *sanitizer.missing]))
 
 
 def _build_text_element(
-    x: float, y: float, width: float, texts: Sequence[str], size: float, **more: Any
+    x: float, y: float, width: float, texts: Sequence[str], size: float, **options: Any
 ) -> PageElement:
-    plain = {"face": "sans", "bold": False, "align": "left", "colour": INK, "level": 0, "leading": 0.3}
-    return {"kind": "text", "x": x, "y": y, "w": width, "lines": list(texts), "size": size} | plain | more
+    defaults = {"face": "sans", "bold": False, "align": "left", "colour": INK, "level": 0, "leading": 0.3}
+    return {"kind": "text", "x": x, "y": y, "w": width, "lines": list(texts), "size": size} | defaults | options
 
 
 def _build_ruled_line_element(x: float, y: float, width: float, height: float, colour: str) -> PageElement:
     return {"kind": "rule", "x": x, "y": y, "w": width, "h": height, "colour": colour}
 
 
-def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iterator[PageElement]:
+def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -> Iterator[PageElement]:
     grid = layout.grid
     left = grid.get_column_left(0)
     top = grid.get_row_top(0)
     width = grid.get_span_width(COLUMNS)
-    name = ink.make_printable(paper.name)
-    inset = MARK_SIDE + 12 if paper.mark else 0
-    size = min(84, int((grid.get_span_width(3) - inset) / max(4, len(name))))
-    row = grid.pitch
+    name = sanitizer.make_printable(paper.name)
+    logo_inset = MARK_SIDE + 12 if paper.mark else 0
+    name_size = min(84, int((grid.get_span_width(3) - logo_inset) / max(4, len(name))))
+    pitch = grid.pitch
     if paper.licence:
         yield _build_text_element(
-            left, top - 11, width, [ink.make_printable(paper.licence)], 10 / grid.times, bold=True
+            left, top - 11, width, [sanitizer.make_printable(paper.licence)], 10 / grid.times, bold=True
         )
+
     if paper.mark:
-        square = {"x": left, "y": top + (6.2 * row - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
-        yield {"kind": "photo", "svg": paper.mark, "alt": "社区标识"} | square
+        logo_box = {"x": left, "y": top + (6.2 * pitch - MARK_SIDE) / 2, "w": MARK_SIDE, "h": MARK_SIDE}
+        yield {"kind": "photo", "svg": paper.mark, "alt": "社区标识"} | logo_box
+
     yield _build_text_element(
-        left + inset,
-        top + (6.2 * row - size) / 2,
-        grid.get_span_width(3) - inset,
+        left + logo_inset,
+        top + (6.2 * pitch - name_size) / 2,
+        grid.get_span_width(3) - logo_inset,
         [name],
-        size,
+        name_size,
         face="serif",
         bold=True,
         colour=paper.colour,
         level=1,
     )
-    side = grid.get_column_left(3) + grid.gutter
-    beside = grid.get_span_width(2) - grid.gutter
-    yield _build_ruled_line_element(side - grid.gutter, top + 4, 0.6, 5.4 * row, HAIRLINE_COLOUR)
-    room = beside - (QR_SIDE + 8 if paper.link else 0)
+
+    info_left = grid.get_column_left(3) + grid.gutter
+    info_width = grid.get_span_width(2) - grid.gutter
+    yield _build_ruled_line_element(info_left - grid.gutter, top + 4, 0.6, 5.4 * pitch, HAIRLINE_COLOUR)
+    text_width = info_width - (QR_SIDE + 8 if paper.link else 0)
     day = f"{format_chinese_date(paper.day)}　{format_chinese_weekday(paper.day)}"
-    yield _build_text_element(side, top + 0.35 * row, room, [day], min(13, room / 14), bold=True)
-    counted = f"第 {paper.issue} 期　本期" if paper.numbered else "共"
-    line = "政务服务热线" if paper.phone == "12345" else "电话"  # stands in while the publisher has no telephone
-    facts = [f"{counted} {len(layout.pages)} 版", ink.make_printable(paper.publisher), f"{line} {paper.phone}"]
-    longest = max(sum(DEFAULT_WIDTHS[char] for char in fact) for fact in facts)
-    small = min(10.5, room * EM / longest)
-    yield _build_text_element(side, top + 1.6 * row, room, facts, small, colour=SOFT, leading=0.5 * 10.5 / small)
+    yield _build_text_element(info_left, top + 0.35 * pitch, text_width, [day], min(13, text_width / 14), bold=True)
+
+    page_count_prefix = f"第 {paper.issue} 期　本期" if paper.numbered else "共"
+    phone_label = "政务服务热线" if paper.phone == "12345" else "电话"  # stands in while the publisher has no telephone
+    facts = [
+        f"{page_count_prefix} {len(layout.pages)} 版",
+        sanitizer.make_printable(paper.publisher),
+        f"{phone_label} {paper.phone}",
+    ]
+    widest_fact = max(sum(DEFAULT_WIDTHS[char] for char in fact) for fact in facts)
+    facts_size = min(10.5, text_width * EM / widest_fact)
+    yield _build_text_element(
+        info_left, top + 1.6 * pitch, text_width, facts, facts_size, colour=SOFT, leading=0.5 * 10.5 / facts_size
+    )
     if paper.motto:
         yield _build_text_element(
-            side, top + 5.2 * row, beside, [ink.make_printable(paper.motto)], 10.5, face="serif", colour=paper.colour
+            info_left,
+            top + 5.2 * pitch,
+            info_width,
+            [sanitizer.make_printable(paper.motto)],
+            10.5,
+            face="serif",
+            colour=paper.colour,
         )
+
     if paper.link:
-        code = draw_qr_code(paper.link)
-        place = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
-        yield {"kind": "photo", "svg": code.svg, "alt": "二维码：" + paper.link} | place
-    yield _build_ruled_line_element(left, top + 6.6 * row, width, 3, paper.colour)
-    yield _build_ruled_line_element(left, top + 6.6 * row + 5, width, 0.6, paper.colour)
+        qr_code = draw_qr_code(paper.link)
+        qr_box = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
+        yield {"kind": "photo", "svg": qr_code.svg, "alt": "二维码：" + paper.link} | qr_box
+
+    yield _build_ruled_line_element(left, top + 6.6 * pitch, width, 3, paper.colour)
+    yield _build_ruled_line_element(left, top + 6.6 * pitch + 5, width, 0.6, paper.colour)
     heads = [[frame for frame in frames if not frame.part] for frames in layout.pages]
     leads = [(number, max(page, key=lambda frame: frame.story.priority)) for number, page in enumerate(heads) if page]
     leads = leads[1:4] if heads[0] else leads[:3]
@@ -200,26 +221,33 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
         for order, (number, frame) in enumerate(leads):
             x = left + order * (each + grid.gutter)
             title = frame.story.title.replace("\n", "")
-            room = int(each / 10.5) - 3
-            title = title if len(title) <= room else title[: room - 1] + "…"
-            yield _build_text_element(x, top + 7.6 * row, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour)
-            yield _build_text_element(x + 28, top + 7.6 * row, each - 28, [title], 10.5)
-        yield _build_ruled_line_element(left, top + (MASTHEAD_ROWS - 1.1) * row, width, 0.6, HAIRLINE_COLOUR)
+            text_width = int(each / 10.5) - 3
+            title = title if len(title) <= text_width else title[: text_width - 1] + "…"
+            yield _build_text_element(
+                x, top + 7.6 * pitch, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour
+            )
+            yield _build_text_element(x + 28, top + 7.6 * pitch, each - 28, [title], 10.5)
+
+        yield _build_ruled_line_element(left, top + (MASTHEAD_ROWS - 1.1) * pitch, width, 0.6, HAIRLINE_COLOUR)
 
 
-def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSanitizer) -> Iterator[PageElement]:
+def _draw_page_header(paper: Newspaper, layout: Layout, number: int, sanitizer: TextSanitizer) -> Iterator[PageElement]:
     grid = layout.grid
     left = grid.get_column_left(0)
     top = grid.get_row_top(0) - 4
     width = grid.get_span_width(COLUMNS)
+
     sections = [frame.story.section for frame in layout.pages[number] if frame.story.section]
-    most = max(dict.fromkeys(sections), key=sections.count, default="")
-    yield _build_text_element(left, top, width / 3, [f"{number + 1} 版　{most}"], 14, bold=True, colour=paper.colour)
+    main_section = max(dict.fromkeys(sections), key=sections.count, default="")
+
+    yield _build_text_element(
+        left, top, width / 3, [f"{number + 1} 版　{main_section}"], 14, bold=True, colour=paper.colour
+    )
     yield _build_text_element(
         left + width / 3,
         top + 2,
         width / 3,
-        [ink.make_printable(paper.name)],
+        [sanitizer.make_printable(paper.name)],
         11,
         face="serif",
         bold=True,
@@ -232,52 +260,58 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSa
 
 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
-    head = frame.head
+    headline = frame.head
     box = frame.box
     x = grid.get_column_left(box.column)
     width = grid.get_span_width(box.columns)
-    y = grid.get_row_top(box.row) + max(2.0, ((head.rows + frame.air) * grid.pitch - head.height - 5) * 0.55)
+    y = grid.get_row_top(box.row) + max(2.0, ((headline.rows + frame.air) * grid.pitch - headline.height - 5) * 0.55)
     align = "center" if box.columns >= 3 else "left"
+
     yield _build_text_element(
         x,
         y,
         width,
-        head.lines,
-        head.size,
+        headline.lines,
+        headline.size,
         bold=True,
         align=align,
         level=2,
         leading=LEADING - 1,
         face="serif" if box.columns >= 3 else "sans",
     )
-    y += len(head.lines) * head.size * LEADING
-    if head.deck:
-        yield _build_text_element(x, y + 2, width, head.deck, DECK, align=align, colour=colour, leading=0.4)
-        y += len(head.deck) * DECK * 1.4
-    if head.byline:
-        yield _build_text_element(x, y + 2, width, head.byline, SMALL, align=align, colour=SOFT, leading=0.5)
+
+    y += len(headline.lines) * headline.size * LEADING
+    if headline.deck:
+        yield _build_text_element(x, y + 2, width, headline.deck, DECK, align=align, colour=colour, leading=0.4)
+        y += len(headline.deck) * DECK * 1.4
+    if headline.byline:
+        yield _build_text_element(x, y + 2, width, headline.byline, SMALL, align=align, colour=SOFT, leading=0.5)
+
     if frame.photo:
         yield from _draw_photo(grid, frame, frame.photo)
     if frame.photo and frame.table:
         yield from _draw_table(grid, frame.photo, frame.table, frame.story.table, colour)
-    for column, row, run in frame.text:
-        if run.kind == "code":
-            yield from _draw_story_qr_code(grid, column, row, run, frame.story.link)
+
+    for column, row, block in frame.text:
+        if block.kind == "code":
+            yield from _draw_story_qr_code(grid, column, row, block, frame.story.link)
             continue
-        place = {
+
+        placement = {
             "x": grid.get_column_left(column),
             "y": grid.get_row_top(row),
             "w": grid.get_span_width(1),
-            "lines": run.lines,
+            "lines": block.lines,
         }
-        indent = (1.5 if run.lines[0][:1] in OPENING else 2) if run.opens and run.kind == "text" else 0
-        yield {"kind": run.kind, "indent": indent, "closes": run.closes, "colour": colour} | place
+        indent = (1.5 if block.lines[0][:1] in OPENING else 2) if block.opens and block.kind == "text" else 0
+        yield {"kind": block.kind, "indent": indent, "closes": block.closes, "colour": colour} | placement
 
 
 def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
     photo = frame.story.photo
     if photo is None:
         return
+
     x = grid.get_column_left(box.column)
     y = grid.get_row_top(box.row)
     width = grid.get_span_width(box.columns)
@@ -294,47 +328,51 @@ def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
     yield _build_text_element(x, y + height + 4, width, frame.caption, SMALL, colour=SOFT, leading=0.35)
 
 
-def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, colour: str) -> Iterator[PageElement]:
+def _draw_table(
+    grid: Grid, box: Box, table: WrappedTable, source_table: Table | None, colour: str
+) -> Iterator[PageElement]:
     """Draw a story's table with hairlines between the rows, which share any spare height."""
     x = grid.get_column_left(box.column)
     y = grid.get_row_top(box.row) + 2
     width = grid.get_span_width(box.columns)
-    air = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
-    tones = ["", *((told and told.tones) or [""] * len(table.rows))]
+    extra_row_height = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
+    tones = ["", *((source_table and source_table.tones) or [""] * len(table.rows))]
     yield _build_ruled_line_element(x, y - 2, width, 1.2, colour)
-    for order, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
-        for number, (lines, (left, wide)) in enumerate(zip(cells, table.edges, strict=True)):
-            last = number == len(cells) - 1
-            shown = TONES[tones[order]] if last and order else SOFT if not order else INK
-            bold = not order or (last and bool(tones[order]))
-            align = told.columns[number].align if told else "left"
-            top = y + (PADDING + air) / 2
+    for row_index, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
+        for column_index, (lines, (left, cell_width)) in enumerate(zip(cells, table.edges, strict=True)):
+            is_last_column = column_index == len(cells) - 1
+            text_colour = TONES[tones[row_index]] if is_last_column and row_index else SOFT if not row_index else INK
+            bold = not row_index or (is_last_column and bool(tones[row_index]))
+            align = source_table.columns[column_index].align if source_table else "left"
+            top = y + (PADDING + extra_row_height) / 2
             yield _build_text_element(
                 x + left,
                 top,
-                wide,
+                cell_width,
                 lines,
                 TABLE_FONT_SIZE,
                 leading=LINE / TABLE_FONT_SIZE - 1,
-                colour=shown,
+                colour=text_colour,
                 bold=bold,
                 align=align,
             )
-        y += height + air
-        yield _build_ruled_line_element(x, y, width, HAIRLINE, HAIRLINE_COLOUR if order else colour)
+
+        y += height + extra_row_height
+        yield _build_ruled_line_element(x, y, width, HAIRLINE, HAIRLINE_COLOUR if row_index else colour)
 
 
-def _draw_story_qr_code(grid: Grid, column: int, row: int, run: LineBlock, link: str) -> Iterator[PageElement]:
+def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, link: str) -> Iterator[PageElement]:
     """Draw a small QR code at the end of a story, with its register number beside it."""
     x = grid.get_column_left(column)
     y = grid.get_row_top(row) + 8
-    side = len(run.lines) * grid.pitch - 14
-    place = {"x": x, "y": y, "w": side, "h": side}
-    yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | place
-    room = grid.get_span_width(1) - side - 8
-    words = [part for line in run.lines if line for part in _split_register_number_into_lines(line, room)]
+    side = len(block.lines) * grid.pitch - 14
+    qr_box = {"x": x, "y": y, "w": side, "h": side}
+    yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | qr_box
+
+    text_width = grid.get_span_width(1) - side - 8
+    lines = [part for line in block.lines if line for part in _split_register_number_into_lines(line, text_width)]
     yield _build_text_element(
-        x + side + 8, y + side / 2 - 5.5 * len(words), room, words, SMALL, colour=SOFT, leading=0.5
+        x + side + 8, y + side / 2 - 5.5 * len(lines), text_width, lines, SMALL, colour=SOFT, leading=0.5
     )
 
 
@@ -359,6 +397,7 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
                 HAIRLINE,
                 HAIRLINE_COLOUR,
             )
+
         if box.column:
             x = grid.get_column_left(box.column) - grid.gutter / 2
             yield _build_ruled_line_element(
@@ -368,11 +407,13 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
 
 def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, ...]] | None:
     """Return the largest font size at which a filler text fits its panel, with its lines; None if none does."""
-    for size, most in product((12, 11, 10, 9, 8), range(1, 7)):
-        room = int((grid.get_span_width(box.columns) - 20) * EM / size) - EM  # typst sets figures apart from the text
-        way = break_headline_into_lines(text, room, most, HeadlineBreakCosts(()), CharWidths())
-        if way and 19 + most * size * 1.5 <= _compute_filler_panel_height(grid, box) - 8:
-            return size, way[1]
+    for size, max_lines in product((12, 11, 10, 9, 8), range(1, 7)):
+        line_width = (
+            int((grid.get_span_width(box.columns) - 20) * EM / size) - EM
+        )  # typst sets figures apart from the text
+        breaks = break_headline_into_lines(text, line_width, max_lines, HeadlineBreakCosts(()), CharWidths())
+        if breaks and 19 + max_lines * size * 1.5 <= _compute_filler_panel_height(grid, box) - 8:
+            return size, breaks[1]
     return None
 
 
@@ -380,19 +421,22 @@ def _compute_filler_panel_height(grid: Grid, box: Box) -> float:
     return (box.rows - 0.6) * grid.pitch - 5
 
 
-def _draw_filler_panel(grid: Grid, box: Box, waiting: list[Filler], colour: str) -> Iterator[PageElement]:
+def _draw_filler_panel(grid: Grid, box: Box, filler_queue: list[Filler], colour: str) -> Iterator[PageElement]:
     """Draw a panel with the next filler text that fits, and move that text to the end of the queue."""
-    found = next(((one, small) for one in waiting if (small := _fit_filler_text(grid, box, one.text))), None)
+    found = next(((one, small) for one in filler_queue if (small := _fit_filler_text(grid, box, one.text))), None)
     if found is None:
         return
-    filler, (size, broken) = found
-    waiting.remove(filler)
-    waiting.append(filler)
+
+    filler, (size, lines) = found
+    filler_queue.remove(filler)
+    filler_queue.append(filler)
+
     x = grid.get_column_left(box.column)
     width = grid.get_span_width(box.columns)
     y = grid.get_row_top(box.row) + 0.6 * grid.pitch
     height = _compute_filler_panel_height(grid, box)
     yield {"kind": "panel", "x": x, "y": y, "w": width, "h": height, "colour": colour}
-    top = y + max(4, (height - 19 - len(broken) * size * 1.5) / 2)
+
+    top = y + max(4, (height - 19 - len(lines) * size * 1.5) / 2)
     yield _build_text_element(x + 10, top, width - 20, [filler.title], 12, bold=True, colour=colour, align="center")
-    yield _build_text_element(x + 10, top + 19, width - 20, broken, size, align="center", leading=0.5)
+    yield _build_text_element(x + 10, top + 19, width - 20, lines, size, align="center", leading=0.5)

@@ -27,21 +27,24 @@ class PageAssignmentSearch:
         self._rank = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
         self._homes = self._assign_pages_to_news_sections()
         self._place = [UNPLACED] * len(cells.items)
-        free = [row * COLUMNS for row in rows]
+
+        free_lines = [page_rows * COLUMNS for page_rows in rows]
         for piece in sorted(self._rank, key=lambda piece: (piece not in pinned, not cells.items[piece].story.must)):
-            page = self._choose_initial_page(piece, free)
+            page = self._choose_initial_page(piece, free_lines)
             self._place[piece] = page
             if page != UNPLACED:
-                free[page] -= self.estimate_story_area(piece)
+                free_lines[page] -= self.estimate_story_area(piece)
 
     def _get_importance_sort_key(self, piece: int) -> tuple[int, bool, int]:
         story = self.cells.items[piece].story
         return -story.priority, not story.must, piece
 
     def _assign_pages_to_news_sections(self) -> dict[str, int]:
-        names = dict.fromkeys(item.story.section for item in self.cells.items if item.story.section)
-        inner = max(1, len(self._rows) - 1)
-        return {name: (1 + order % inner) % len(self._rows) for order, name in enumerate(names)}
+        sections = dict.fromkeys(
+            story_part.story.section for story_part in self.cells.items if story_part.story.section
+        )
+        inner_page_count = max(1, len(self._rows) - 1)
+        return {section: (1 + index % inner_page_count) % len(self._rows) for index, section in enumerate(sections)}
 
     def estimate_story_area(self, piece: int) -> int:
         """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
@@ -53,16 +56,22 @@ class PageAssignmentSearch:
     def _list_story_costs_by_width(self, piece: int) -> list[tuple[int, CostsByHeight]]:
         return [(width, self.cells.get_costs_by_height(piece, width)) for width in range(1, COLUMNS + 1)]
 
-    def _choose_initial_page(self, piece: int, free: Sequence[int]) -> int:
+    def _choose_initial_page(self, piece: int, free_lines: Sequence[int]) -> int:
         if piece in self._pinned:
             return self._pinned[piece]
+
         area = self.estimate_story_area(piece)
-        must = self.cells.items[piece].story.must
-        room = [page for page in range(len(free)) if self._place.count(page) < MOST_ON_A_PAGE]
-        fitting = [page for page in room if free[page] >= area * 0.9]
-        if not fitting and must and room:
-            return max(room, key=lambda page: free[page])
-        return min(fitting, key=lambda page: (self._get_wrong_page_penalty(piece, page), -free[page]), default=UNPLACED)
+        is_required = self.cells.items[piece].story.must
+        open_pages = [page for page in range(len(free_lines)) if self._place.count(page) < MOST_ON_A_PAGE]
+        fitting_pages = [page for page in open_pages if free_lines[page] >= area * 0.9]
+        if not fitting_pages and is_required and open_pages:
+            return max(open_pages, key=lambda page: free_lines[page])
+
+        return min(
+            fitting_pages,
+            key=lambda page: (self._get_wrong_page_penalty(piece, page), -free_lines[page]),
+            default=UNPLACED,
+        )
 
     def _get_wrong_page_penalty(self, piece: int, page: int) -> int:
         story = self.cells.items[piece].story
@@ -76,35 +85,43 @@ class PageAssignmentSearch:
         """Return the layout of one page under the current assignment of stories."""
         return self._solve_page_layout(self._place, number)
 
-    def _solve_page_layout(self, place: Sequence[int], number: int) -> SolvedPage:
-        return self.pages.solve(self._rows[number], tuple(piece for piece in self._rank if place[piece] == number))
+    def _solve_page_layout(self, assignment: Sequence[int], number: int) -> SolvedPage:
+        return self.pages.solve(self._rows[number], tuple(piece for piece in self._rank if assignment[piece] == number))
 
-    def _compute_total_cost(self, place: Sequence[int]) -> int:
-        waiting = sum(self.pages.get_omission_cost(piece) for piece, page in enumerate(place) if page == UNPLACED)
-        away = sum(self._get_wrong_page_penalty(piece, page) for piece, page in enumerate(place) if page != UNPLACED)
-        return waiting + away + sum(self._solve_page_layout(place, number).cost for number in range(len(self._rows)))
+    def _compute_total_cost(self, assignment: Sequence[int]) -> int:
+        omission_cost = sum(
+            self.pages.get_omission_cost(piece) for piece, page in enumerate(assignment) if page == UNPLACED
+        )
+        wrong_page_cost = sum(
+            self._get_wrong_page_penalty(piece, page) for piece, page in enumerate(assignment) if page != UNPLACED
+        )
+        return (
+            omission_cost
+            + wrong_page_cost
+            + sum(self._solve_page_layout(assignment, number).cost for number in range(len(self._rows)))
+        )
 
     def run(self, chance: random.Random, budget: int) -> None:
         """Try random moves and swaps of stories between pages until the step budget is used."""
         cost = self._compute_total_cost(self._place)
-        free = [piece for piece in range(len(self._place)) if piece not in self._pinned]
-        while free and self.pages.nodes < budget:
+        movable_pieces = [piece for piece in range(len(self._place)) if piece not in self._pinned]
+        while movable_pieces and self.pages.nodes < budget:
             # Count every attempt, even one answered from the cache, so that the loop always ends.
             self.pages.nodes += 1
-            place = self._propose_random_move(chance, free)
-            if max(map(place.count, range(len(self._rows)))) > MOST_ON_A_PAGE:
+            assignment = self._propose_random_move(chance, movable_pieces)
+            if max(map(assignment.count, range(len(self._rows)))) > MOST_ON_A_PAGE:
                 continue
-            tried = self._compute_total_cost(place)
-            if tried < cost:
-                self._place = place
-                cost = tried
+            new_cost = self._compute_total_cost(assignment)
+            if new_cost < cost:
+                self._place = assignment
+                cost = new_cost
 
-    def _propose_random_move(self, chance: random.Random, free: Sequence[int]) -> list[int]:
-        place = list(self._place)
-        one = chance.choice(free)
-        other = chance.choice(free)
-        if place[one] != place[other] and chance.random() < 0.7:
-            place[one], place[other] = place[other], place[one]
+    def _propose_random_move(self, chance: random.Random, movable_pieces: Sequence[int]) -> list[int]:
+        assignment = list(self._place)
+        first = chance.choice(movable_pieces)
+        second = chance.choice(movable_pieces)
+        if assignment[first] != assignment[second] and chance.random() < 0.7:
+            assignment[first], assignment[second] = assignment[second], assignment[first]
         else:
-            place[one] = chance.randrange(len(self._rows))
-        return place
+            assignment[first] = chance.randrange(len(self._rows))
+        return assignment

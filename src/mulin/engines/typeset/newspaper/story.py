@@ -42,7 +42,7 @@ class Photo:
         if not all(0 <= share <= 100 for share in self.focus):
             raise BadSheet("照片的重点", "要在 0 到 100 之间")
         self.size()
-        self.crop_to_svg(20, 20)  # reads it to its end, so that a broken one is refused here and not by the press
+        self.crop_to_svg(20, 20)  # decodes the whole image, so that a broken one is refused now, not at rendering
 
     def _open_image(self) -> Image.Image:
         try:
@@ -56,33 +56,34 @@ class Photo:
         """Return the photo's width and height in pixels, after applying its EXIF rotation."""
         with self._open_image() as image:
             width, height = image.size
-            most = MOST_PIXELS.get(image.format or "", MAX_NON_JPEG_PIXELS)
-            turned = image.getexif().get(0x0112, 1) >= 5
-        if width * height > most:
+            max_pixels = MOST_PIXELS.get(image.format or "", MAX_NON_JPEG_PIXELS)
+            is_sideways = image.getexif().get(0x0112, 1) >= 5  # EXIF orientations 5 to 8 swap width and height
+        if width * height > max_pixels:
             raise BadSheet("照片", "太大了，请先缩小")
-        return (height, width) if turned else (width, height)
+        return (height, width) if is_sideways else (width, height)
 
     def crop_to_jpeg(self, width: int, height: int) -> bytes:
         """Return the photo as a JPEG of the given pixel size, cropped round its focus."""
         try:
             with self._open_image() as image:
                 image.draft("RGB", (width, height))
-                upright = ImageOps.exif_transpose(image).convert("RGB")
+                upright_image = ImageOps.exif_transpose(image).convert("RGB")
                 focus = (self.focus[0] / 100, self.focus[1] / 100)
-                cut = ImageOps.fit(upright, (width, height), Image.Resampling.BICUBIC, centering=focus)
+                cropped = ImageOps.fit(upright_image, (width, height), Image.Resampling.BICUBIC, centering=focus)
         except (OSError, SyntaxError, ValueError) as error:
             raise BadSheet("照片", "打不开，请换一张") from error
+
         file = io.BytesIO()
-        cut.save(file, "JPEG", quality=85)
+        cropped.save(file, "JPEG", quality=85)
         return file.getvalue()
 
     def crop_to_svg(self, width: float, height: float) -> str:
         """Return the photo cropped to a frame measured in points, embedded in an SVG document."""
-        wide, high = (round(side * PRINT_PPI / 72) for side in (width, height))
-        carried = base64.b64encode(self.crop_to_jpeg(wide, high)).decode()
+        pixel_width, pixel_height = (round(side * PRINT_PPI / 72) for side in (width, height))
+        encoded_jpeg = base64.b64encode(self.crop_to_jpeg(pixel_width, pixel_height)).decode()
         return (
-            f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {wide} {high}">'
-            f'<image width="{wide}" height="{high}" href="data:image/jpeg;base64,{carried}"/></svg>'
+            f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {pixel_width} {pixel_height}">'
+            f'<image width="{pixel_width}" height="{pixel_height}" href="data:image/jpeg;base64,{encoded_jpeg}"/></svg>'
         )
 
 
@@ -138,6 +139,7 @@ class Story:
             raise BadSheet("权重", "要在 1 到 10 之间")
         if not any(isinstance(block, Paragraph) and not document.is_blank(block.text) for block in self.text):
             raise BadSheet("正文", "不能空着")
+
         for block in self.text:
             document.validate_text("正文", block.text, LONGEST, needed=False)
 
@@ -201,4 +203,5 @@ class Newspaper:
         document.validate_phone(self.phone)
         if self.link:
             document.validate_url_for_qr_code(self.link)
+
         document.validate_field_against_regex("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")

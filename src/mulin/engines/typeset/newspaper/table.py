@@ -56,8 +56,8 @@ class WrappedTable:
 
     def get_row_range(self, pitch: float) -> tuple[int, int]:
         """Return the fewest and the most grid rows that the table may occupy."""
-        high = sum(self.heights) + PADDING
-        return math.ceil(high / pitch), math.floor(high * MAX_HEIGHT_FACTOR / pitch) + 1
+        min_height = sum(self.heights) + PADDING
+        return math.ceil(min_height / pitch), math.floor(min_height * MAX_HEIGHT_FACTOR / pitch) + 1
 
 
 def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable | None:
@@ -72,22 +72,25 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
     (('换一盏声控灯',), ('办好了',))
 
     """
-    total = sum(column.share for column in table.columns)
+    total_share = sum(column.share for column in table.columns)
     edges = []
     left = 0.0
     for column in table.columns:
-        wide = (width + INSET) * column.share / total
-        edges.append((left, wide - INSET))
-        left += wide
-    if min(wide for _, wide in edges) < MIN_COLUMN_CHARS * TABLE_FONT_SIZE:
+        column_width = (width + INSET) * column.share / total_share
+        edges.append((left, column_width - INSET))
+        left += column_width
+
+    if min(column_width for _, column_width in edges) < MIN_COLUMN_CHARS * TABLE_FONT_SIZE:
         return None
+
     rows = tuple(
         tuple(
-            break_into_lines(join_lines_with_spaces(text), int(wide / TABLE_FONT_SIZE), 0, widths) or ("",)
-            for text, (_, wide) in zip(cells, edges, strict=True)
+            break_into_lines(join_lines_with_spaces(text), int(column_width / TABLE_FONT_SIZE), 0, widths) or ("",)
+            for text, (_, column_width) in zip(cells, edges, strict=True)
         )
         for cells in [[column.title for column in table.columns], *table.rows]
     )
     if max(len(cell) for row in rows for cell in row) > MAX_CELL_LINES:
         return None
+
     return WrappedTable(tuple(edges), rows)
