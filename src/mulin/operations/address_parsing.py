@@ -26,9 +26,12 @@ def parse_allowed_hosts(text: str) -> list[str]:
 
 def build_site_origin(text: str, *, https: bool) -> str:
     """Build the site's origin from the first MULIN_HOSTS entry and its port, or the `mulin serve` default."""
-    typed = next((one for one in split_setting_list(text) if one != "*"), "127.0.0.1:8000")
-    port = re.match(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)", typed)
-    return f"{'https' if https else 'http'}://{_normalize_host(typed).lstrip('.')}{port[1] if port else ''}"
+    entry_text = next((entry for entry in split_setting_list(text) if entry != "*"), "127.0.0.1:8000")
+    port_match = re.match(r"(?:\w+://)?(?:\[.*\]|[^:/]+)(:\d+)(?:/|$)", entry_text)
+    scheme = "https" if https else "http"
+    host = _normalize_host(entry_text).lstrip(".")
+    port = port_match[1] if port_match else ""
+    return f"{scheme}://{host}{port}"
 
 
 def is_private_host(host: str) -> bool:
@@ -44,23 +47,25 @@ def is_private_host(host: str) -> bool:
 
 def find_public_origin(text: str, *, https: bool) -> str:
     """Return the origin of the first MULIN_HOSTS entry that residents can reach, or ""."""
-    for typed in split_setting_list(text):
-        if typed != "*" and not is_private_host(_normalize_host(typed)):
-            return build_site_origin(typed, https=https)
+    for entry in split_setting_list(text):
+        if entry != "*" and not is_private_host(_normalize_host(entry)):
+            return build_site_origin(entry, https=https)
     return ""
 
 
 def _normalize_host(typed: str) -> str:
     with suppress(ValueError):
         return f"[{IPv6Address(typed)}]"
+
     with suppress(ValueError):
         name = (urlsplit(typed if "://" in typed else f"//{typed}").hostname or "").replace("。", ".")
         if ":" in name:
             return f"[{IPv6Address(name)}]"
         if name == "*":
             return name
-        if plain := name.removeprefix("*.").strip(".").encode("idna").decode():
-            return f".{plain}" if name.startswith((".", "*.")) else plain
+        if ascii_name := name.removeprefix("*.").strip(".").encode("idna").decode():
+            return f".{ascii_name}" if name.startswith((".", "*.")) else ascii_name
+
     raise ImproperlyConfigured(
         # Only the part after any @ is quoted, so that a pasted password is not printed.
         f"MULIN_HOSTS 里的“{typed.rpartition('@')[2]}”不是有效网址，格式如 mulin.example.cn。\n"
@@ -87,27 +92,33 @@ def parse_database_url(url: str) -> DatabaseAddress:
         parts = urlsplit(url)
         query = dict(parse_qsl(parts.query, keep_blank_values=True))
         schema = query.pop("schema", "")
-        unusable = _find_unsupported_database_options(query)
+        bad_options = _find_unsupported_database_options(query)
         # An @ after the host means that an unescaped #, / or ? in the password ended the host part early.
-        cut_password = "@" in parts.path + parts.fragment or ("@" in parts.query and (unusable or not parts.path))
-        servers = [urlsplit(f"//{one}") for one in parts.netloc.rpartition("@")[2].split(",")]
+        password_was_cut = "@" in parts.path + parts.fragment or (
+            "@" in parts.query and (bad_options or not parts.path)
+        )
+        servers = [urlsplit(f"//{address}") for address in parts.netloc.rpartition("@")[2].split(",")]
         ports = [server.port for server in servers]
-        if parts.scheme in {"postgres", "postgresql"} and 0 not in ports and not cut_password:
-            if unusable:
+        if parts.scheme in {"postgres", "postgresql"} and 0 not in ports and not password_was_cut:
+            if bad_options:
                 raise ImproperlyConfigured(
-                    f"DATABASE_URL 里的选项 {'、'.join(unusable)} 无效或不受支持，请修改或删除。\n"
-                    f"Unknown or unsupported option in DATABASE_URL: {', '.join(unusable)}. Correct or remove it."
+                    f"DATABASE_URL 里的选项 {'、'.join(bad_options)} 无效或不受支持，请修改或删除。\n"
+                    f"Unknown or unsupported option in DATABASE_URL: {', '.join(bad_options)}. Correct or remove it."
                 )
+
             options = {name: value for name, value in query.items() if value}
+            hosts_text = ",".join(unquote(server.hostname or "") for server in servers)
+            ports_text = ",".join(str(port or "") for port in ports) if any(ports) else ""
             return DatabaseAddress(
                 name=parts.path.lstrip("/"),
                 user=unquote(parts.username or ""),
                 password=options.pop("password", unquote(parts.password or "")),
-                host=options.pop("host", ",".join(unquote(server.hostname or "") for server in servers)),
-                port=options.pop("port", ",".join(str(port or "") for port in ports) if any(ports) else ""),
+                host=options.pop("host", hosts_text),
+                port=options.pop("port", ports_text),
                 schema=schema,
                 options=options,
             )
+
     raise ImproperlyConfigured(
         "DATABASE_URL 格式有误，应为： postgresql://user:…@host:port/name ；“…”是密码，"
         "里面的 # / ? 要写成 %23 %2F %3F。\n"
@@ -123,7 +134,11 @@ def _find_unsupported_database_options(query: dict[str, str]) -> list[str]:
     """
     from psycopg.pq import Conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
 
-    plain = {option.keyword.decode() for option in Conninfo.get_defaults() if not option.dispchar}
-    usable = (plain | {"password"}) - {"dbname", "user"}
-    found = [name for name in query if name not in usable]
-    return [*found, "options=…search_path"] if "search_path" in query.get("options", "") else found
+    non_secret_options = {option.keyword.decode() for option in Conninfo.get_defaults() if not option.dispchar}
+    supported_options = (non_secret_options | {"password"}) - {"dbname", "user"}
+    unsupported_options = [name for name in query if name not in supported_options]
+    return (
+        [*unsupported_options, "options=…search_path"]
+        if "search_path" in query.get("options", "")
+        else unsupported_options
+    )

@@ -26,12 +26,8 @@ STORE_UNREACHABLE = """无法连接对象存储。请检查存储服务是否在
 The object store does not answer. Look at MULIN_S3_ENDPOINT, whether it is running, and MULIN_S3_CA_FILE."""
 STORE_REJECTS = """对象存储拒绝了该存储桶或密钥（{said}）。请先创建存储桶，再核对 MULIN_S3_* 各项。
 The object store rejects the bucket or the keys. Create the bucket; check MULIN_S3_BUCKET, the keys and the region."""
-TRANSIENT_ERRORS = (
-    UNREACHABLE,
-    DISK_FULL,
-    DATABASE_BUSY,
-    STORE_UNREACHABLE,
-)  # these can end without a change of settings, so the service waits
+# These can end without a change of settings, so the service waits.
+TRANSIENT_ERRORS = (UNREACHABLE, DISK_FULL, DATABASE_BUSY, STORE_UNREACHABLE)
 REJECTED = """数据库账号、密码或库名不正确。请检查 DATABASE_URL（及 MULIN_MIGRATE_URL）。
 The database rejects the role, the password or the name. Correct DATABASE_URL, and MULIN_MIGRATE_URL if it is set."""
 FORBIDDEN = """数据库账号权限不足。请在 MULIN_MIGRATE_URL 中填写数据库所有者，再运行 mulin migrate。

@@ -109,9 +109,9 @@ def get_or_create_street(name: str, code: str, now: datetime) -> Place:
 
     existing_street = find_subdistrict()
     if existing_street is not None:
-        if not (
-            Login.objects.exists() or load_feature_switches().settings
-        ):  # made by an import, and nobody has used it yet
+        # A sub-district that was made by an import, and that nobody has used yet, starts like a new one.
+        is_in_use = Login.objects.exists() or load_feature_switches().settings
+        if not is_in_use:
             disable_optional_features(street=existing_street, now=now)
         return existing_street
 

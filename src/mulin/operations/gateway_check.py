@@ -21,11 +21,11 @@ FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
 
 
 def add_send_test_parser(commands: Any) -> None:
-    one: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
-    one.add_argument("to", help=f"a mobile number, an e-mail address, a WeChat openid, or {ROBOT}")
-    one.add_argument("--way", choices=CHANNELS, help="without it, as the address suggests")
-    one.add_argument("--form", choices=FORMS, default="news", help="the kind of event whose template is tried")
-    one.set_defaults(run=run_send_test_command)
+    parser: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
+    parser.add_argument("to", help=f"a mobile number, an e-mail address, a WeChat openid, or {ROBOT}")
+    parser.add_argument("--way", choices=CHANNELS, help="without it, as the address suggests")
+    parser.add_argument("--form", choices=FORMS, default="news", help="the kind of event whose template is tried")
+    parser.set_defaults(run=run_send_test_command)
 
 
 def build_test_message(to: str, form: str, now: datetime) -> Message:
@@ -35,12 +35,14 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
     from mulin.core.notifications.message import build_text_message  # noqa: PLC0415
     from mulin.core.notifications.template_fields import ShortMessage, TemplateKind  # noqa: PLC0415
 
-    short = ShortMessage("测试消息，请忽略", TemplateKind(form))
+    short_message = ShortMessage("测试消息，请忽略", TemplateKind(form))
     if form not in (TemplateKind.NEWS, TemplateKind.ALARM):
-        was = now if form == TemplateKind.MOVED else None
-        short = replace(short, title="测试", event="测试", when=now + timedelta(days=1), was=was, place="测试地点")
+        former_time = now if form == TemplateKind.MOVED else None
+        short_message = replace(
+            short_message, title="测试", event="测试", when=now + timedelta(days=1), was=former_time, place="测试地点"
+        )
     return replace(
-        build_text_message(to, TEST_TEXT, uuid4().hex, now, short),
+        build_text_message(to, TEST_TEXT, uuid4().hex, now, short_message),
         link=f"{settings.MULIN_ORIGIN}/",
     )
 
@@ -55,8 +57,8 @@ def _send_test_to_robot() -> int:
             sys.stderr.write("请先配置 MULIN_ROBOT_URL。 Set MULIN_ROBOT_URL first.\n")
             return 2
         robot.send(text=TEST_TEXT)
-    except SettingError as fault:
-        sys.stderr.write(" ".join(fault.args) + "\n")
+    except SettingError as setting_error:
+        sys.stderr.write(" ".join(setting_error.args) + "\n")
         return 2
     except OSError as error:
         sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
@@ -64,6 +66,15 @@ def _send_test_to_robot() -> int:
 
     sys.stdout.write("已发送到群，请确认是否收到。 Sent to the group; see whether it arrives.\n")
     return 0
+
+
+def _guess_channel(address: str) -> str:
+    """Return the channel that an address belongs to, judged by its form."""
+    from mulin.core.notifications import backends  # noqa: PLC0415
+
+    if "@" in address:
+        return "email"
+    return "wechat" if backends.OPENID.fullmatch(address) else "sms"
 
 
 def run_send_test_command(args: argparse.Namespace) -> int:
@@ -77,23 +88,24 @@ def run_send_test_command(args: argparse.Namespace) -> int:
     from mulin.core.notifications import backends  # noqa: PLC0415
     from mulin.core.notifications.models import Channel  # noqa: PLC0415
 
-    way = Channel(
-        args.way or ("email" if "@" in args.to else "wechat" if backends.OPENID.fullmatch(args.to) else "sms")
-    )
-    name = backends.GATEWAY_SETTINGS[way]
-    fault = backends.find_gateway_setting_error(way)
-    if fault or (gateway := backends.find_channel_backend(way)) is None:
-        sys.stderr.write(" ".join(fault or (f"请先配置 {name}。", f"Set {name} first.")) + "\n")
+    channel = Channel(args.way or _guess_channel(args.to))
+    setting = backends.GATEWAY_SETTINGS[channel]
+    setting_error = backends.find_gateway_setting_error(channel)
+    gateway = None if setting_error else backends.find_channel_backend(channel)
+    if gateway is None:
+        sentences = setting_error or (f"请先配置 {setting}。", f"Set {setting} first.")
+        sys.stderr.write(" ".join(sentences) + "\n")
         return 2
+
     message = backends.fit_message_to_backend(gateway, build_test_message(args.to, args.form, timezone.now()))
     try:
         backends.send_through_backend(gateway, message)
     except OSError as error:
         sys.stderr.write(f"发送失败：{error}\nNot sent. See docs/gateways.md.\n")
         return 1
-    sys.stdout.write(
-        f"已提交给 {name}={backends.get_backend_setting(way)}，请确认是否收到。 Handed over; see whether it arrives.\n"
-    )
+
+    backend_name = backends.get_backend_setting(channel)
+    sys.stdout.write(f"已提交给 {setting}={backend_name}，请确认是否收到。 Handed over; see whether it arrives.\n")
     if not message.whole:
         sys.stdout.write("模板无法容纳消息内容，仍需社工电话通知。 The template cannot carry the content.\n")
     return 0

@@ -33,7 +33,10 @@ def classify_visitor(request: HttpRequest) -> str:
     if viewer is None:
         return ""
     kinds = {"staff": viewer.grants, "unit": viewer.groups, "resident": viewer.person, "login": viewer.ref}
-    return next((name for name, applies in kinds.items() if applies), "slip" if viewer.slips else "passer-by")
+    for name, applies in kinds.items():
+        if applies:
+            return name
+    return "slip" if viewer.slips else "passer-by"
 
 
 class RequestLogMiddleware:
@@ -58,12 +61,15 @@ class RequestLogMiddleware:
                 "method": request.method,
                 # an address that led nowhere may hold anything: a name, a number pasted by mistake
                 "path": request.path if response.status_code not in STATUSES_WITHOUT_PATH else "",
-                "route": match.view_name or match.route if match else "",
+                "route": (match.view_name or match.route) if match else "",
                 "status": response.status_code,
                 "ms": round(1000 * (time.perf_counter() - start_time)),
                 "viewer": classify_visitor(request),
             }
-            if not (response.status_code < FIRST_ERROR_STATUS and request.path.startswith(settings.STATIC_URL)):
+            is_served_static_file = response.status_code < FIRST_ERROR_STATUS and request.path.startswith(
+                settings.STATIC_URL
+            )
+            if not is_served_static_file:
                 log.info("request", extra=fields)
         finally:
             request_number.reset(token)

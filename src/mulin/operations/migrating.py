@@ -39,9 +39,11 @@ def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     from mulin.operations.backup import restore_marker  # noqa: PLC0415
     from mulin.operations.serving.preflight import RESTORING, check_unknown_migrations  # noqa: PLC0415
 
-    if why := RESTORING if restore_marker.has_unfinished_restore(settings.HOME) else check_unknown_migrations():
-        sys.stderr.write(f"{why}\n")
+    obstacle = RESTORING if restore_marker.has_unfinished_restore(settings.HOME) else check_unknown_migrations()
+    if obstacle:
+        sys.stderr.write(f"{obstacle}\n")
         return 2
+
     call_command("migrate", verbosity=1, interactive=False)
     role = unquote(urlsplit(app_url).username or "")
     if owner_url and role != unquote(urlsplit(owner_url).username or ""):

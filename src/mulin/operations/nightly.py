@@ -61,7 +61,8 @@ def compute_nightly_delay() -> timedelta:
         )
         schemas, databases = cursor.fetchone()
 
-    return timedelta(minutes=(schemas + (databases if settings.PRODUCTION else 0)) * STAGGER_MINUTES % 60)
+    earlier_installations = schemas + (databases if settings.PRODUCTION else 0)
+    return timedelta(minutes=earlier_installations * STAGGER_MINUTES % 60)
 
 
 def queue_due_nightly_jobs(now: datetime) -> None:

@@ -18,11 +18,8 @@ def publish_server_report(now: datetime, **facts: Any) -> None:
     """Merge facts into this server's status report in the shared storage."""
     if servers.supports_multiple_servers():
         name = f"{FOLDER}{servers.get_server_id()}.json"
-        report = (
-            _load_server_status_report(name)
-            | facts
-            | {"id": servers.get_server_id(), "server": servers.describe_server()}
-        )
+        identity = {"id": servers.get_server_id(), "server": servers.describe_server()}
+        report = _load_server_status_report(name) | facts | identity
         storage.save_file(name, json.dumps(report | {"at": now.isoformat()}, ensure_ascii=False).encode())
 
 

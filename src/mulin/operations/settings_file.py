@@ -43,7 +43,10 @@ def _unquote(text: str) -> str:
 
 
 def _quote(text: str) -> str:
-    return '"' + re.sub(r'([\\"$`])', r"\\\1", text) + '"' if re.search(r"""[\s\\"'$`]""", text) else text
+    if not re.search(r"""[\s\\"'$`]""", text):
+        return text
+    escaped_text = re.sub(r'([\\"$`])', r"\\\1", text)
+    return f'"{escaped_text}"'
 
 
 def update_settings_file(path: Path, values: Mapping[str, str]) -> None:

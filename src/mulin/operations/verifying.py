@@ -17,36 +17,44 @@ def print_progress_bar(name: str, done: int, size: int) -> None:
     """Print a progress bar to stderr if it is a terminal."""
     if not sys.stderr.isatty():
         return
-    part = PROGRESS_BAR_WIDTH if not size else min(PROGRESS_BAR_WIDTH, PROGRESS_BAR_WIDTH * done // size)
-    sys.stderr.write(f"\r{name:10} [{'█' * part}{' ' * (PROGRESS_BAR_WIDTH - part)}] {done}/{size} ")
+    filled = PROGRESS_BAR_WIDTH if not size else min(PROGRESS_BAR_WIDTH, PROGRESS_BAR_WIDTH * done // size)
+    sys.stderr.write(f"\r{name:10} [{'█' * filled}{' ' * (PROGRESS_BAR_WIDTH - filled)}] {done}/{size} ")
     sys.stderr.flush()
 
 
 def run_register_verification(code: str = "") -> int:
     """Run all register checks, and compare a printed daily code if given; return 0 if clean, else 1."""
-    found = 0
+    problem_count = 0
     for finding in checks.run_integrity_checks(print_progress_bar):
-        found += 1
+        problem_count += 1
         print(f"\n✗ {finding.where}:{finding.what}")  # noqa: T201
+
     if sys.stderr.isatty():
         sys.stderr.write("\n")
+
     for check in checks.list_integrity_checks():
         print(f"  {check.name}:{check.size()}")  # noqa: T201
-    for change in (
+
+    for note in (
         *compute.list_indicators_changed_by_recount(timezone.now()),
         *checks.list_check_notes(),
         *file_checks.verify_attachment_files(),
     ):
-        print(f"· {change.where}:{change.what}")  # noqa: T201
+        print(f"· {note.where}:{note.what}")  # noqa: T201
+
     if code:
         day = days.find_day_by_checksum(code)
         if day is None:
-            found += 1
+            problem_count += 1
             print(f"✗ 未查到校验码 {code}")  # noqa: T201
         elif not verify_day_checksum_in_register(day).whole:
-            found += 1
+            problem_count += 1
             print(f"✗ {day.date} 的校验码与当前台账不一致")  # noqa: T201
         else:
             print(f"✓ {day.date} 的校验码 {day.code} 核验通过")  # noqa: T201
-    print("✓ 未发现问题 · nothing wrong" if not found else f"✗ {found} 处异常 · {found} findings")  # noqa: T201
-    return 1 if found else 0
+
+    summary = (
+        f"✗ {problem_count} 处异常 · {problem_count} findings" if problem_count else "✓ 未发现问题 · nothing wrong"
+    )
+    print(summary)  # noqa: T201
+    return 1 if problem_count else 0

@@ -1,7 +1,7 @@
 """Labels for a group of messages: the phrases that its messages share and other messages lack.
 
-A piece is a word where what stands before it and after it varies (accessor variety); it is telling where its
-characters weigh much in the group's centre.
+A phrase counts as a word if the characters before and after it vary (accessor variety). It is distinctive if its
+characters have a high weight in the group's centre.
 
 Source: Feng, Chen, Deng and Zheng, "Accessor variety criteria for Chinese word extraction", Computational
 Linguistics 30 (2004).
@@ -84,29 +84,29 @@ def _pick_best_topic_phrase(
             if phrase not in phrases_in_text:
                 phrases_in_text.add(phrase)
                 phrase_weights[phrase] = phrase_weights.get(phrase, 0.0) + float(weights[start:end].sum())
-            edge_marker = (
-                f"^{text_index}\n"  # the edge of a text, or of a piece taken before, is a neighbour of its own
-            )
-            left_neighbours.setdefault(phrase, set()).add(
-                edge_marker if start == 0 or text[start - 1] == "\n" else text[start - 1]
-            )
-            right_neighbours.setdefault(phrase, set()).add(
-                edge_marker if end == len(text) or text[end] == "\n" else text[end]
-            )
+
+            # The edge of a text, or of a masked phrase, counts as a neighbour unique to that text.
+            edge_marker = f"^{text_index}\n"
+            char_before = edge_marker if start == 0 or text[start - 1] == "\n" else text[start - 1]
+            char_after = edge_marker if end == len(text) or text[end] == "\n" else text[end]
+            left_neighbours.setdefault(phrase, set()).add(char_before)
+            right_neighbours.setdefault(phrase, set()).add(char_after)
 
         text_counts.update(phrases_in_text)
 
-    enough = max(min(len(texts), 2), _COMMON * len(texts))
-    variety = {
+    min_text_count = max(min(len(texts), 2), _COMMON * len(texts))
+    varieties = {
         phrase: min(len(left_neighbours[phrase]), len(right_neighbours[phrase]))
         for phrase, count in text_counts.items()
-        if count >= enough
+        if count >= min_text_count
     }
-    free = {phrase: many for phrase, many in variety.items() if many > 1}
-    score = {phrase: phrase_weights[phrase] * math.log(many) for phrase, many in free.items()} or {
-        p: phrase_weights[p] for p in variety if lone
+
+    scores = {
+        phrase: phrase_weights[phrase] * math.log(variety) for phrase, variety in varieties.items() if variety > 1
     }
-    return min(score, key=lambda phrase: (-score[phrase], phrase), default="")
+    if not scores and lone:
+        scores = {phrase: phrase_weights[phrase] for phrase in varieties}
+    return min(scores, key=lambda phrase: (-scores[phrase], phrase), default="")
 
 
 def _iter_phrase_candidates(text: str, weights: npt.NDArray[np.float64]) -> Iterator[tuple[int, int]]:

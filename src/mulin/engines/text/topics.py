@@ -1,8 +1,8 @@
 """Trending topics: issues that many people report about the same place, found without a list of topics.
 
-Each message is joined with its nearest ones by cosine, the graph falls into dense groups (constant Potts model), and
-groups whose centres agree are one; messages equal to the letter count once in all this. A topic's heat counts people,
-not messages: one who writes twenty times is one.
+Each message is linked to its nearest ones by cosine, the graph is split into dense groups (constant Potts model), and
+groups with similar centres are merged; identical messages count once in these steps. A topic's heat counts people,
+not messages: a person who writes twenty times counts once.
 """
 
 from __future__ import annotations
@@ -135,7 +135,8 @@ def topics(
     order = np.argsort(clusters, kind="stable")
     candidates: list[tuple[float, list[int], int]] = []
 
-    for cluster_members in np.split(order, np.flatnonzero(np.diff(clusters[order])) + 1):
+    cluster_starts = np.flatnonzero(np.diff(clusters[order])) + 1
+    for cluster_members in np.split(order, cluster_starts):
         members = cluster_members.tolist()
         heat, people = _compute_topic_trending_score([messages[index] for index in members], now, half_life)
         if people >= fewest:
@@ -164,9 +165,9 @@ def _compute_topic_trending_score(
 
 def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
     """Return the cluster number of each message vector."""
-    return _merge_similar_clusters(
-        vectors, cluster_graph_nodes(build_neighbour_graph(vectors, NEIGHBOURS, LEAST_COSINE), GAMMA, MAX_TOPIC_SIZE)
-    )
+    graph = build_neighbour_graph(vectors, NEIGHBOURS, LEAST_COSINE)
+    clusters = cluster_graph_nodes(graph, GAMMA, MAX_TOPIC_SIZE)
+    return _merge_similar_clusters(vectors, clusters)
 
 
 def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDArray[np.int64]) -> npt.NDArray[np.int64]:
@@ -182,9 +183,8 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, clusters: npt.NDAr
         (np.ones(len(rows), np.float32), (rows, np.arange(len(rows)))), (len(large_clusters), len(rows))
     )
     sums = (membership @ vectors[in_large_cluster]).tocsr()
-    similar_pairs = build_neighbour_graph(
-        weight_and_normalize_rows(sums, np.ones(sums.shape[1], np.float32)), NEIGHBOURS, SAME_CENTRE
-    ).tocoo()
+    centroids = weight_and_normalize_rows(sums, np.ones(sums.shape[1], np.float32))
+    similar_pairs = build_neighbour_graph(centroids, NEIGHBOURS, SAME_CENTRE).tocoo()
 
     merged_into = np.arange(len(sizes))
     for edge in np.lexsort((similar_pairs.col, similar_pairs.row, -similar_pairs.data)).tolist():
@@ -237,8 +237,9 @@ def _find_topic_place_and_keywords(
         for message in messages:
             spans = places(f"{message.title}\n{message.text}", gazetteer)
             place_counts.update({place for span in spans for place in span.places})
-        best = min(place_counts.items(), key=lambda item: (-item[1], item[0]), default=("", 0))
-        place = best[0] if 3 * best[1] >= len(messages) else ""
+        top_place, top_count = min(place_counts.items(), key=lambda pair: (-pair[1], pair[0]), default=("", 0))
+        # At least a third of the messages must name the place.
+        place = top_place if 3 * top_count >= len(messages) else ""
     else:
         place = next((name for name in map(guess_place_name, phrases) if name), "")
 

@@ -40,8 +40,8 @@ class TrainingSet:
         classes: list[int] = []
         shares: list[np.float32] = []
 
-        def add_training_texts(part: Iterable[tuple[int, str]], share: np.float32) -> None:
-            for category, text in part:
+        def add_training_texts(labelled_texts: Iterable[tuple[int, str]], share: np.float32) -> None:
+            for category, text in labelled_texts:
                 if text:
                     texts.append(text)
                     classes.append(category)
@@ -65,13 +65,13 @@ class TrainingSet:
     def cross_validate(self) -> dict[str, Quality]:
         """Cross-validate, scoring each example with a model that saw neither it nor a duplicate of it."""
         # The fold comes from a hash of the text, so that duplicates always fall into the same fold.
-        folds = np.array(
-            [zlib.crc32((t or d).encode()) % _FOLDS for t, d in zip(self.titles, self.details, strict=True)]
-        )
+        texts = [title or detail for title, detail in zip(self.titles, self.details, strict=True)]
+        folds = np.array([zlib.crc32(text.encode()) % _FOLDS for text in texts])
 
         # One layer of scores each for the title, the detail and both together.
         scores = np.zeros((3, len(self.classes), self.count), np.float32)
-        has_title, has_detail = (np.array([bool(text) for text in part], bool) for part in (self.titles, self.details))
+        has_title = np.array([bool(text) for text in self.titles], bool)
+        has_detail = np.array([bool(text) for text in self.details], bool)
 
         for held_out_fold in range(_FOLDS):
             title_classifier, detail_classifier = self.train_classifiers(folds != held_out_fold)

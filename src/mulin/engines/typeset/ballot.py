@@ -58,7 +58,8 @@ class Ballot:
         document.validate_phone(self.phone)
         document.validate_text_list("选项", self.options, 24, needed=True)
 
-        if not OPTIONS[0] <= len(self.options) <= OPTIONS[1]:
+        min_options, max_options = OPTIONS
+        if not min_options <= len(self.options) <= max_options:
             raise BadSheet("选项", "要有 2 到 6 个")
 
         for option in self.options:

@@ -13,14 +13,8 @@ from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, j
 from mulin.engines.typeset.qr import draw_qr_code
 
 CELLS_PER_ROW = {"figures": 2, "bars": 2, "events": 2, "tried": 2, "quotes": 2, "matters": 4}  # cells of a row
-FIRST_CELL_WIDTHS = {
-    "figures": 6,
-    "bars": 18,
-    "events": 14,
-    "tried": 40,
-    "quotes": 40,
-    "matters": 12,
-}  # of its first cell
+# The longest unbroken run, in characters, that fits in the first cell of a row.
+FIRST_CELL_WIDTHS = {"figures": 6, "bars": 18, "events": 14, "tried": 40, "quotes": 40, "matters": 12}
 MAX_ROWS = 400
 LONGEST = 20_000
 
@@ -60,22 +54,33 @@ class Section:
             document.validate_text_list("行", row, LONGEST)
             if len(row) != CELLS_PER_ROW[self.way]:
                 raise BadSheet("行", f"要有 {CELLS_PER_ROW[self.way]} 格，现在有 {len(row)} 格")
-            if self.way == "bars" and not (row[1].isascii() and row[1].isdecimal() and len(row[1]) < 10):
-                raise BadSheet("行", "要是一个整数")
+            if self.way == "bars":
+                _label, count = row
+                if not (count.isascii() and count.isdecimal() and len(count) < 10):
+                    raise BadSheet("行", "要是一个整数")
 
     def content(self) -> TemplateData:
         """Return the section's template data; each bar's length is a percentage of the longest."""
-        most = max((int(row[1]) for row in self.rows), default=0) if self.way == "bars" else 0
-        room = FIRST_CELL_WIDTHS[self.way]
+        shares: list[int] = []
+        if self.way == "bars":
+            counts = [int(count) for _label, count in self.rows]
+            largest_count = max(counts, default=0)
+            shares = [count * 100 // largest_count if largest_count else 0 for count in counts]
+
+        first_cell_width = FIRST_CELL_WIDTHS[self.way]
+        rows = [
+            [
+                NarrowText(join_lines_with_spaces(first_cell), first_cell_width),
+                *map(join_lines_with_spaces, other_cells),
+            ]
+            for first_cell, *other_cells in self.rows
+        ]
         return {
             "title": join_lines_with_spaces(self.title),
             "way": self.way,
             "note": join_lines_with_spaces(self.note),
-            "rows": [
-                [NarrowText(join_lines_with_spaces(row[0]), room), *(join_lines_with_spaces(text) for text in row[1:])]
-                for row in self.rows
-            ],
-            "shares": [int(row[1]) * 100 // most if most else 0 for row in self.rows] if self.way == "bars" else [],
+            "rows": rows,
+            "shares": shares,
         }
 
 

@@ -14,16 +14,16 @@ from mulin.engines.typeset.qr import draw_qr_code
 class Card:
     """A resident's card of 85.6 by 54 mm (ISO/IEC 7810 ID-1), printed ten to an A4 page with cut marks.
 
-    There is no field for a PIN, and that is on purpose: it travels in a `Letter` of its own.
+    The card deliberately has no field for a PIN, which is sent in a separate `Letter`.
 
     Attributes
     ----------
     name
-        The holder, as she writes herself.
+        The holder's name, as the holder writes it.
     community
-        Where she lives.
+        Where the holder lives.
     token
-        What the QR code carries; revocable, says nothing about her.
+        What the QR code carries; revocable, says nothing about the holder.
     number
         Card number for reading aloud.
     phone
@@ -61,7 +61,8 @@ class Card:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return join_lines_with_spaces(self.title) or ("Neighbour card" if self.english else "邻里卡")
+        default_title = "Neighbour card" if self.english else "邻里卡"
+        return join_lines_with_spaces(self.title) or default_title
 
     def content(self) -> TemplateData:
         """Return the card's data for the typst template."""

@@ -63,7 +63,9 @@ class ElectionBallot:
             document.validate_text("选票上的字", text, 160)
         document.validate_text("怎么填", self.rule, 400)
         document.validate_alphanumeric_code("编号", self.number)
-        if not 0 < sum(len(one.names) + one.blanks for one in self.contests) <= MOST_LINES:
+
+        line_count = sum(len(contest.names) + contest.blanks for contest in self.contests)
+        if not 0 < line_count <= MOST_LINES:
             raise BadSheet("候选人", f"要有 1 到 {MOST_LINES} 行")
 
     @property

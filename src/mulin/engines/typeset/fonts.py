@@ -1,6 +1,6 @@
 """The fonts installed on the machine, and the characters they can draw.
 
-typst compiles without a word when a face or a glyph is missing, so this is looked up before any sheet is made.
+typst gives no warning when a face or a glyph is missing, so coverage is checked before any sheet is made.
 """
 
 from __future__ import annotations
@@ -83,7 +83,8 @@ class FontBook:
 
         main_families = [name for name in (serif, sans) if name]
         fallback_families = [name for name in FALLBACK_FAMILIES if name in self._faces]
-        mono_families = [name for name in (self._find_installed_font_family(MONO),) if name]
+        mono = self._find_installed_font_family(MONO)
+        mono_families = [mono] if mono else []
         self.chains: dict[str, list[str]] = {
             "serif": main_families + fallback_families,
             "sans": main_families[::-1] + fallback_families,

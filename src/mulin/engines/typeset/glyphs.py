@@ -1,8 +1,8 @@
 """Preparing text for print: replacing undrawable characters, dropping invisible ones and allowing line breaks.
 
-What a person typed is kept to the letter. Only three things change: a character no face can draw is shown as its
-code in 〔〕 and named; a control without ink (direction overrides, byte order marks) is left out, since it could turn
-a telephone number round; a very long run without a space gets invisible places where a line may end.
+Typed text is printed as it is, with three exceptions. A character that no font can draw is shown as its code in 〔〕
+and reported. Invisible controls (direction overrides, byte order marks) are dropped, since they could reverse a
+telephone number. A very long run without a space gets invisible break points.
 """
 
 from __future__ import annotations
@@ -34,7 +34,11 @@ def describe_character(char: str) -> str:
 
     """
     name = "" if "\ud800" <= char <= "\udfff" else unicodedata.name(char, "")
-    return f"U+{ord(char):04X}" + (f" {name}" if name and not name.startswith("CJK ") else "")
+    code_point = f"U+{ord(char):04X}"
+    # The name of a CJK character only repeats its code point.
+    if name and not name.startswith("CJK "):
+        return f"{code_point} {name}"
+    return code_point
 
 
 class TextSanitizer:

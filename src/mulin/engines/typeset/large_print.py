@@ -177,16 +177,12 @@ def _serialize_large_print_block(block: Block) -> list[TemplateData]:
             }
             return [{"kind": "question", **question}]
         case Steps(steps):
-            return [
+            serialized_steps = [
                 {
-                    "kind": "steps",
-                    "steps": [
-                        {
-                            "text": join_lines_with_spaces(s.text),
-                            "when": join_lines_with_spaces(s.when),
-                            "state": s.state,
-                        }
-                        for s in steps
-                    ],
+                    "text": join_lines_with_spaces(step.text),
+                    "when": join_lines_with_spaces(step.when),
+                    "state": step.state,
                 }
+                for step in steps
             ]
+            return [{"kind": "steps", "steps": serialized_steps}]

@@ -77,11 +77,12 @@ class Letter:
     @property
     def heading(self) -> str:
         """Return the document's title, which never names the recipient."""
-        return join_lines_with_spaces(self.subject) or (
-            f"A letter from {join_lines_with_spaces(self.sender)}"
-            if self.english
-            else f"{join_lines_with_spaces(self.sender)}来信"
-        )
+        subject = join_lines_with_spaces(self.subject)
+        if subject:
+            return subject
+
+        sender = join_lines_with_spaces(self.sender)
+        return f"A letter from {sender}" if self.english else f"{sender}来信"
 
     def content(self) -> TemplateData:
         """Return the letter's data for the typst template."""

@@ -106,7 +106,9 @@ class ListSheet:
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
         document.validate_text_list("说明", self.intro, 1_000, at_most=20)
-        validate_table_columns_and_rows(self.columns, [*self.rows, *([self.total] if self.total else [])])
+
+        total_rows = [self.total] if self.total else []
+        validate_table_columns_and_rows(self.columns, [*self.rows, *total_rows])
         if len(self.rows) > 20_000 or not 0 <= self.blank_rows <= 1_000:
             raise BadSheet("行", "太多了，请分成几份")
         if not self.rows and not self.blank_rows:
@@ -140,6 +142,12 @@ class ListSheet:
                 for text, width in zip(row, widths_in_chars, strict=True)
             ]
 
+        headings = serialize_row_cells([column.title for column in self.columns])
+        columns = [
+            {"title": title, "mm": width_mm, "align": column.align}
+            for title, width_mm, column in zip(headings, widths, self.columns, strict=True)
+        ]
+        default_number_head = "No." if self.english else "序号"
         return {
             "title": join_lines_with_spaces(self.title),
             "community": join_lines_with_spaces(self.community),
@@ -147,12 +155,7 @@ class ListSheet:
             "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "intro": split_paragraphs(self.intro),
             "number_mm": NUMBER_MM,
-            "columns": [
-                {"title": title, "mm": width_mm, "align": column.align}
-                for title, width_mm, column in zip(
-                    serialize_row_cells([c.title for c in self.columns]), widths, self.columns, strict=True
-                )
-            ],
+            "columns": columns,
             "rows": [serialize_row_cells(row) for row in self.rows],
             "blank_rows": self.blank_rows,
             "total": serialize_row_cells(self.total) if self.total else [],
@@ -161,5 +164,5 @@ class ListSheet:
             "qr": draw_qr_code(self.link) if self.link else None,
             "scan": join_lines_with_spaces(self.scan),
             "english": self.english,
-            "number_head": join_lines_with_spaces(self.number_head) or ("No." if self.english else "序号"),
+            "number_head": join_lines_with_spaces(self.number_head) or default_number_head,
         }

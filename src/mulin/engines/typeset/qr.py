@@ -30,7 +30,7 @@ def draw_qr_code(text: str) -> SvgImage:
 
     Returns
     -------
-    Drawing
+    SvgImage
         An SVG document, one unit per module.
 
     Raises

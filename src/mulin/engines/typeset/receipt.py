@@ -53,7 +53,7 @@ class Slip:
         `"roll"`: 80 mm thermal roll, black only, one slip a page. `"A5"`: two upright slips side by side on
         an A4 page, with a cut line between them.
     english
-        Whether what is printed beside her own words stands in English too, below the Chinese.
+        Whether what is printed beside the resident's own words stands in English too, below the Chinese.
 
     Raises
     ------

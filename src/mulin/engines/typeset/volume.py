@@ -110,6 +110,11 @@ class Volume:
 
     def content(self) -> TemplateData:
         """Return the diary's data for the typst template."""
+        months = []
+        for month, month_notes in groupby(self.notes, lambda note: note.day.replace(day=1)):
+            days = [self._serialize_diary_day(day, notes) for day, notes in groupby(month_notes, _get_diary_note_date)]
+            months.append({"name": self._format_month(month), "days": days})
+
         return {
             "title": join_lines_with_spaces(self.title),
             "writer": join_lines_with_spaces(self.writer),
@@ -119,15 +124,7 @@ class Volume:
             "about": split_paragraphs(self.about),
             "found": join_lines_with_spaces(self.found),
             "english": self.english,
-            "months": [
-                {
-                    "name": self._format_month(month),
-                    "days": [
-                        self._serialize_diary_day(day, notes) for day, notes in groupby(part, _get_diary_note_date)
-                    ],
-                }
-                for month, part in groupby(self.notes, lambda note: note.day.replace(day=1))
-            ],
+            "months": months,
             "places": self._build_diary_place_index(),
         }
 
@@ -164,8 +161,9 @@ def _estimate_line_count(texts: Iterable[str], room: int) -> int:
 
 def _serialize_diary_note(note: Noted) -> TemplateData:
     body = [note.text, *(part for addition in note.later for part in addition)]
+    line_count = max(_estimate_line_count(body, TEXT_ROOM), _estimate_line_count(note.margin, MARGIN_ROOM))
     return {
-        "whole": max(_estimate_line_count(body, TEXT_ROOM), _estimate_line_count(note.margin, MARGIN_ROOM)) <= TOGETHER,
+        "whole": line_count <= TOGETHER,
         "time": note.time,
         "place": NarrowText(join_lines_with_spaces(note.place), MARGIN_ROOM),
         "margin": [NarrowText(join_lines_with_spaces(line), MARGIN_ROOM) for line in note.margin],

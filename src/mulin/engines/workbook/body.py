@@ -98,8 +98,8 @@ class _RowClassifier:
         """Return whether a row is a total: labelled as one, or without text and summing the rows above."""
         texts = [value for value in content.values() if isinstance(value, str)]
         if texts:
-            first, *second = map(remove_spaces_nfkc, texts[:2])  # the first may be the name of a group
-            return bool(_TOTAL.fullmatch(first)) or (len(texts) == 2 and second[0] in {"合计", "小计"})
+            first, *rest = map(remove_spaces_nfkc, texts[:2])  # the first may be the name of a group
+            return bool(_TOTAL.fullmatch(first)) or (len(texts) == 2 and rest[0] in {"合计", "小计"})
 
         for column in self.columns:
             if self.grid.sheet.has_formula(row, column):
@@ -128,9 +128,9 @@ class _RowClassifier:
     def is_new_table(self, row: int) -> bool:
         """Return whether a row looks like the header of another table."""
         labels = list_heading_candidates(self.grid, row)
-        return len(labels) == len(self.grid.list_texts(row)) > 1 and count_known_headings(self.grid, row, None) >= max(
-            3, len(labels) / 2
-        )
+        if len(labels) != len(self.grid.list_texts(row)) or len(labels) <= 1:
+            return False
+        return count_known_headings(self.grid, row, None) >= max(3, len(labels) / 2)
 
     def classify_rows_from(self, row: int) -> int:
         """Classify the rows from the given one downwards, and return the first that is not part of the table."""
@@ -147,8 +147,10 @@ class _RowClassifier:
                 is_subtotal = any("小计" in remove_spaces_nfkc(str(value)) for value in content.values())
                 if (self.started or body.free) and not is_subtotal and not self.table_continues_below(row):
                     return row + 1
-            elif not (self.classify_filled_row(row, content) if content else self.classify_empty_row(row)):
-                return row
+            else:
+                is_in_table = self.classify_filled_row(row, content) if content else self.classify_empty_row(row)
+                if not is_in_table:
+                    return row
 
             row += height
 
@@ -205,11 +207,8 @@ class _RowClassifier:
             is_red = all(self.grid.sheet.read_style(row, column).red for column in content)
             has_dummy_value = any(_DUMMY_VALUE.search(text) for text in texts)
             is_declared_example = row == entries[0] and _FIRST_IS_EXAMPLE.search(notes) and len(entries) == 1
-            if (
-                is_declared_example
-                or any(_EXAMPLE_MARKER.fullmatch(text) for text in texts)
-                or (is_red + has_dummy_value + notes_mention_example >= 2)
-            ):
+            hint_count = is_red + has_dummy_value + notes_mention_example
+            if is_declared_example or any(_EXAMPLE_MARKER.fullmatch(text) for text in texts) or hint_count >= 2:
                 self.body.examples.append(row)
             elif is_red or has_dummy_value:
                 suspect_rows.append(row)
@@ -219,9 +218,8 @@ class _RowClassifier:
         if len(self.body.examples) + len(suspect_rows) == len(entries):
             self.body.examples += suspect_rows
 
-        self.body.unsure_example = bool(suspect_rows) or (
-            notes_mention_example and not self.body.examples and 0 < len(entries) <= 2
-        )
+        may_have_missed_example = notes_mention_example and not self.body.examples and 0 < len(entries) <= 2
+        self.body.unsure_example = bool(suspect_rows) or may_have_missed_example
 
     def mark_prefilled_rows(self) -> None:
         """Treat rows as free to fill if they only repeat the same few values, such as the sub-district's name."""
@@ -250,16 +248,18 @@ class _RowClassifier:
             body.printed = dict(common_content)
             body.entries = sorted({*body.entries} - {*matching_rows})
 
-        for column, value in self.grid.read_row(body.free[0]).items() if body.free else ():
-            if isinstance(value, str) and is_placeholder_text(value):
-                body.printed[column] = value
+        if body.free:
+            for column, value in self.grid.read_row(body.free[0]).items():
+                if isinstance(value, str) and is_placeholder_text(value):
+                    body.printed[column] = value
 
 
 def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
     """Return whether a text just below the header is an instruction for the list, not a signature line."""
-    return not re.search(r"签|章|人\s*:", text) and not any(
-        grid.read_row(one) for one in range(row + 1, min(grid.last, row + 50) + 1)
-    )
+    if re.search(r"签|章|人\s*:", text):
+        return False
+    rows_below = range(row + 1, min(grid.last, row + 50) + 1)
+    return not any(grid.read_row(lower_row) for lower_row in rows_below)
 
 
 def classify_table_body_rows(
@@ -292,9 +292,8 @@ def classify_table_body_rows(
     body.second_table = any(classifier.is_new_table(row) or classifier.is_repeated_header(row) for row in rows_below)
     if examples is None:
         surrounding_rows = [*range(1, heads.bottom + 1), *rows_below[:20]]
-        classifier.mark_example_rows(
-            " ".join(str(value) for row in surrounding_rows for value in grid.read_row(row).values())
-        )
+        notes = " ".join(str(value) for row in surrounding_rows for value in grid.read_row(row).values())
+        classifier.mark_example_rows(notes)
     else:
         body.examples = [row for row in body.entries if row in examples]
 
@@ -303,20 +302,17 @@ def classify_table_body_rows(
 
     last_entry = max(body.entries, default=0)
     body.free = [row for row in body.free if row > last_entry and not grid.is_hidden(row)]
-    body.open_ended = (
-        not classifier.ruled and not rows_below and all(row < max([last_entry, *body.free]) for row in body.totals)
-    )
+    last_row = max([last_entry, *body.free])
+    body.open_ended = not classifier.ruled and not rows_below and all(row < last_row for row in body.totals)
     return body
 
 
 def _read_section_heading(grid: SheetView, row: int) -> str:
     """Return a row's only text if it names an age band or a grid, else ""; a form's title does not count."""
     texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
-    return (
-        texts[0]
-        if len(texts) == 1 and AGE_OR_GRID_HEADING.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0])
-        else ""
-    )
+    if len(texts) == 1 and AGE_OR_GRID_HEADING.search(texts[0]) and not re.search(r"[表册单账]|:$", texts[0]):
+        return texts[0]
+    return ""
 
 
 def _is_title_of_second_table(grid: SheetView, row: int, heads: TableHeader) -> bool:

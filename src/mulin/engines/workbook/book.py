@@ -76,9 +76,9 @@ class Workbook:
             for string_element in package.parse(part).iterchildren("*")
         ]
         styles = next((package.parse(part) for part in list_related("styles").values()), etree.Element("none"))
-        shared_parts = SharedParts(
-            strings, StyleTable(styles), EPOCHS[read_bool_attribute(self._root.find(f"{MAIN}workbookPr"), "date1904")]
-        )
+        uses_1904_epoch = read_bool_attribute(self._root.find(f"{MAIN}workbookPr"), "date1904")
+        shared_parts = SharedParts(strings, StyleTable(styles), EPOCHS[uses_1904_epoch])
+
         parts = list_related("worksheet")
         for sheet_element in self._root.iterfind(f"{MAIN}sheets/{MAIN}sheet"):
             if part := parts.get(sheet_element.get(RELATIONSHIP_ID)):
@@ -116,20 +116,17 @@ class Workbook:
             return [choice.strip() for choice in source[1:-1].replace('""', '"').split(",") if choice.strip()]
 
         reference = re.fullmatch(REFERENCE, self._resolve_defined_name(sheet, source.removeprefix("=")))
-        holder = reference and (
-            self.find_sheet(unquote_sheet_name(reference["sheet"])) if reference["sheet"] else sheet
-        )
-        if not reference or not holder:
+        if not reference:
             return []
 
-        values = (
-            holder.read_raw(*cell)
-            for cell in iter_existing_cells_in_range(holder, parse_cell_range(reference["range"]))
-        )
+        source_sheet = self.find_sheet(unquote_sheet_name(reference["sheet"])) if reference["sheet"] else sheet
+        if not source_sheet:
+            return []
+
+        cells = iter_existing_cells_in_range(source_sheet, parse_cell_range(reference["range"]))
+        values = (source_sheet.read_raw(*cell) for cell in cells)
         return [
-            f"{choice:f}" if isinstance(choice, Decimal) else str(choice)
-            for choice in values
-            if choice not in {None, ""}
+            f"{value:f}" if isinstance(value, Decimal) else str(value) for value in values if value not in {None, ""}
         ]
 
     def _resolve_defined_name(self, sheet: Sheet, name: str) -> str:
@@ -143,7 +140,8 @@ class Workbook:
             for element in self._root.iter(f"{MAIN}definedName")
             if element.get("name", "").casefold() == bare_name.casefold()
         }
-        return str(definitions.get(str(sheet_names.index(scope)), definitions.get(None, name)))
+        workbook_definition = definitions.get(None, name)
+        return str(definitions.get(str(sheet_names.index(scope)), workbook_definition))
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
         """Insert empty copies of a row below it, moving later rows down and growing ranges that end in that row.
@@ -172,7 +170,8 @@ class Workbook:
         settings = self._root.find(f"{MAIN}calcPr")
         if settings is None:
             settings = etree.Element(f"{MAIN}calcPr")
-            [*self._root.iterchildren(*(f"{MAIN}{tag}" for tag in BEFORE_CALCULATION))][-1].addnext(settings)
+            preceding_elements = list(self._root.iterchildren(*(f"{MAIN}{tag}" for tag in BEFORE_CALCULATION)))
+            preceding_elements[-1].addnext(settings)
 
         settings.set("fullCalcOnLoad", "1")
         for sheet in self.sheets:

@@ -18,14 +18,18 @@ Result = str | Decimal | bool
 
 def iter_existing_cells_in_range(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
     """Yield the cells of an area that exist in the file, without walking a whole empty column."""
-    copied, columns = (sheet.copies.values, sheet.copies.styles) if sheet.copies else ({}, {})
-    small = area.bottom - area.top < len(sheet.cells) + len(copied)
-    for row in range(area.top, area.bottom + 1) if small else sorted([*sheet.cells, *copied]):
-        listed = columns if row in copied else sheet.cells.get(row, {})
-        if area.top <= row <= area.bottom:
-            for column in [area.left] if area.left == area.right else sorted(listed):
-                if column in listed and area.left <= column <= area.right:
-                    yield row, column
+    copied_rows, copied_columns = (sheet.copies.values, sheet.copies.styles) if sheet.copies else ({}, {})
+    is_small_area = area.bottom - area.top < len(sheet.cells) + len(copied_rows)
+    rows = range(area.top, area.bottom + 1) if is_small_area else sorted([*sheet.cells, *copied_rows])
+
+    for row in rows:
+        if not area.top <= row <= area.bottom:
+            continue
+        existing_columns = copied_columns if row in copied_rows else sheet.cells.get(row, {})
+        columns = [area.left] if area.left == area.right else sorted(existing_columns)
+        for column in columns:
+            if column in existing_columns and area.left <= column <= area.right:
+                yield row, column
 
 
 class _Calculation:
@@ -42,7 +46,9 @@ class _Calculation:
                 for column, formula in copies.formulas.items():
                     self.formulas[row, column] = (formula, copies.after)
 
-        self.formulas.update({key: (formula, key[0]) for key, formula in self.listed.items()})
+        for (row, column), formula in self.listed.items():
+            self.formulas[row, column] = (formula, row)
+
         self.compiled: dict[Element, Callable[[int], Result] | None] = {}
         self.results: dict[tuple[int, int], RawValue] = {}
 
@@ -55,11 +61,9 @@ class _Calculation:
     def read_one(self, sheet: str, row: int, column: int) -> RawValue:
         """Return one cell's value, computing its formula if it has one."""
         calculation = self.get_sheet_calculation(sheet) if sheet else self
-        return (
-            calculation.compute_cell((row, column))
-            if (row, column) in calculation.formulas
-            else calculation.sheet.read_raw(row, column)
-        )
+        if (row, column) in calculation.formulas:
+            return calculation.compute_cell((row, column))
+        return calculation.sheet.read_raw(row, column)
 
     def read_all(self, sheet: str, area: Area) -> Iterator[RawValue]:
         """Yield the values of an area's cells that exist in the file."""
@@ -78,7 +82,8 @@ class _Calculation:
                 is_normal = formula.get("t", "normal") == "normal"
                 self.compiled[formula] = compile_formula(formula.text or "", formula_row, self) if is_normal else None
             if compute := self.compiled[formula]:
-                self.results[key] = compute(key[0] - formula_row)
+                row, _column = key
+                self.results[key] = compute(row - formula_row)
 
         if (result := self.results[key]) is None:
             raise NoResultError
@@ -93,11 +98,13 @@ class _Calculation:
 
             result = self.results[position]
             if position in self.listed:
-                clear_cell(cell := self.listed[position].getparent())
+                cell = self.listed[position].getparent()
+                clear_cell(cell)
                 if result is not None:
                     store_cell_value(cell, result)
             elif self.sheet.copies:
-                self.sheet.copies.values[position[0]][position[1]] = result
+                row, column = position
+                self.sheet.copies.values[row][column] = result
 
             if result is None:
                 yield f"{self.sheet.name}!{format_cell_reference(*position)}"

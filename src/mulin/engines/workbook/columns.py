@@ -28,7 +28,8 @@ SAMPLED_ROWS = 50  # entries that are looked at
 
 def _read_header_text(grid: SheetView, heads: TableHeader, row: int, column: int) -> str:
     """Return a column's header text; a header centred over several unmerged columns is read from the first."""
-    if (text := grid.read_text(row, column)) or row == heads.rows[-1]:
+    text = grid.read_text(row, column)
+    if text or row == heads.rows[-1]:
         return text
 
     lowest_row = heads.rows[-1]
@@ -51,19 +52,27 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
         ):
             continue
 
-        texts = list(dict.fromkeys(filter(None, (_read_header_text(grid, heads, row, number) for row in heads.rows))))
+        header_texts = [_read_header_text(grid, heads, row, number) for row in heads.rows]
+        texts = list(dict.fromkeys(filter(None, header_texts)))
         parts = [hints.split_column_heading_and_notes(text) for text in texts]
-        asides = [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
         names = tuple(name for name, _, _ in parts if not re.fullmatch(r"\(.*\)", name) or len(parts) == 1)
-        asides += [name.strip("()") for name, _, _ in parts if name not in names]
+
+        notes = [note for _, note, _ in parts]
+        notes += [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
+        notes += [name.strip("()") for name, _, _ in parts if name not in names]
+
+        is_required = any(starred for _, _, starred in parts)
+        if not is_required and lowest_row:
+            heading_area = grid.find_area(lowest_row, number)
+            is_required = bool(grid.sheet.read_style(heading_area.top, heading_area.left).red)
+
         columns.append(
             Column(
                 number,
                 names,
                 label=" / ".join("".join(text.split()) for text in texts),
-                hint=" ".join(dict.fromkeys(filter(None, [*(hint for _, hint, _ in parts), *asides]))),
-                required=any(starred for _, _, starred in parts)
-                or bool(lowest_row and grid.sheet.read_style(*grid.find_area(lowest_row, number)[:2]).red),
+                hint=" ".join(dict.fromkeys(filter(None, notes))),
+                required=is_required,
                 hidden=grid.widths.get(number) == 0,
                 reserved=bool(names and _SIGNED.search(names[-1])),
                 serial=len(names) == 1 and bool(_SERIAL.fullmatch(names[0])),
@@ -92,9 +101,8 @@ def _read_allowed_value_lists(book: Workbook, grid: SheetView) -> dict[str, tupl
                 entries = (
                     lookup_grid.read_text(row, column).strip() for row in range(2, min(lookup_grid.last, 500) + 1)
                 )
-                lists[hints.split_column_heading_and_notes(str(header_text))[0]] = tuple(
-                    dict.fromkeys(filter(None, entries))
-                )
+                heading, _notes, _starred = hints.split_column_heading_and_notes(str(header_text))
+                lists[heading] = tuple(dict.fromkeys(filter(None, entries)))
     return lists
 
 
@@ -133,16 +141,21 @@ class _ColumnDescriber:
         if not hints.DATE_HEADING.search("".join(column.heads)):
             return ""
 
-        general = [one for one in self.sentences if _GENERAL_DATE_RULE.search(one)]
-        told = [one[found.start() :] for one in (*said, *general) if (found := _FORMAT_INSTRUCTION.search(one))]
-        told = [one for one in told if not hints.find_form_as_of_date([one])]
+        general_rules = [sentence for sentence in self.sentences if _GENERAL_DATE_RULE.search(sentence)]
+        matches = filter(None, map(_FORMAT_INSTRUCTION.search, (*said, *general_rules)))
+        instructions = [match.string[match.start() :] for match in matches]
+        instructions = [text for text in instructions if not hints.find_form_as_of_date([text])]
+
         samples = [
             self.grid.read_row(row).get(column.number)
             for row in (*self.body.examples, *self.body.entries[:SAMPLED_ROWS])
         ]
-        typed = [str(one) for one in samples if one is not None and not isinstance(one, date)]
-        typed.sort(key=lambda one: not re.search(r"\D(?:0\d|\d)(?:\D|$)", one))  # 1940.03 says more than 1940.10
-        pattern = next(filter(None, map(hints.infer_date_pattern, [column.hint, *told, *typed])), "")
+        sample_texts = [str(sample) for sample in samples if sample is not None and not isinstance(sample, date)]
+        # Samples that show whether months are padded come first: 1940.03 says more than 1940.10.
+        sample_texts.sort(key=lambda text: not re.search(r"\D(?:0\d|\d)(?:\D|$)", text))
+
+        patterns = map(hints.infer_date_pattern, [column.hint, *instructions, *sample_texts])
+        pattern = next(filter(None, patterns), "")
         if column.date_format:
             return pattern if pattern.isalpha() else ""
 
@@ -175,19 +188,14 @@ class _ColumnDescriber:
         )
         choices = tuple(offered_choices or self.code_lists.get(column.heading, ()))
         codes = {}
-        spoken = [
-            hints.parse_choices_from_column_hint(sample_row)
-            for sample_row in (
-                hint_sentences,
-                *(sample_row for sample_row in column_notes if re.match('[”"]?栏?(?::|请?填|请?选)', sample_row)),
-            )
-        ]
-        for words, codes_by_word in spoken:
+        choice_notes = [note for note in column_notes if re.match('[”"]?栏?(?::|请?填|请?选)', note)]
+        hinted_choices = [hints.parse_choices_from_column_hint(text) for text in (hint_sentences, *choice_notes)]
+        for words, codes_by_word in hinted_choices:
             if words and (not choices or {*codes_by_word.values()} == {*choices}):
                 choices = words
                 codes = codes_by_word
 
-        limits = [hints.parse_length_limit(sample_row) for sample_row in (hint, *column_notes)]
+        limits = [hints.parse_length_limit(text) for text in (hint, *column_notes)]
         for rule in rules:
             limit = rule.findtext("{*}formula2") or rule.findtext("{*}formula1") or ""
             if (
@@ -197,6 +205,8 @@ class _ColumnDescriber:
             ):
                 limits.append(int(limit) - (rule.get("operator") == "lessThan"))
 
+        asks_for_tick = any(map(hints.TICK.search, (column.label, hint, *column_notes))) and not boxes
+        shows_tick = bool({str(example).strip(), *choices} & {"√", "✓", "✔"})
         column = replace(
             column,
             hint=hint,
@@ -205,8 +215,7 @@ class _ColumnDescriber:
             codes=codes,
             formula=all(grid.sheet.has_formula(sample_row, number) for sample_row in (self.body.free[:1] or self.rows)),
             locked=all(grid.is_locked(sample_row, number) for sample_row in self.rows),
-            tick=(any(map(hints.TICK.search, (column.label, hint, *column_notes))) and not boxes)
-            or bool({str(example).strip(), *choices} & {"√", "✓", "✔"}),
+            tick=asks_for_tick or shows_tick,
             longest=min(filter(None, limits), default=None),
             date_format=grid.sheet.read_style(row, number).date or any(rule.get("type") == "date" for rule in rules),
             example=example,
@@ -217,7 +226,8 @@ class _ColumnDescriber:
 
 
 def _hint_says_required(note: str) -> bool:
-    return bool(_REQUIRED.search(re.split("[,;]", note)[0]))
+    first_clause = re.split("[,;]", note)[0]
+    return bool(_REQUIRED.search(first_clause))
 
 
 def add_hints_and_choices_to_columns(

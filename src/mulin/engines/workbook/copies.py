@@ -30,7 +30,9 @@ def serialize_cell_value(value: str | Decimal | bool) -> tuple[str, str]:  # noq
     """Return the XLSX cell type and stored text of a number, a boolean or a formula's text result."""
     if isinstance(value, Decimal):
         return "", f"{value:f}"
-    return ("b", str(int(value))) if isinstance(value, bool) else ("str", NOT_XML.sub("", value))
+    if isinstance(value, bool):
+        return "b", str(int(value))
+    return "str", NOT_XML.sub("", value)
 
 
 class CopiedRows:
@@ -78,7 +80,8 @@ class CopiedRows:
                 styles = sorted((self.styles | self.restyled[row]).items())
                 columns = [(column, format_column_letters(column), f'" s="{style}"') for column, style in styles]
 
-            yield f'<row r="{number}"{self._format_row_attributes(row) if row in self.heights else default_attributes}>'
+            attributes = self._format_row_attributes(row) if row in self.heights else default_attributes
+            yield f'<row r="{number}"{attributes}>'
             for column, letter, style in columns:
                 value = values.get(column)
                 if column in formulas:

@@ -33,12 +33,8 @@ _AUXILIARY_SHEET_NAME = re.compile(r"说明|须知|字典|代码|编码|选项|�
 _IDENTIFYING = re.compile(r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$")
 _STAFF = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表]|书记|主任")
 _PERSONAL = re.compile(r"姓名|性别|民族|出生.*|身份证.*|.*住址")
-_NUMBERED = {
-    "网格": "第{}网格",
-    "网格号": "第{}网格",
-    "楼栋": "{}幢",
-    "年龄": "{}岁",
-}  # rows that are named by a number
+# How to name rows that are labelled only by a number, by the heading of the label column.
+_NUMBERED = {"网格": "第{}网格", "网格号": "第{}网格", "楼栋": "{}幢", "年龄": "{}岁"}
 _SUBTOTAL_PREFIX = re.compile(r"^(?:其中\s*:?|#|[内含]:)")
 LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
@@ -47,9 +43,9 @@ def _find_form_title(fields: Sequence[FormCell]) -> str:
     texts = [" ".join(cell.text.split()) for cell in fields if not cell.framed or cell is fields[0]]
     texts = [re.sub(r"^附[件表]?\s*[\d一二三四五六七八九十-]*\s*[:：]?\s*", "", text) for text in texts]
     candidates = [text for text in texts if text and len(text) <= 60 and not re.search("[:：。]", text)]
-    title = next(
-        (text for text in candidates if re.search("表|册|单|账|书", text)), candidates[0] if candidates else ""
-    )
+
+    first_candidate = candidates[0] if candidates else ""
+    title = next((text for text in candidates if re.search("表|册|单|账|书", text)), first_candidate)
     return re.sub(r"(?<=[\u4e00-\u9fff]) (?=[\u4e00-\u9fff])", "", title)
 
 
@@ -70,7 +66,8 @@ def _read_single_person_sheet(book: Workbook, grid: SheetView) -> Document:
     cells = list_single_person_form_cells(grid)
     blanks = []
     for location in find_fillable_form_fields(cells):
-        choices = () if location.fields[0].text.strip() else book.list_choices(grid.sheet, *location.fields[0].area[:2])
+        cell = location.fields[0]
+        choices = () if cell.text.strip() else book.list_choices(grid.sheet, cell.area.top, cell.area.left)
         blanks.append(replace(location.blank, choices=tuple(choices)) if choices else location.blank)
     return replace(_build_single_person_form(cells, grid.sheet.name), blanks=tuple(blanks))
 
@@ -89,12 +86,10 @@ def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     if heads is None:
         return len(locations) > 1
 
-    row = sorted(location.fields[0].area.left for location in framed_blanks if location.fields[0].area.top == heads.top)
-    if (
-        len(row) == len(grid.list_texts(heads.top)) > 1
-        and len({location.fields[0].area.top for location in framed_blanks}) > 1
-    ):
-        return True  # what looks like heads is a row of labels, each with its cell
+    areas = [location.fields[0].area for location in framed_blanks]
+    count_in_header_row = sum(area.top == heads.top for area in areas)
+    if count_in_header_row == len(grid.list_texts(heads.top)) > 1 and len({area.top for area in areas}) > 1:
+        return True  # what looks like a header is a row of labels, each with its own cell
 
     labelled_areas = [area for area in personal_areas if area.left > 1 and grid.read_text(area.top, area.left - 1)]
     return len({area.top for area in labelled_areas}) > 1 and labelled_areas[0].top <= heads.bottom + 1
@@ -122,7 +117,8 @@ def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Colum
         value = grid.read_row(area.top).get(area.left) if area.left == column.number else None
         if value is not None and not is_placeholder_value(value):
             values[column.number] = value
-            continued_columns += [column.number] if area.top < number else []
+            if area.top < number:
+                continued_columns.append(column.number)
         elif grid.sheet.has_formula(number, column.number):
             results[column.number] = grid.sheet.read_cell(number, column.number).value
         elif area[:2] == (number, column.number) and not column.reserved:
@@ -142,13 +138,13 @@ def _find_row_label_columns(
     for number in range(heads.left, heads.right + 1):
         column = by_number.get(number)
         texts = [hints.remove_spaces_nfkc(text) for row in body.entries if (text := grid.read_text(row, number))]
+        has_words = any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts)
+        is_numbered_label = texts and column and column.heading in _NUMBERED and not label_columns
         if texts and all(UNIT.fullmatch(text) for text in texts):
             unit_column = number
         elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF.pattern}", column.heading)):
             continue
-        elif any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts) or (
-            texts and column and column.heading in _NUMBERED and not label_columns
-        ):
+        elif has_words or is_numbered_label:
             label_columns.append(number)
         elif column and label_columns:
             break
@@ -161,82 +157,101 @@ def _label_statistics_table_rows(
 ) -> list[Row]:
     """Label a statistics table's rows; one that is indented or says 其中 (of which) nests under the one above."""
     labelled_rows: list[Row] = []
-    above: list[tuple[int, tuple[str, ...]]] = []  # the rows that a further one may stand under, with their depth
+    parent_heads: tuple[str, ...] = ()  # of the last row that was not nested
     for row in rows:
-        texts = list(dict.fromkeys(filter(None, (grid.read_text(row.number, column) for column in labels))))
-        split = [hints.split_column_heading_and_notes(text) for text in texts]
-        own = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name, _, _ in split)))
-        first = next((column for column in labels if grid.read_text(row.number, column)), 0)
-        among = bool(split and _SUBTOTAL_PREFIX.match(split[0][0]))
-        spaces = len(texts[0]) - len(texts[0].lstrip()) if texts else 0
-        indented = bool(first) and (spaces or grid.sheet.read_style(row.number, first).indent or first != labels[0])
-        depth = 1 if among or indented else 0
-        above = [one for one in above if one[0] < depth]
-        heads = (*(above[-1][1] if above else ()), *own)
-        above.append((depth, heads))
-        section = [text for number, text in body.sections.items() if number < row.number][-1:]
-        units = [grid.read_text(row.number, unit) if unit else "", *(hint for _, hint, _ in split)]
-        measure = next(
-            (
-                hints.remove_spaces_nfkc(one).strip("()")
-                for one in units
-                if UNIT.fullmatch(hints.remove_spaces_nfkc(one))
-            ),
-            "",
+        cell_texts = [grid.read_text(row.number, column) for column in labels]
+        texts = list(dict.fromkeys(filter(None, cell_texts)))
+        split_texts = [hints.split_column_heading_and_notes(text) for text in texts]
+        names = [name for name, _, _ in split_texts]
+        own_heads = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name in names)))
+
+        first_column = next((column for column in labels if grid.read_text(row.number, column)), 0)
+        says_of_which = bool(names and _SUBTOTAL_PREFIX.match(names[0]))
+        leading_spaces = len(texts[0]) - len(texts[0].lstrip()) if texts else 0
+        is_indented = bool(first_column) and (
+            leading_spaces or grid.sheet.read_style(row.number, first_column).indent or first_column != labels[0]
         )
-        heads = (*(hints.split_column_heading_and_notes(text)[0] for text in section), *heads)
-        figures = tuple(one for one in row.open if one > max(labels))
-        labelled_rows.append(replace(row, heads=heads, unit=measure, label=" / ".join(texts), open=figures))
+        if says_of_which or is_indented:
+            heads = (*parent_heads, *own_heads)
+        else:
+            heads = parent_heads = own_heads
+
+        sections_above = [text for number, text in body.sections.items() if number < row.number]
+        if sections_above:
+            section_name, _notes, _starred = hints.split_column_heading_and_notes(sections_above[-1])
+            heads = (section_name, *heads)
+
+        unit_cell = grid.read_text(row.number, unit) if unit else ""
+        unit_texts = map(hints.remove_spaces_nfkc, [unit_cell, *(hint for _, hint, _ in split_texts)])
+        row_unit = next((text.strip("()") for text in unit_texts if UNIT.fullmatch(text)), "")
+
+        figure_columns = tuple(column for column in row.open if column > max(labels))
+        labelled_rows.append(replace(row, heads=heads, unit=row_unit, label=" / ".join(texts), open=figure_columns))
 
     return labelled_rows
 
 
 def _treat_all_zero_table_as_empty(grid: SheetView, rows: list[Row], last_label_column: int) -> list[Row]:
     """Treat a statistics table's figures as empty cells if all of them are 0."""
-    figures = [
-        {c: one for c, one in row.values.items() if c > last_label_column and not isinstance(one, str)} for row in rows
+    figures_by_row = [
+        {
+            column: value
+            for column, value in row.values.items()
+            if column > last_label_column and not isinstance(value, str)
+        }
+        for row in rows
     ]
-    if any(one != 0 for found in figures for one in found.values()):
+    if any(value != 0 for figures in figures_by_row for value in figures.values()):
         return rows
 
-    return [
-        replace(
-            row,
-            values={column: one for column, one in row.values.items() if column not in found},
-            open=tuple(sorted({*row.open, *(column for column in found if not grid.is_locked(row.number, column))})),
-        )
-        for row, found in zip(rows, figures, strict=True)
-    ]
+    emptied_rows = []
+    for row, figures in zip(rows, figures_by_row, strict=True):
+        values = {column: value for column, value in row.values.items() if column not in figures}
+        freed_columns = [column for column in figures if not grid.is_locked(row.number, column)]
+        emptied_rows.append(replace(row, values=values, open=tuple(sorted({*row.open, *freed_columns}))))
+    return emptied_rows
 
 
 def _read_statistics_table(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
     """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows."""
-    edge = max([*labels, unit])
-    halves = parts.find_statistics_table_repeat_offsets(grid, body, columns, labels, edge)
-    ends = [*(columns[0].number + half for half in halves[1:]), columns[-1].number + 1]
-    numbering = next((_NUMBERED.get(one.heading) for one in columns if one.number == labels[0]), None)
-    # Of two halves only one may be a total, so such a row is named like any other.
-    numbers, summing = (sorted([*body.entries, *body.totals]), []) if halves[1:] else (body.entries, body.totals)
+    last_label_column = max([*labels, unit])
+    offsets = parts.find_statistics_table_repeat_offsets(grid, body, columns, labels, last_label_column)
+    ends = [*(columns[0].number + offset for offset in offsets[1:]), columns[-1].number + 1]
+    label_format = next((_NUMBERED.get(column.heading) for column in columns if column.number == labels[0]), None)
+
+    entry_numbers = body.entries
+    total_numbers = body.totals
+    if len(offsets) > 1:
+        # A row may be a total in only one of the halves, so total rows are labelled like any other.
+        entry_numbers = sorted([*body.entries, *body.totals])
+        total_numbers = []
+
     rows: list[Row] = []
-    for half, end in zip(halves, ends, strict=True):
-        span = range(max(labels) + half + 1 if half else 1, end)
-        own = _treat_all_zero_table_as_empty(
-            grid,
-            [parts.copy_row_with_selected_columns(_read_table_row_values(grid, one, columns), span) for one in numbers],
-            max(labels),
-        )
-        named = _label_statistics_table_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
-        rows += [one for one in named if len(halves) == 1 or grid.read_text(one.number, labels[0] + half)]
+    for offset, end in zip(offsets, ends, strict=True):
+        start = max(labels) + offset + 1 if offset else 1
+        whole_rows = [_read_table_row_values(grid, number, columns) for number in entry_numbers]
+        half_rows = [parts.copy_row_with_selected_columns(row, range(start, end)) for row in whole_rows]
+        half_rows = _treat_all_zero_table_as_empty(grid, half_rows, max(labels))
+        label_columns = [label + offset for label in labels]
+        half_rows = _label_statistics_table_rows(grid, body, half_rows, label_columns, unit + offset if unit else 0)
+        rows += [row for row in half_rows if len(offsets) == 1 or grid.read_text(row.number, label_columns[0])]
 
-    if numbering:
-        rows = [replace(one, heads=tuple(numbering.format(x) if x.isdigit() else x for x in one.heads)) for one in rows]
+    if label_format:
+        rows = [
+            replace(row, heads=tuple(label_format.format(head) if head.isdigit() else head for head in row.heads))
+            for row in rows
+        ]
 
-    totals = [_read_table_row_values(grid, number, columns) for number in summing]
-    totals = [replace(one, heads=("合计",), open=tuple(c for c in one.open if c > edge)) for one in totals]
-    further = {label + half for label in labels for half in halves[1:]}
-    return rows, totals, [column for column in columns if column.number not in further]
+    totals = []
+    for number in total_numbers:
+        total = _read_table_row_values(grid, number, columns)
+        figure_columns = tuple(column for column in total.open if column > last_label_column)
+        totals.append(replace(total, heads=("合计",), open=figure_columns))
+
+    repeated_label_columns = {label + offset for label in labels for offset in offsets[1:]}
+    return rows, totals, [column for column in columns if column.number not in repeated_label_columns]
 
 
 def _read_table_layout(
@@ -247,14 +262,14 @@ def _read_table_layout(
         raise BadWorkbookError("no-table")
 
     list_columns, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
-    body = classify_table_body_rows(
-        grid,
-        heads,
-        [heading.number for heading in list_columns],
-        {heading.number for heading in list_columns if heading.serial},
-        examples,
-    )
-    header_columns, side_by_side_lists = (header_columns, ()) if body.entries else (list_columns, side_by_side_lists)
+    column_numbers = [column.number for column in list_columns]
+    serial_columns = {column.number for column in list_columns if column.serial}
+    body = classify_table_body_rows(grid, heads, column_numbers, serial_columns, examples)
+    if body.entries:
+        side_by_side_lists = ()
+    else:
+        header_columns = list_columns
+
     rows = [_read_table_row_values(grid, number, header_columns) for number in body.entries]
     totals = [_read_table_row_values(grid, number, header_columns) for number in body.totals]
     label_columns, unit_column = _find_row_label_columns(grid, heads, body, header_columns)
@@ -263,13 +278,15 @@ def _read_table_layout(
         _IDENTIFYING.search(heading) and not _STAFF.search(heading) and not re.search("[数量率]$", heading)
         for heading in full_headings
     )
+    guessed_kind = "rows" if identifies_people else "counts"
+
     if not rows:
         kind = "blank"
-    elif not label_columns or (kind or ("rows" if identifies_people else "counts")) != "counts":
+    elif not label_columns or (kind or guessed_kind) != "counts":
         kind = "rows"
     else:
         kind = "counts"
-        (rows, totals, header_columns) = _read_statistics_table(grid, body, header_columns, label_columns, unit_column)
+        rows, totals, header_columns = _read_statistics_table(grid, body, header_columns, label_columns, unit_column)
 
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
@@ -296,24 +313,25 @@ def _read_table_layout(
     outer_cells = grid.list_fields(_list_rows_outside_table(grid, layout))
     title = _find_form_title([heading for heading in outer_cells if heading.area.top < heads.top])
     texts = [heading.text.strip() for heading in outer_cells if heading.area.top not in body.repeated_heads]
-    notes = tuple(
-        dict.fromkeys(
-            text for text in texts if text and hints.remove_spaces_nfkc(text) != hints.remove_spaces_nfkc(title)
-        )
-    )
+    compact_title = hints.remove_spaces_nfkc(title)
+    notes = tuple(dict.fromkeys(text for text in texts if text and hints.remove_spaces_nfkc(text) != compact_title))
     instructions = [*notes, *_read_instruction_worksheets(book, grid)]
     columns = add_hints_and_choices_to_columns(
         book, grid, heads, body, columns=header_columns[: len(header_columns) // len(layout.panels)], notes=instructions
     )
+
+    blanks = []
+    for location in find_fillable_form_fields(outer_cells):
+        area = location.fields[0].area
+        is_locked = grid.is_locked(area.top, area.left)
+        blanks.append(replace(location.blank, reserved=True) if is_locked else location.blank)
+
     return replace(
         layout,
         title=title,
         columns=columns,
         notes=notes,
-        blanks=tuple(
-            replace(heading.blank, reserved=True) if grid.is_locked(*heading.fields[0].area[:2]) else heading.blank
-            for heading in find_fillable_form_fields(outer_cells)
-        ),
+        blanks=tuple(blanks),
         day=hints.find_form_as_of_date([*instructions, title, *(column.label for column in columns)]),
         nothing=hints.find_nothing_to_report_symbol(instructions),
     )
@@ -341,14 +359,20 @@ def detect_sheet_layout(
     knows: HeadingPredicate | None = None,
 ) -> Layout | Document:
     """Detect the table or single-person form in a workbook; `read_form` explains the arguments."""
-    grids = [SheetView(one) for one in book.sheets if (one.name == sheet if sheet else not one.hidden)]
-    found = [(grid, find_table_header(grid, knows)) for grid in grids]
-    found = [(grid, heads) for grid, heads in found if heads or head_rows or _is_single_person_form(grid, None)]
-    found = [one for one in found if not _AUXILIARY_SHEET_NAME.search(one[0].sheet.name)] or found
-    if not found:
+    worksheets = [
+        worksheet for worksheet in book.sheets if (worksheet.name == sheet if sheet else not worksheet.hidden)
+    ]
+    grids = [SheetView(worksheet) for worksheet in worksheets]
+    candidates = [(grid, find_table_header(grid, knows)) for grid in grids]
+    candidates = [
+        (grid, heads) for grid, heads in candidates if heads or head_rows or _is_single_person_form(grid, None)
+    ]
+    main_candidates = [(grid, heads) for grid, heads in candidates if not _AUXILIARY_SHEET_NAME.search(grid.sheet.name)]
+    candidates = main_candidates or candidates
+    if not candidates:
         raise BadWorkbookError("no-table")
 
-    grid, heads = next((one for one in found if one[1] and one[1].sure), found[0])
+    grid, heads = next(((grid, heads) for grid, heads in candidates if heads and heads.sure), candidates[0])
     if head_rows:
         if not 1 <= head_rows[0] <= head_rows[1] <= grid.last:
             raise BadWorkbookError("no-table")
@@ -357,8 +381,8 @@ def detect_sheet_layout(
         return _read_single_person_sheet(book, grid)
 
     layout = _read_table_layout(book, grid, heads, example_rows, kind)
-    layout = replace(layout, tables=tuple(candidate.sheet.name for candidate, _heads in found))
-    return replace(layout, doubts=("sheet", *layout.doubts)) if len(found) > 1 else layout
+    layout = replace(layout, tables=tuple(candidate.sheet.name for candidate, _heads in candidates))
+    return replace(layout, doubts=("sheet", *layout.doubts)) if len(candidates) > 1 else layout
 
 
 def _detect_word_tables(

@@ -79,9 +79,8 @@ def fill_sheet(
         filled = fill_sheet(
             workbook, sheet_layout, rows=rows, parts=parts, cells=cells, blanks=blanks, replace=replace, update=update
         )
-        return dataclasses.replace(
-            filled, files=[copy_sheet_into_document(data, layout.sheet, file) for file in filled.files]
-        )
+        documents = [copy_sheet_into_document(data, layout.sheet, file) for file in filled.files]
+        return dataclasses.replace(filled, files=documents)
 
     files: list[bytes] = []
     problems: list[Problem] = []
@@ -90,7 +89,8 @@ def fill_sheet(
     # A protected form cannot grow, so the rows that do not fit go into further copies of the file.
     while not files or rows_written < len(rows):
         writer = TableWriter(data, layout)
-        writer.fill_blanks(list_fillable_fields_outside_table(writer.grid, layout) if blanks else [], blanks or {})
+        blank_locations = list_fillable_fields_outside_table(writer.grid, layout) if blanks else []
+        writer.fill_blanks(blank_locations, blanks or {})
         _prepare_table(writer, update, clear=replace or (bool(files) and layout.kind == "rows"))
 
         if rows:

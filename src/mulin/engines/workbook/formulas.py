@@ -86,7 +86,9 @@ class _FormulaParser:
     def parse_expression(self, least: int = 1) -> Any:
         left = self.parse_operand()
         while (precedence := PRECEDENCE.get(self.peek(), 0)) >= least:
-            left = FormulaCall(self.tokens.pop()["sign"], [left, self.parse_expression(precedence + 1)])
+            sign = self.tokens.pop()["sign"]
+            right = self.parse_expression(precedence + 1)
+            left = FormulaCall(sign, [left, right])
         return left
 
     def parse_operand(self) -> Any:
@@ -129,25 +131,33 @@ def _coerce_cell_value_to_number(value: RawValue) -> Decimal:
 def _coerce_cell_value_to_text(value: RawValue) -> str:
     if isinstance(value, bool) or (isinstance(value, Decimal) and value % 1):
         raise NoResultError
-    return str(int(value)) if isinstance(value, Decimal) else value or ""
+    if isinstance(value, Decimal):
+        return str(int(value))
+    return value or ""
 
 
 def _evaluate_formula_comparison(sign: str, left: RawValue, right: RawValue) -> bool:
     if isinstance(left, Decimal) and isinstance(right, Decimal):
         return bool(COMPARISONS[sign](left, right))
 
-    texts = isinstance(left, str) or isinstance(right, str)
-    empty = "" if texts else Decimal(0)
-    sides = (empty if left is None else left, empty if right is None else right)
-    if sign in {"=", "<>"}:
-        alike = type(sides[0]) is type(sides[1])
-        same = alike and (str(sides[0]).casefold() == str(sides[1]).casefold() if texts else sides[0] == sides[1])
-        return same == (sign == "=")
+    compares_text = isinstance(left, str) or isinstance(right, str)
+    empty_value = "" if compares_text else Decimal(0)
+    left = empty_value if left is None else left
+    right = empty_value if right is None else right
 
-    if not all(isinstance(side, Decimal) for side in sides):
+    if sign in {"=", "<>"}:
+        if type(left) is not type(right):
+            is_equal = False
+        elif compares_text:
+            is_equal = str(left).casefold() == str(right).casefold()
+        else:
+            is_equal = left == right
+        return is_equal if sign == "=" else not is_equal
+
+    if not (isinstance(left, Decimal) and isinstance(right, Decimal)):
         raise NoResultError
 
-    return bool(COMPARISONS[sign](*sides))
+    return bool(COMPARISONS[sign](left, right))
 
 
 def _evaluate_excel_mid_function(text: RawValue, start: RawValue, length: RawValue) -> str:
@@ -159,16 +169,16 @@ def _evaluate_excel_mid_function(text: RawValue, start: RawValue, length: RawVal
 
 
 def _evaluate_excel_mod_function(number: RawValue, divisor: RawValue) -> Decimal:
-    return (
-        _coerce_cell_value_to_number(number) % _coerce_cell_value_to_number(divisor)
-        + _coerce_cell_value_to_number(divisor)
-    ) % _coerce_cell_value_to_number(divisor)
+    dividend = _coerce_cell_value_to_number(number)
+    modulus = _coerce_cell_value_to_number(divisor)
+    # Excel's result has the sign of the divisor, Decimal's that of the dividend.
+    return (dividend % modulus + modulus) % modulus
 
 
 def _evaluate_excel_round_function(number: RawValue, places: RawValue) -> Decimal:
-    return _coerce_cell_value_to_number(number).quantize(
-        Decimal(1).scaleb(-int(_coerce_cell_value_to_number(places))), ROUND_HALF_UP
-    )
+    value = _coerce_cell_value_to_number(number)
+    decimal_places = int(_coerce_cell_value_to_number(places))
+    return value.quantize(Decimal(1).scaleb(-decimal_places), ROUND_HALF_UP)
 
 
 SCALAR_FUNCTIONS: dict[tuple[str, int], Callable[..., RawValue]] = {
@@ -202,13 +212,16 @@ class _FormulaCompiler:
 
     def compile(self, node: Any) -> CompiledExpression:
         if isinstance(node, CellReference):
-            read = self.reader.read_one
-            (top, left, bottom, right) = node.area
-            moves = node.moving[0]
-            if (top, left, moves) != (bottom, right, node.moving[1]):
+            read_cell = self.reader.read_one
+            top, left, bottom, right = node.area
+            top_moves, bottom_moves = node.moving
+            if (top, left, top_moves) != (bottom, right, bottom_moves):  # a range, where one cell is needed
                 return _raise_formula_not_computable
-            return lambda row_offset: read(node.sheet, top + row_offset * moves, left)
-        return self.compile_call(node.name, node.arguments) if isinstance(node, FormulaCall) else lambda _down: node
+            return lambda down: read_cell(node.sheet, top + down * top_moves, left)
+
+        if isinstance(node, FormulaCall):
+            return self.compile_call(node.name, node.arguments)
+        return lambda _down: node
 
     def compile_range_argument(self, node: Any) -> Callable[[int], Iterator[RawValue]]:
         if not isinstance(node, CellReference):
@@ -216,7 +229,8 @@ class _FormulaCompiler:
             return lambda down: iter([_coerce_cell_value_to_number(evaluate(down))])
 
         def read_range_values(down: int) -> Iterator[RawValue]:
-            top, bottom = sorted((node.area.top + down * node.moving[0], node.area.bottom + down * node.moving[1]))
+            top_moves, bottom_moves = node.moving
+            top, bottom = sorted((node.area.top + down * top_moves, node.area.bottom + down * bottom_moves))
             return self.reader.read_all(node.sheet, Area(top, node.area.left, bottom, node.area.right))
 
         return read_range_values

@@ -71,11 +71,14 @@ class SheetView:
     @cached_property
     def widths(self) -> dict[int, float]:
         """Return the explicit column widths, in digits; a hidden column has width 0."""
-        return {
-            column: 0 if read_bool_attribute(one, "hidden") else float(one.get("width", DEFAULT_WIDTH))
-            for one in self.sheet.root.iterfind(f"{MAIN}cols/{MAIN}col")
-            for column in range(int(one.get("min", 1)), min(int(one.get("max", 0)), MAX_COLUMNS_READ) + 1)
-        }
+        widths: dict[int, float] = {}
+        for element in self.sheet.root.iterfind(f"{MAIN}cols/{MAIN}col"):
+            first_column = int(element.get("min", 1))
+            last_column = min(int(element.get("max", 0)), MAX_COLUMNS_READ)
+            for column in range(first_column, last_column + 1):
+                is_hidden = read_bool_attribute(element, "hidden")
+                widths[column] = 0 if is_hidden else float(element.get("width", DEFAULT_WIDTH))
+        return widths
 
     def list_fields(self, rows: Iterable[int]) -> list[FormCell]:
         """Return the cells of the given rows that have text or are framed for an answer."""
@@ -88,14 +91,8 @@ class SheetView:
                 text = self.read_text(row, column)
                 if area[:2] == (row, column) and column <= MAX_COLUMNS_READ and (text or framed):
                     text = "=" if self.sheet.has_formula(row, column) else text
-                    fields.append(
-                        FormCell(
-                            format_cell_reference(row, column),
-                            area._replace(bottom=min(area.bottom, self.last)),
-                            text,
-                            framed,
-                        )
-                    )
+                    visible_area = area._replace(bottom=min(area.bottom, self.last))
+                    fields.append(FormCell(format_cell_reference(row, column), visible_area, text, framed))
 
         return fields
 

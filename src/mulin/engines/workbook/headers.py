@@ -40,11 +40,11 @@ class TableHeader(NamedTuple):
 
 
 def _can_be_heading(text: str) -> bool:
-    bare = split_column_heading_and_notes(text)[0]
-    worded = not looks_like_data_not_heading(bare) or bool(
-        re.fullmatch(r"20\d\d", bare)
-    )  # a year heads a column of figures
-    return worded and len(bare) <= 30 and not re.search(r"(?<!其中):", bare) and not find_fillable_text_spans(text)
+    heading, _notes, _starred = split_column_heading_and_notes(text)
+    is_year = re.fullmatch(r"20\d\d", heading)  # a year may head a column of figures
+    if looks_like_data_not_heading(heading) and not is_year:
+        return False
+    return len(heading) <= 30 and not re.search(r"(?<!其中):", heading) and not find_fillable_text_spans(text)
 
 
 def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
@@ -99,14 +99,11 @@ def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | No
         return 0
 
     is_ruled = grid.is_ruled(row, [area.left for area in labels])
-    score = (
-        len(labels)
-        - surrounding_count
-        + 2 * count_known_headings(grid, row, knows)
-        - (len(texts) - len(labels))
-        + 2 * is_ruled
-    )
-    return max(score, 1) / (4 if _is_machine_field_name_row(grid, row) or grid.is_hidden(row) else 1)
+    heading_count = len(labels) - surrounding_count
+    other_text_count = len(texts) - len(labels)
+    score = heading_count + 2 * count_known_headings(grid, row, knows) - other_text_count + 2 * is_ruled
+    is_for_machines = _is_machine_field_name_row(grid, row) or grid.is_hidden(row)
+    return max(score, 1) / (4 if is_for_machines else 1)
 
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:

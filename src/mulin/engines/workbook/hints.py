@@ -60,23 +60,22 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
     """
     hints: list[str] = []
 
-    def extract_bracketed_note(found: re.Match[str]) -> str:
-        note = remove_spaces_nfkc(found[1])
+    def extract_bracketed_note(match: re.Match[str]) -> str:
+        note = remove_spaces_nfkc(match[1])
         if _QUALIFIER.fullmatch(note):
             return note
         if asides or _PLACES.fullmatch(note) or _BOUND.fullmatch(note):
             return f"({note})"
-        hints.append(" ".join(found[1].split()))
+        hints.append(" ".join(match[1].split()))
         return ""
 
     normalized = unicodedata.normalize("NFKC", text).strip()
     heading = _BRACKETS.sub(extract_bracketed_note, normalized)
-    if (
-        (first_code := _CODE.search(heading))
-        and first_code.start()
-        and parse_numbered_choice_list(heading[first_code.start() :])
-    ):
-        heading, hints = heading[: first_code.start()], [*hints, " ".join(heading[first_code.start() :].split())]
+    first_code = _CODE.search(heading)
+    if first_code and first_code.start() and parse_numbered_choice_list(heading[first_code.start() :]):
+        hints.append(" ".join(heading[first_code.start() :].split()))
+        heading = heading[: first_code.start()]
+
     heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
     starred = any(
         star in normalized[:2] + normalized[-2:] or f"{star}(" in remove_spaces_nfkc(normalized) for star in _STARS
@@ -86,13 +85,18 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
 
 def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
     """Parse a list such as "1.男 2.女" into (code, separator, word); empty unless it has at least two items."""
-    if len(backwards := _WORD_FIRST.findall(text)) > 1:
-        return [(code, "=", word) for word, code in backwards]
+    word_first_pairs = _WORD_FIRST.findall(text)
+    if len(word_first_pairs) > 1:
+        return [(code, "=", word) for word, code in word_first_pairs]
+
     text = re.sub(r"\d+(?:[或、/]\d+)+(?=[,;:]\s*\d)", "", text)  # 填1或2, before the list says what they mean
-    found = [
-        one for one in _CODE.findall(text) if not re.match(r"周岁|岁|[位字年月日个人元级]$|位|字以|[年月]以", one[2])
+    choices = [
+        (code, separator, word)
+        for code, separator, word in _CODE.findall(text)
+        if not re.match(r"周岁|岁|[位字年月日个人元级]$|位|字以|[年月]以", word)
     ]
-    return found if len(found) > 1 and len({one[1] for one in found}) == 1 else []
+    separators = {separator for _, separator, _ in choices}
+    return choices if len(choices) > 1 and len(separators) == 1 else []
 
 
 def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
@@ -109,7 +113,8 @@ def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str
 
     """
     if codes := parse_numbered_choice_list(hint):
-        if codes[0][1] == "-" and not re.search("代码|编码|数字|序号", hint):
+        _code, separator, _word = codes[0]
+        if separator == "-" and not re.search("代码|编码|数字|序号", hint):
             return tuple(f"{code}-{word}" for code, _, word in codes), {}
         return tuple(word for _, _, word in codes), {word: code for code, _, word in codes}
 
@@ -135,8 +140,12 @@ def infer_date_pattern(text: str) -> str:
     if match := _PATTERN.search(text):
         letters = iter("YMD")
         return re.sub("X+", lambda run: next(letters) * len(run[0]), match[0])
-    if not (match := _SAMPLE.search(text)):
-        return "YYYYMMDD" if re.search("[8八]位", text) else "YYYYMM" if re.search("[6六]位", text) else ""
+
+    match = _SAMPLE.search(text)
+    if not match:
+        if re.search("[8八]位", text):
+            return "YYYYMMDD"
+        return "YYYYMM" if re.search("[6六]位", text) else ""
 
     year_separator, month, month_separator, day, day_suffix, month_suffix, packed_month, packed_day = match.groups("")
     if packed_month:
@@ -144,9 +153,10 @@ def infer_date_pattern(text: str) -> str:
 
     is_unpadded = 1 in {len(month), len(day)} or (year_separator == "年" and "0" not in {month[0], day[:1]})
     width = 1 if is_unpadded else 2
-    return f"YYYY{year_separator}{'M' * width}{month_suffix}" + (
-        f"{month_separator}{'D' * width}{day_suffix}" if day else ""
-    )
+    pattern = f"YYYY{year_separator}{'M' * width}{month_suffix}"
+    if day:
+        pattern += f"{month_separator}{'D' * width}{day_suffix}"
+    return pattern
 
 
 def format_date_by_pattern(day: date, pattern: str) -> str:
@@ -179,14 +189,20 @@ def find_form_as_of_date(texts: Iterable[str]) -> date | None:
             if _HAND_IN.search(text[: match.start()]):
                 continue
             with suppress(ValueError):
-                year = int(match[1] or match[4])
-                month = int(match[2] or 12)
+                year_text, month_text, day_text, year_end_text = match.groups()
+                year = int(year_text or year_end_text)
+                month = int(month_text or 12)
                 next_month = date(year + month // 12, month % 12 + 1, 1)
-                return date(year, month, int(match[3])) if match[3] else date.fromordinal(next_month.toordinal() - 1)
+                if day_text:
+                    return date(year, month, int(day_text))
+                return date.fromordinal(next_month.toordinal() - 1)  # the last day of the month
 
     return None
 
 
 def find_nothing_to_report_symbol(texts: Iterable[str]) -> str:
     """Return the marker, such as "/", that a form's notes ask for in cells with nothing to report."""
-    return next((found[1] for text in texts if (found := _NOTHING.search(remove_spaces_nfkc(text)))), "")
+    for text in texts:
+        if match := _NOTHING.search(remove_spaces_nfkc(text)):
+            return match[1]
+    return ""

@@ -122,13 +122,13 @@ def _shift_drawing_anchors(root: Element, insertion: RowInsertion) -> None:
 def move_comment_boxes(drawing: bytes, move_row: Callable[[int], int]) -> bytes:
     """Shift the boxes of comments and old controls by patching their VML as text, since it is often malformed."""
 
-    def move_comment_box_anchor(found: re.Match[bytes]) -> bytes:
-        numbers = [int(number) for number in found[2].split(b",")]
+    def move_comment_box_anchor(match: re.Match[bytes]) -> bytes:
+        numbers = [int(number) for number in match[2].split(b",")]
         distance = move_row(numbers[2] + 1) - numbers[2] - 1  # drawings count rows from 0
         # The third and seventh numbers of an anchor are its top and bottom row.
         numbers[2] += distance
         numbers[6] += distance
-        return found[1] + ", ".join(map(str, numbers)).encode()
+        return match[1] + ", ".join(map(str, numbers)).encode()
 
     with_moved_rows = _VML_ROW.sub(lambda match: match[1] + b"%d" % (move_row(int(match[2]) + 1) - 1), drawing)
     return _VML_ANCHOR.sub(move_comment_box_anchor, with_moved_rows)

@@ -168,12 +168,16 @@ class _BlankFinder:
     def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
         field = fields[position]
         following_cells = fields[position + 1 :]
-        beside = field.framed and position > 0 and fields[position - 1].key in self.labels
-        label = fields[position - 1].text if beside else ""
-        grouped = position > 1 and all(cell.key in self.labels for cell in fields[:2])
-        spanning = fields[0].area.bottom > fields[0].area.top
-        grouped = grouped and (spanning or fields[2].key not in self.labels)
-        groups = [self.section if field.framed or _OTHER_PERSON.search(self.section) else "", fields[0].text * grouped]
+        has_label_on_left = field.framed and position > 0 and fields[position - 1].key in self.labels
+        label = fields[position - 1].text if has_label_on_left else ""
+
+        # A row that begins with two labels may name a group with the first.
+        starts_with_two_labels = position > 1 and all(cell.key in self.labels for cell in fields[:2])
+        first_spans_rows = fields[0].area.bottom > fields[0].area.top
+        has_group_label = starts_with_two_labels and (first_spans_rows or fields[2].key not in self.labels)
+        section = self.section if field.framed or _OTHER_PERSON.search(self.section) else ""
+        groups = [section, fields[0].text if has_group_label else ""]
+
         if (
             field.key in self.labels
             and following_cells
@@ -239,7 +243,10 @@ def plan_edits_to_fill_form(
     locations_by_key = {location.blank.key: location for location in places}
     for key, value in values.items():
         blank, fields, slot = locations_by_key[key]
-        if value is None or not (text := format_answer_text(value)):
+        if value is None:
+            continue
+        text = format_answer_text(value)
+        if not text:
             continue
 
         if blank.reserved:

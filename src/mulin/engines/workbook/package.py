@@ -76,16 +76,18 @@ class OfficePackage:
 
     def list_related(self, name: str, kind: str = "") -> dict[str, str]:
         """Return the ZIP parts that a part links to, by relationship id; `kind` is the last word of their type."""
-        folder = posixpath.dirname(name)
-        if _get_ooxml_relationships_path(name) not in self.parts:
+        relationships_path = _get_ooxml_relationships_path(name)
+        if relationships_path not in self.parts:
             return {}
 
-        found = {
-            one.get("Id"): posixpath.normpath(posixpath.join("/", folder, one.get("Target", ""))).lstrip("/")
-            for one in self.parse(_get_ooxml_relationships_path(name))
-            if one.get("Type", "").endswith(f"/{kind}" if kind else "") and one.get("TargetMode") != "External"
-        }
-        return {key: target for key, target in found.items() if target in self.parts}
+        folder = posixpath.dirname(name)
+        type_suffix = f"/{kind}" if kind else ""
+        targets = {}
+        for relationship in self.parse(relationships_path):
+            if relationship.get("Type", "").endswith(type_suffix) and relationship.get("TargetMode") != "External":
+                path = posixpath.join("/", folder, relationship.get("Target", ""))
+                targets[relationship.get("Id")] = posixpath.normpath(path).lstrip("/")
+        return {relationship_id: target for relationship_id, target in targets.items() if target in self.parts}
 
     def remove_related(self, name: str, kind: str) -> None:
         """Delete the ZIP parts of one kind that a part links to, with their relationships and content types."""

@@ -30,32 +30,38 @@ ExpectedCells = Mapping[int, Mapping[int, Value]]
 
 def _read_saved_cell_value(cell: Element, strings: list[str]) -> str | Decimal | None:
     """Return a cell's typed text or number, or None for an empty cell or a formula."""
-    if not len(cell) or (first := cell[0]).tag == FORMULA:
+    if not len(cell):
         return None
-    if first.tag == INLINE:
-        return unescape_cell_text(first[0].text) if len(first) == 1 and first[0].text else read_xlsx_string_text(first)
-    if first.tag != VALUE or not first.text:
+
+    child = cell[0]
+    if child.tag == FORMULA:
         return None
+    if child.tag == INLINE:
+        return unescape_cell_text(child[0].text) if len(child) == 1 and child[0].text else read_xlsx_string_text(child)
+    if child.tag != VALUE or not child.text:
+        return None
+
     kind = cell.get("t", "n")
-    return strings[int(first.text)] if kind == "s" else Decimal(first.text) if kind in {"n", "b"} else str(first.text)
+    if kind == "s":
+        return strings[int(child.text)]
+    return Decimal(child.text) if kind in {"n", "b"} else str(child.text)
 
 
 def _matches_expected_value(stored: str | Decimal | None, expected: Value, epoch: datetime) -> bool:
     if isinstance(expected, str):
         return (stored or "") == NOT_XML.sub("", expected)
+    if expected is None:
+        return stored is None
     if not isinstance(expected, date):
-        return stored == (
-            expected if expected is None else Decimal(int(expected) if isinstance(expected, bool) else str(expected))
-        )
+        number = Decimal(int(expected)) if isinstance(expected, bool) else Decimal(str(expected))
+        return stored == number
     if not isinstance(stored, Decimal):
         return stored == format_date_as_text(expected)
 
     moment = epoch + timedelta(seconds=round(stored * 86_400))
-    return (
-        moment == expected.replace(tzinfo=None, microsecond=0)
-        if isinstance(expected, datetime)
-        else moment.date() == expected
-    )
+    if isinstance(expected, datetime):
+        return moment == expected.replace(tzinfo=None, microsecond=0)
+    return moment.date() == expected
 
 
 def check_saved_worksheet_values(data: bytes, sheet: Sheet, meant: ExpectedCells) -> None:
@@ -84,7 +90,8 @@ def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime
     rows = etree.iterparse(io.BytesIO(part), tag=ROW, resolve_entities=False)
     for _event, row in rows:
         number_text = row.get("r")
-        if (number := int(number_text)) <= last_number:
+        number = int(number_text)
+        if number <= last_number:
             raise ReadBackError(f"A{number}")
 
         last_number = number

@@ -39,7 +39,8 @@ class Area(NamedTuple):
 @cache
 def format_column_letters(column: int) -> str:
     """Return the spreadsheet letters of a column number, such as AB for 28."""
-    return (format_column_letters((column - 1) // 26) if column > 26 else "") + chr(ord("A") + (column - 1) % 26)
+    prefix = format_column_letters((column - 1) // 26) if column > 26 else ""
+    return prefix + chr(ord("A") + (column - 1) % 26)
 
 
 @cache
@@ -85,18 +86,23 @@ def unquote_sheet_name(name: str) -> str:
 
 
 def _rewrite_formula_cell_references(formula: str, rewrite: Callable[[str, str], str]) -> str:
-    def rewrite_matched_cell_reference(found: re.Match[str]) -> str:
-        if not found["range"]:
-            return found[0]
-        sheet = found["sheet"] or ""
-        return (f"{sheet}!" if sheet else "") + rewrite(unquote_sheet_name(sheet), found["range"])
+    def rewrite_matched_cell_reference(match: re.Match[str]) -> str:
+        if not match["range"]:
+            return match[0]
+        sheet = match["sheet"] or ""
+        sheet_prefix = f"{sheet}!" if sheet else ""
+        return sheet_prefix + rewrite(unquote_sheet_name(sheet), match["range"])
 
     return _IN_FORMULA.sub(rewrite_matched_cell_reference, formula)
 
 
 def _shift_cell_range_corner(corner: re.Match[str], rows: int, columns: int = 0) -> str:
-    column = corner["column"] and format_column_letters(max(1, parse_column_letters(corner["column"]) + columns))
-    row = corner["row"] and min(LAST_ROW, max(1, int(corner["row"]) + rows))
+    column = ""
+    if corner["column"]:
+        column = format_column_letters(max(1, parse_column_letters(corner["column"]) + columns))
+    row = ""
+    if corner["row"]:
+        row = str(min(LAST_ROW, max(1, int(corner["row"]) + rows)))
     return f"{corner['fixed_column'] or ''}{column}{corner['fixed_row'] or ''}{row}"
 
 
@@ -110,13 +116,13 @@ def copy_formula(formula: str, rows: int, columns: int = 0) -> str:
 
     """
 
+    def shift_corner(corner: re.Match[str]) -> str:
+        row_shift = 0 if corner["fixed_row"] else rows
+        column_shift = 0 if corner["fixed_column"] else columns
+        return _shift_cell_range_corner(corner, row_shift, column_shift)
+
     def shift_cell_reference(_sheet: str, text: str) -> str:
-        return ":".join(
-            _shift_cell_range_corner(
-                corner, 0 if corner["fixed_row"] else rows, 0 if corner["fixed_column"] else columns
-            )
-            for corner in _split_cell_range_corners(text)
-        )
+        return ":".join(map(shift_corner, _split_cell_range_corners(text)))
 
     return _rewrite_formula_cell_references(formula, shift_cell_reference)
 

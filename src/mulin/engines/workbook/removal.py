@@ -116,5 +116,6 @@ def erase_links_and_comments(package: OfficePackage, sheet: Sheet, rows: Collect
     for kind, tag in (("comments", "{*}t"), ("threadedComment", "{*}text")):
         for part in package.list_related(sheet.part, kind).values():
             for comment in package.parse(part).iterfind(".//*[@ref]"):
-                for text in comment.iter(tag) if parse_cell_range(comment.get("ref")).top in rows else ():
-                    text.text = ""
+                if parse_cell_range(comment.get("ref")).top in rows:
+                    for text in comment.iter(tag):
+                        text.text = ""

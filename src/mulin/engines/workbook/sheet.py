@@ -136,21 +136,24 @@ class Sheet:
         model = self._get_or_create_row(after)
         cells = self.cells[after]
         formulas = {column: cell.find(FORMULA) for column, cell in cells.items() if cell.find(FORMULA) is not None}
-        self.copies = CopiedRows(
-            model, count, {column: self._get_style_index(after, column) for column in cells}, formulas
-        )
+        styles = {column: self._get_style_index(after, column) for column in cells}
+        self.copies = CopiedRows(model, count, styles, formulas)
         self._copied = self.copies.values
 
     def materialize_copied_rows(self) -> None:
         """Convert the copied rows into ordinary XML elements, so that more rows can be inserted."""
-        if (copies := self.copies) is not None:
-            declaration = f"xmlns:{copies.model.prefix}" if copies.model.prefix else "xmlns"
-            rows = etree.fromstring(f'<rows {declaration}="{MAIN[1:-1]}">{copies.serialize()}</rows>')
-            for row in reversed(rows):
-                copies.model.addnext(row)
-            self.copies = None
-            self._copied = {}
-            self.index_cells()
+        copies = self.copies
+        if copies is None:
+            return
+
+        declaration = f"xmlns:{copies.model.prefix}" if copies.model.prefix else "xmlns"
+        rows = etree.fromstring(f'<rows {declaration}="{MAIN[1:-1]}">{copies.serialize()}</rows>')
+        for row in reversed(rows):
+            copies.model.addnext(row)
+
+        self.copies = None
+        self._copied = {}
+        self.index_cells()
 
     def _expand_shared_formulas(self) -> None:
         """Give each cell of a shared formula its own text, because inserted rows change them differently."""
@@ -200,7 +203,10 @@ class Sheet:
 
     def unmerge(self, areas: set[Area]) -> None:
         """Split merged areas into their cells."""
-        for merges in self.root.findall(f"{MAIN}mergeCells") if areas else ():
+        if not areas:
+            return
+
+        for merges in self.root.findall(f"{MAIN}mergeCells"):
             merges[:] = [merge for merge in merges.iterchildren("*") if parse_cell_range(merge.get("ref")) not in areas]
             merges.set("count", str(len(merges)))
             if not len(merges):  # Excel repairs a file with an empty list
@@ -249,10 +255,14 @@ class Sheet:
             return read_xlsx_string_text(cell)
         if not text:
             return "" if kind == "str" and text is not None else None
+        return self._parse_stored_text(kind, text)
+
+    def _parse_stored_text(self, kind: str, text: str) -> RawValue:
         if kind == "s":
             return self.shared.strings[int(text)]
-
-        return Decimal(text) if kind == "n" else text == "1" if kind == "b" else str(text)
+        if kind == "n":
+            return Decimal(text)
+        return text == "1" if kind == "b" else str(text)
 
     def read_cell(self, row: int, column: int) -> Cell:
         """Return a cell's value, formula and format; in a merged area only the first cell has the value."""
@@ -321,7 +331,8 @@ class Sheet:
             self._copied[row][column] = raw_value
             return
 
-        clear_cell(cell := self._get_or_create_cell(row, column))
+        cell = self._get_or_create_cell(row, column)
+        clear_cell(cell)
         if isinstance(raw_value, str):
             cell.set("t", "inlineStr")
             etree.SubElement(etree.SubElement(cell, INLINE), TEXT, PRESERVE).text = escape_cell_text(raw_value)
@@ -331,16 +342,23 @@ class Sheet:
     def _convert_to_xlsx_cell_value(self, row: int, column: int, value: Value) -> RawValue:
         if not isinstance(value, date):
             return value if value is None or isinstance(value, bool | Decimal) else Decimal(str(value))
-        if self.read_style(row, column).text or (number := self._date_to_excel_serial(value)) < FIRST_DAY:
+
+        if self.read_style(row, column).text:
             return format_date_as_text(value)
+        number = self._date_to_excel_serial(value)
+        if number < FIRST_DAY:
+            return format_date_as_text(value)
+
         self.restyle(row, column, "date")
         return number
 
     def restyle(self, row: int, column: int, variant: StyleVariant) -> None:
         """Change a cell's format to a variant of it: date, wrapped, shrunk or black."""
         index = self._get_style_index(row, column)
-        if (variant_index := self.shared.styles.add_variant(index, variant)) == index:
+        variant_index = self.shared.styles.add_variant(index, variant)
+        if variant_index == index:
             return
+
         if self.copies and row in self._copied:
             self.copies.restyled.setdefault(row, {})[column] = variant_index
         else:

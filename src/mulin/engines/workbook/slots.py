@@ -60,12 +60,38 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
     )
 
 
+def _find_fillable_lines(
+    text: str, label: str, start: int, end: int, dates: Sequence[re.Match[str]]
+) -> Iterator[TextSlot]:
+    """Yield the lines to write on in a span, each named by the word after it, the word before it, or the label."""
+    previous_name_end = -1
+    for line in _LINE.finditer(text, start, end):
+        if any(day.start() <= line.start() < day.end() for day in dates):
+            continue
+
+        word_after = _AFTER_LINE.match(text, line.end())
+        word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
+        if word_after:
+            name = word_after[0].strip("（()）")
+        elif not word_before:
+            name = label
+        elif line.start() == previous_name_end:  # that word names the previous line
+            name = "" if text[line.end() : end].strip(" \u3000，。；,;") else label
+        else:
+            name = word_before[0]
+        previous_name_end = word_after.end() if word_after else -1
+
+        is_part_of_date = text[line.end() : line.end() + 1] in set("年月日")
+        yield TextSlot(*line.span(), "" if is_part_of_date else name, "text")
+
+
 def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
     if any(box in text[start:end] for box in BOXES):
         yield TextSlot(start, end, label, "boxes", _find_tick_boxes(text, start, end))
         return
 
-    line_end = end if (found := text.find("\n", start, end)) < 0 else found
+    newline = text.find("\n", start, end)
+    line_end = end if newline < 0 else newline
     dates = list(_DATE.finditer(text, start, end))
     gap = _VACANT.fullmatch(text, start, line_end)
     if not gap and not re.search("日期|时间|年月", label):
@@ -74,18 +100,10 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
     if label and gap and not _PROSE.search(re.sub("与.*", "", label)):
         yield TextSlot(start, gap.end(1), label, "text")
         start = gap.end(1)
-        label = label * bool(re.search("签|章", label))
+        if not re.search("签|章", label):
+            label = ""
 
-    named = -1
-    for line in _LINE.finditer(text, start, end):
-        if not any(day.start() <= line.start() < day.end() for day in dates):
-            after = _AFTER_LINE.match(text, line.end())
-            word_before = re.search(rf"{_WORD}{{1,12}}$", text[start : line.start()])
-            name = after[0].strip("（()）") if after else word_before[0] if word_before else label
-            if not after and word_before and line.start() == named:  # the word before it names the line before
-                name = "" if text[line.end() : end].strip(" \u3000，。；,;") else label
-            named = after.end() if after else -1
-            yield TextSlot(*line.span(), "" if text[line.end() : line.end() + 1] in set("年月日") else name, "text")
+    yield from _find_fillable_lines(text, label, start, end, dates)
 
     for day in dates:
         word_before = re.search(r"([\u4e00-\u9fff]{1,12})\s*$", text[start : day.start()])
@@ -125,7 +143,9 @@ def format_answer_text(value: Answer, pattern: str = "") -> str:
         return format_date_by_pattern(value, pattern or "YYYY年M月D日")
     if isinstance(value, bool):
         return "是" if value else "否"
-    return "、".join(value) if isinstance(value, Sequence) and not isinstance(value, str) else str(value)
+    if isinstance(value, Sequence) and not isinstance(value, str):
+        return "、".join(value)
+    return str(value)
 
 
 def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
@@ -136,15 +156,14 @@ def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: 
         boxes = dict(slot.boxes)
         if not is_list and words[0] not in boxes:
             words = words[0].split("、")
-        return [TextEdit(boxes[one], boxes[one] + 1, TICKED) for one in {*words}] if {*words} <= {*boxes} else None
+        if not set(words) <= set(boxes):
+            return None
+        return [TextEdit(boxes[word], boxes[word] + 1, TICKED) for word in set(words)]
 
     old_text = text[slot.start : slot.end]
     if slot.kind == "date":
-        return [
-            TextEdit(
-                slot.start, slot.end, format_answer_text(value, "YYYY年M月D日" if "日" in old_text else "YYYY年M月")
-            )
-        ]
+        date_pattern = "YYYY年M月D日" if "日" in old_text else "YYYY年M月"
+        return [TextEdit(slot.start, slot.end, format_answer_text(value, date_pattern))]
 
     new_text = format_answer_text(value, pattern)
     if old_text.strip() or not old_text:
@@ -192,7 +211,6 @@ def replace_words(text: str, old: str, new: str) -> str:
     for kind, start, end, new_start, new_end in SequenceMatcher(None, old_chars, new_chars).get_opcodes():
         edit_end = positions[offset + end - 1] + 1 if offset + end else 0
         if kind != "equal":
-            edits.append(
-                TextEdit(positions[offset + start] if start < end else edit_end, edit_end, new_chars[new_start:new_end])
-            )
+            edit_start = positions[offset + start] if start < end else edit_end
+            edits.append(TextEdit(edit_start, edit_end, new_chars[new_start:new_end]))
     return apply_text_edits(text, edits)

@@ -42,7 +42,8 @@ def read_bool_attribute(element: Element, attribute: str, *, default: bool = Fal
 def _is_red_colour_element(colour: Element) -> bool:
     if colour is None:
         return False
-    if re.fullmatch("[0-9A-Fa-f]{6,8}", rgb := colour.get("rgb", "")):
+    rgb = colour.get("rgb", "")
+    if re.fullmatch("[0-9A-Fa-f]{6,8}", rgb):
         red, green, blue = bytes.fromhex(rgb[-6:])
         return red >= 0xB0 and max(green, blue) <= 0x50
     return colour.get("indexed") in RED_INDEXES
@@ -69,13 +70,14 @@ class StyleTable:
         alignment = element.find(f"{MAIN}alignment")
         # Slices, so that a font or border that the file lacks counts as none.
         fonts = self._fonts[int(element.get("fontId", 0)) :][:1]
+        is_date = (
+            bool(re.search("[yd]", _LITERALS.sub("", code).lower())) if code else int(number_format) in BUILT_IN_DATES
+        )
         return CellStyle(
             locked=read_bool_attribute(element.find(f"{MAIN}protection"), "locked", default=True),
             ruled=any(self._ruled[border : border + 1]),
             red=any(_is_red_colour_element(font.find(f"{MAIN}color")) for font in fonts),
-            date=bool(re.search("[yd]", _LITERALS.sub("", code).lower()))
-            if code
-            else int(number_format) in BUILT_IN_DATES,
+            date=is_date,
             text=code == "@" or int(number_format) == TEXT_FORMAT,
             wrap=read_bool_attribute(alignment, "wrapText"),
             shrink=read_bool_attribute(alignment, "shrinkToFit"),

@@ -43,11 +43,10 @@ class TableWriter(FormWriter):
         for row in (*self.layout.rows, *self.layout.total_rows):
             is_entry_row = not is_statistics_table and row.number in self.kept
             for column, value in self.grid.read_row(row.number).items():
-                locked = self.grid.is_locked(row.number, column)
-                figure = column > last_label_column and not isinstance(value, str) and column not in code_columns
-                if (figure or (is_entry_row and not is_placeholder_value(value))) and (
-                    not locked or (forced and column not in code_columns)
-                ):
+                may_clear = not self.grid.is_locked(row.number, column) or (forced and column not in code_columns)
+                is_figure = column > last_label_column and not isinstance(value, str) and column not in code_columns
+                is_data = is_figure or (is_entry_row and not is_placeholder_value(value))
+                if is_data and may_clear:
                     self.clear(row.number, column)
 
         if not is_statistics_table:
@@ -92,9 +91,12 @@ class TableWriter(FormWriter):
     def clear_entry(self, row: int) -> None:
         """Empty a row, with the formulas that were typed into it and are not its column's own."""
         for column, cell in self.sheet.cells[row].items():
-            if column not in self.serials:
-                self.clear(row, column)
-            if column not in self.serials and not (column in self.columns and self.columns[column].formula):
+            if column in self.serials:
+                continue
+
+            self.clear(row, column)
+            is_formula_column = column in self.columns and self.columns[column].formula
+            if not is_formula_column:
                 cell[:] = []
                 cell.attrib.pop("t", None)
 
@@ -145,12 +147,16 @@ class TableWriter(FormWriter):
         """Return the present number of a row of the file as it came."""
         number = self.moves.get(row, row)
         for after, count in self.insertions:
-            number += count * (number > after)
+            if number > after:
+                number += count
         return number
 
     def clear_placeholder_zeros(self) -> None:
         """Clear a statistics table's cells whose 0 is only a placeholder, since unknown is not 0."""
-        for row in self.layout.rows if self.layout.kind == "counts" else ():
+        if self.layout.kind != "counts":
+            return
+
+        for row in self.layout.rows:
             for column in row.open:
                 if self.shown[row.number].get(column) == 0:
                     self.clear(row.number, column)
@@ -165,7 +171,7 @@ class TableWriter(FormWriter):
         layout = self.layout
         sheet = self.sheet
         has_fixed_numbers = any(column.serial and not column.writable for column in layout.columns)
-        model_row = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
+        model_row = self._find_model_row()
         for row in layout.example_rows:
             if any(self.grid.is_locked(row, column.number) for column in layout.columns if column.writable):
                 continue
@@ -190,11 +196,18 @@ class TableWriter(FormWriter):
             self.free = sorted([*self.free, row])
             self.renumbered = True
 
+    def _find_model_row(self) -> int:
+        """Return the row whose format a former example row should take, or 0 if there is none."""
+        if self.layout.free_rows:
+            return self.layout.free_rows[0]
+        return self.grid.last + 1 if self.layout.open_ended else 0
+
     def write_prefilled_values(self, row: int) -> None:
         """Copy the text preprinted in the form's prepared rows into a new row."""
         for column in self.layout.columns:
-            for panel in self.layout.panels if column.printed is not None and column.writable else ():
-                self.write(row, column.number + panel, column.printed)
+            if column.printed is not None and column.writable:
+                for panel in self.layout.panels:
+                    self.write(row, column.number + panel, column.printed)
 
     def split_merges(self) -> None:
         """Unmerge cells that span several prepared rows, where the form guessed the size of a household."""
@@ -284,14 +297,11 @@ class TableWriter(FormWriter):
             part_rows = [values for values, index in zip(rows, parts, strict=True) if index == number]
             is_side_by_side = any(part.panel for part in full_layout.parts)
             self.layout = dataclasses.replace(full_layout, panels=(part.panel,), example_rows=())
-            self.free = (
-                self.free
-                if is_side_by_side
-                else [row + rows_added for row in free_rows if part.top <= row <= part.bottom]
-            )
-            self.kept = (
-                [] if is_side_by_side else [row + rows_added for row in kept_rows if part.top <= row <= part.bottom]
-            )
+            if is_side_by_side:
+                self.kept = []
+            else:
+                self.free = [row + rows_added for row in free_rows if part.top <= row <= part.bottom]
+                self.kept = [row + rows_added for row in kept_rows if part.top <= row <= part.bottom]
             self.added = 0
             self.renumbered = True
             if self.free or self.kept or is_side_by_side:
@@ -324,9 +334,10 @@ class TableWriter(FormWriter):
             values = rows[start + position] if position < count else {}
             for column in self.serials:
                 has_printed_number = self.shown.get(row, {}).get(column + panel) is not None
+                needs_number = must_renumber if has_printed_number else position < count
                 if values.get(column) is not None:
                     self.write(row, column + panel, values[column], start + position)
-                elif must_renumber if has_printed_number else position < count:
+                elif needs_number:
                     self.write(row, column + panel, last_serial + start + position + 1)
 
             for column, value in values.items():
@@ -338,8 +349,8 @@ class TableWriter(FormWriter):
     def write_cells(self, cells: Mapping[tuple[int, int], Value], *, overwrite: bool = False) -> None:
         """Write values by row and column of the file as it came."""
         for (row, column), value in cells.items():
-            if overwrite and not self.grid.is_locked(self.find_row(row), column):
-                self.clear(self.find_row(row), column)
-            self.fill_table_cell(
-                self.find_row(row), column, self.columns.get(column) or Column(column, ()), value, None
-            )
+            current_row = self.find_row(row)
+            if overwrite and not self.grid.is_locked(current_row, column):
+                self.clear(current_row, column)
+            table_column = self.columns.get(column) or Column(column, ())
+            self.fill_table_cell(current_row, column, table_column, value, None)

@@ -48,8 +48,11 @@ def _find_docx_placeholder_flag(node: Element) -> Element:
 def _read_node_text(node: Element) -> str:
     if node.tag == f"{W}sym":
         font, code = _get_symbol_font_and_code(node)
-        ticked = code in {to for (name, _), to in SYMBOL_BOXES.items() if name == font}
-        return "□" if (font, code) in SYMBOL_BOXES else TICKED if ticked else "·"
+        if (font, code) in SYMBOL_BOXES:
+            return "□"
+        ticked_codes = {ticked_code for (box_font, _), ticked_code in SYMBOL_BOXES.items() if box_font == font}
+        return TICKED if code in ticked_codes else "·"
+
     if node.tag != f"{W}t":
         return "\t" if node.tag == f"{W}tab" else "\n"
     return " " * len(node.text or "") if _find_docx_placeholder_flag(node) is not None else str(node.text or "")
@@ -64,15 +67,17 @@ class WordPassage:
         self.plain = ""
         self._nodes: list[tuple[int, int, Element]] = []
         for number, paragraph in enumerate(paragraphs):
-            self.text = self.text + "\n" * bool(number)
-            self.plain = self.plain + "\n" * bool(number)
+            if number:
+                self.text += "\n"
+                self.plain += "\n"
             for run in iter_word_children(paragraph, "r"):
                 is_underlined = read_word_value(run, "rPr/u", "single") not in {None, "none"}
                 for node in iter_word_children(run, "t", "sym", "tab", "br"):
                     text = _read_node_text(node)
                     self._nodes.append((len(self.text), len(self.text) + len(text), node))
                     self.plain += text
-                    self.text += "_" * len(text) if is_underlined and node.tag == f"{W}t" and not text.strip() else text
+                    is_line = is_underlined and node.tag == f"{W}t" and not text.strip()
+                    self.text += "_" * len(text) if is_line else text
 
     def edit(self, edits: Sequence[TextEdit]) -> None:
         """Apply text edits; new text takes the format of the run that it replaces or follows."""
@@ -92,10 +97,10 @@ class WordPassage:
             for number, (node_start, node) in enumerate(text_nodes):
                 _clear_docx_placeholder_text(node)
                 old_text = node.text or ""
+                # The new text goes into the first node; the others only lose their share of the span.
+                inserted_text = "" if number else text
                 node.text = (
-                    old_text[: max(0, start - node_start)]
-                    + ("" if number else text)
-                    + old_text[max(0, end - node_start) :]
+                    old_text[: max(0, start - node_start)] + inserted_text + old_text[max(0, end - node_start) :]
                 )
                 node.attrib.update(PRESERVE)
                 edited_nodes.append(node)
@@ -130,18 +135,20 @@ class WordPassage:
 
     def _find_text_node_at(self, position: int) -> tuple[int, Element]:
         """Return the text node that reaches a position, or create a new run there."""
-        before = [(first, node) for first, last, node in self._nodes if first < position <= last]
-        if before and before[0][1].tag == f"{W}t":
-            return before[0]
+        reaching_nodes = [(start, node) for start, end, node in self._nodes if start < position <= end]
+        node_start, node = reaching_nodes[0] if reaching_nodes else (0, None)
+        if node is not None and node.tag == f"{W}t":
+            return node_start, node
 
         paragraph = self.paragraphs[0]
         run = etree.Element(f"{W}r")
-        if (mark := paragraph.find(f"{W}pPr/{W}rPr")) is not None:
-            run.append(deepcopy(mark))
+        run_properties = paragraph.find(f"{W}pPr/{W}rPr")
+        if run_properties is not None:
+            run.append(deepcopy(run_properties))
             etree.strip_elements(run, f"{W}ins", f"{W}del")
 
-        if before:
-            before[0][1].getparent().addnext(run)
+        if node is not None:
+            node.getparent().addnext(run)
         else:
             paragraph.insert(0 if paragraph.find(f"{W}pPr") is None else 1, run)
 
@@ -150,9 +157,11 @@ class WordPassage:
 
 def _tick_checkbox(node: Element) -> bool:
     """Tick a box's content control; return whether the box is a symbol character, which is then ticked too."""
-    for control in list(node.iterancestors(f"{W}sdt"))[:1]:
+    control = next(node.iterancestors(f"{W}sdt"), None)
+    if control is not None:
         for checked in control.iterfind(f"{W}sdtPr/{W14}checkbox/{W14}checked"):
             checked.set(f"{W14}val", "1")
+
     if node.tag == f"{W}sym":
         node.set(f"{W}char", node.get(f"{W}char")[:-2] + SYMBOL_BOXES[_get_symbol_font_and_code(node)])
     return bool(node.tag == f"{W}sym")
@@ -170,8 +179,9 @@ def _clear_docx_placeholder_text(node: Element) -> None:
 def _convert_newlines_to_breaks(node: Element) -> None:
     node.text, *lines = NOT_XML.sub("", node.text or "").split("\n")
     for line in reversed(lines):
-        node.addnext(following := etree.Element(f"{W}t", PRESERVE))
-        following.text = line
+        line_node = etree.Element(f"{W}t", PRESERVE)
+        node.addnext(line_node)
+        line_node.text = line
         node.addnext(etree.Element(f"{W}br"))
 
 

@@ -88,7 +88,8 @@ def list_word_sheets(package: OfficePackage) -> dict[str, WordSheet]:
     paragraphs: list[WordPassage] = []
     for block in list_word_blocks(package):
         if isinstance(block, WordPassage):
-            paragraphs += [block] if block.text.strip() else []
+            if block.text.strip():
+                paragraphs.append(block)
             continue
 
         if sheets:
@@ -185,15 +186,18 @@ def _append_row_copy(model: Line | None) -> WordRow:
 
 def _read_sheet_text(sheet: Sheet, row: int, column: int) -> str:
     value = sheet.read_raw(row, column)
-    return "" if value is None else f"{value:f}" if isinstance(value, Decimal) else str(value)
+    if value is None:
+        return ""
+    return f"{value:f}" if isinstance(value, Decimal) else str(value)
 
 
 def _copy_cell(sheet: Sheet, row: int, cell: WordCell) -> str:
     """Give a Word cell the text and the vertical merge of its cell in the sheet; return that text."""
     merge = sheet.find_merge(row, cell.left)
-    is_merged = merge is not None and merge.bottom > merge.top
-    continues = merge is not None and merge.top < row
-    _set_vertical_merge(cell.element, ("continue" if continues else "restart") if is_merged else "")
+    merge_state = ""
+    if merge is not None and merge.bottom > merge.top:
+        merge_state = "continue" if merge.top < row else "restart"
+    _set_vertical_merge(cell.element, merge_state)
 
     text = _read_sheet_text(sheet, row, cell.left)
     passage = cell.passage
@@ -216,9 +220,8 @@ def _set_vertical_merge(cell: Element, state: str) -> None:
             properties = etree.Element(f"{W}tcPr")
             cell.insert(0, properties)
         preceding_tags = [f"{W}{tag}" for tag in ("cnfStyle", "tcW", "gridSpan", "hMerge")]  # the schema's order
-        properties.insert(
-            len([*properties.iterchildren(*preceding_tags)]), etree.Element(f"{W}vMerge", {f"{W}val": state})
-        )
+        position = len(list(properties.iterchildren(*preceding_tags)))
+        properties.insert(position, etree.Element(f"{W}vMerge", {f"{W}val": state}))
 
 
 def _edit_passage(passage: WordPassage, text: str) -> None:

@@ -36,7 +36,8 @@ def format_value_for_column(column: Column, value: Value) -> Value:
     """Convert a value to the form that a column asks for: a tick, a code, a formatted date or text."""
     if isinstance(value, bool):
         if column.tick:
-            return next((choice for choice in column.choices if choice in "√✓✔"), "√") if value else None
+            tick = next((choice for choice in column.choices if choice in "√✓✔"), "√")
+            return tick if value else None
         word = "是" if value else "否"
         value = next((choice for choice in column.choices if choice.lstrip("0123456789-.、 ") == word), word)
 
@@ -58,19 +59,20 @@ class FormWriter:
 
     def __init__(self, data: bytes, sheet: str) -> None:
         self.book = Workbook(data)
-        if (found := self.book.find_sheet(sheet)) is None:
+        worksheet = self.book.find_sheet(sheet)
+        if worksheet is None:
             raise BadWorkbookError("no-table")
 
-        self.sheet = found
-        self.grid = SheetView(found)
+        self.sheet = worksheet
+        self.grid = SheetView(worksheet)
         self.problems: list[Problem] = []
-        # What the form came with is checked too: it must still be there, wherever it has moved.
-        self.shown = {row: dict(self.grid.read_row(row)) for row in found.cells}
+        # The values that the saved file must show, by row and column. Those that the form came with are checked too.
+        self.shown = {row: dict(self.grid.read_row(row)) for row in worksheet.cells}
         self._widths = {column: width or math.inf for column, width in self.grid.widths.items()}
 
     def shift_expected_rows(self, after: int, count: int) -> None:
         """Shift the cell values expected when the saved file is read back, to allow for inserted rows."""
-        self.shown = {row + count * (row > after): values for row, values in self.shown.items()}
+        self.shown = {row + count if row > after else row: values for row, values in self.shown.items()}
 
     def clear(self, row: int, column: int) -> None:
         """Clear a cell's value, even if the cell is locked; a formula stays."""
@@ -127,7 +129,8 @@ class FormWriter:
             return
 
         slots = find_fillable_text_spans(held) or [TextSlot(0, len(held), "", "text")]
-        if (edits := build_edits_to_fill_span(held, slots[0], value)) is None:
+        edits = build_edits_to_fill_span(held, slots[0], value)
+        if edits is None:
             self.record_problem("not-a-choice", row, column, index, value)
         else:
             self.write(row, column, apply_text_edits(held, edits), index)

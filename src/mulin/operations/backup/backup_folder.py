@@ -114,23 +114,30 @@ class BackupFolder:
 
     def list_complete_sets(self) -> list[Path]:
         """List finished backup sets, oldest state first; sets of an earlier installation come first."""
-        found = self._rank_backup_sets()
-        current = max(found.values(), key=lambda said: said[1].sequence)[0] if found else ""
-        return sorted(found, key=lambda one: (found[one][0] == current or not current, found[one][1], one.name))
+        ranked_sets = self._rank_backup_sets()
+        if not ranked_sets:
+            return []
+
+        # The current installation is the one that made the last set.
+        current_installation, _rank = max(ranked_sets.values(), key=lambda entry: entry[1].sequence)
+
+        def get_sort_key(path: Path) -> tuple[bool, order.BackupRank, str]:
+            installation, rank = ranked_sets[path]
+            is_current = installation == current_installation or not current_installation
+            return is_current, rank, path.name
+
+        return sorted(ranked_sets, key=get_sort_key)
 
     def find_last_made_set(self) -> Path | None:
         """Return the backup set made last, which is also the newest unless an older state was restored."""
-        found = self._rank_backup_sets()
-        return max(found, key=lambda one: (found[one][1].sequence, one.name), default=None)
+        sequences = {path: rank.sequence for path, (_installation, rank) in self._rank_backup_sets().items()}
+        return max(sequences, key=lambda path: (sequences[path], path.name), default=None)
 
     def next_sequence(self, now: datetime) -> int:
         """Return the sequence number for a new backup set, higher than that of every existing set."""
-        return max(
-            [
-                order.to_epoch_milliseconds(now),
-                *(rank.sequence + 1 for _first, rank in self._rank_backup_sets().values()),
-            ]
-        )
+        timestamp = order.to_epoch_milliseconds(now)
+        following_numbers = [rank.sequence + 1 for _installation, rank in self._rank_backup_sets().values()]
+        return max([timestamp, *following_numbers])
 
     def _rank_backup_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
         return {
@@ -172,7 +179,10 @@ class BackupFolder:
     def delete_partial_files(self) -> None:
         """Delete half-written sets and keys files; the caller must hold the folder's lock."""
         for partial_path in [*self.sets.glob(".making-*"), *self.keys.glob(".making-*")]:
-            shutil.rmtree(partial_path, ignore_errors=True) if partial_path.is_dir() else partial_path.unlink()
+            if partial_path.is_dir():
+                shutil.rmtree(partial_path, ignore_errors=True)
+            else:
+                partial_path.unlink()
 
     def prune_expired(
         self, rule: BackupRetention, now: datetime, *, spare: str = "", newer_keys: Path | None = None

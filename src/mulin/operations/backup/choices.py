@@ -1,4 +1,4 @@
-"""What the administrator chose on the checklist: a second place for backups, and that she keeps the recovery key.
+"""What the administrator chose on the checklist: a second place for backups, and that the recovery key is kept safe.
 
 Both are in a file of the data folder, because the worker must see them at once and another computer has other disks.
 """

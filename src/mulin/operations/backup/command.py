@@ -121,14 +121,18 @@ def _create_and_copy_backup(args: argparse.Namespace) -> int:
     for name in manifest.missing:
         print_line(f"! 附件 {name} 不在磁盘上，本次未备份。 This attachment is not on the disk, so not in the set.")
 
-    if (newest_set := backup_folder.list_complete_sets()[-1]) != backup.folder:
+    newest_set = backup_folder.list_complete_sets()[-1]
+    if newest_set != backup.folder:
         print_line(
             f"! {newest_set.name} 的台账比本次备份长，默认会恢复它；如属有意回退，请移走该备份及其密钥文件。\n"
             "  That set has a longer register and is restored by default; if you went back on purpose, move it away."
         )
 
+    if args.to:
+        return DONE
+
     try:
-        for copy in [] if args.to else copies.copy_backup_to_mirrors(backup, backup_settings, now=timezone.now()):
+        for copy in copies.copy_backup_to_mirrors(backup, backup_settings, now=timezone.now()):
             print_line(f"  已复制副本 copied: {copy}")
     except Unusable as error:
         return print_error(error, WRONG)

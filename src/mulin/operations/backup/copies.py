@@ -58,11 +58,13 @@ def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime)
     if plan.keys_copy and BackupFolder(plan.keys_copy).keys.is_dir():
         keys_mirror = BackupFolder(plan.keys_copy)
         with keys_mirror.lock_folder():
-            keys_mirror.prune_expired(plan.rule, now, newer_keys=_copy_keys_file(keys, keys_mirror))
+            copied_keys = _copy_keys_file(keys, keys_mirror)
+            keys_mirror.prune_expired(plan.rule, now, newer_keys=copied_keys)
 
     if plan.sets_copy and plan.sets_copy != plan.keys_copy and BackupFolder(plan.sets_copy).sets.is_dir():
-        with BackupFolder(plan.sets_copy).lock_folder():
-            BackupFolder(plan.sets_copy).prune_expired(plan.rule, now)
+        sets_mirror = BackupFolder(plan.sets_copy)
+        with sets_mirror.lock_folder():
+            sets_mirror.prune_expired(plan.rule, now)
 
 
 def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) -> None:
@@ -71,10 +73,9 @@ def _require_usable_backup_mirror(mirror: BackupFolder, backup: BackupResult) ->
     if mirror.sets == backup.folder.parent:
         raise Unusable("不能使用备份文件夹本身，请另选位置。 This is the backup folder itself.")
 
-    if {order.read_sort_key_from_manifest(one / MANIFEST)[0] for one in mirror.list_complete_sets()} - {
-        "",
-        backup.manifest.first,
-    }:
+    sort_keys = [order.read_sort_key_from_manifest(folder / MANIFEST) for folder in mirror.list_complete_sets()]
+    installations = {installation for installation, _rank in sort_keys}
+    if installations - {"", backup.manifest.first}:
         raise Unusable("该位置已有其他街道的备份，请另选文件夹。 It holds the backups of another installation.")
 
 
@@ -85,7 +86,8 @@ def _copy_keys_file_of_backup(made: BackupResult, shelf: BackupFolder) -> Path:
 def _copy_keys_file(keys: Path, mirror: BackupFolder) -> Path:
     partial_path = mirror.keys / f".making-{keys.name}"
     target = mirror.keys / keys.name
-    manifest.require_intact_backup_file(partial_path, *write_backup_part(partial_path, read_file_chunks(keys), None))
+    size, sha256 = write_backup_part(partial_path, read_file_chunks(keys), None)
+    manifest.require_intact_backup_file(partial_path, size, sha256)
     replace_path(partial_path, target)
     sync_to_disk(mirror.keys)
     return target

@@ -50,16 +50,20 @@ class BackupResult:
 
 def read_hash_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:
     """Read the sequence number and head hash of every hash chain from a snapshot."""
-    return {row[0]: [row[1], row[2]] for row in snapshot.rows("SELECT name, seq, head FROM records_chain")}
+    return {
+        name: [sequence, head] for name, sequence, head in snapshot.rows("SELECT name, seq, head FROM records_chain")
+    }
 
 
 def count_table_rows(snapshot: Snapshot, tables: Sequence[str]) -> dict[str, int]:
     """Count the rows of each table except encryption keys and sessions, which a backup set does not restore."""
-    return {
-        table: int(next(iter(snapshot.rows(f'SELECT COUNT(*) FROM "{table}"')))[0])  # noqa: S608 - names from the database
-        for table in sorted(tables)
-        if table not in {KEYS, SESSIONS}
-    }
+    counts = {}
+    for table in sorted(tables):
+        if table not in {KEYS, SESSIONS}:
+            rows = snapshot.rows(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - names from the database
+            (count,) = next(iter(rows))
+            counts[table] = int(count)
+    return counts
 
 
 def read_first_register_entry_hash(snapshot: Snapshot) -> str:
@@ -122,11 +126,8 @@ def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetim
                 "heads": read_hash_chain_heads(snapshot),
                 "sequence": shelf.next_sequence(now),
             }
-            write_backup_part(
-                partial_path,
-                keys_file.stream_keys_file(snapshot, keys_file.read_personal_text_keys(snapshot), header),
-                sealed_to,
-            )
+            text_keys = keys_file.read_personal_text_keys(snapshot)
+            write_backup_part(partial_path, keys_file.stream_keys_file(snapshot, text_keys, header), sealed_to)
 
         replace_path(partial_path, keys_path)
         sync_to_disk(shelf.keys)
@@ -166,14 +167,11 @@ def _write_backup_set(
     attachment_paths = {str(row[0]) for row in snapshot.rows("SELECT path FROM records_attachment")}
     columns = snapshot.columns(SEALED)
     parts = []
-    for part, source in (
-        (
-            f"sealed.jsonl.gz{suffix}",
-            gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce)),
-        ),
-        (f"{snapshot.suffix}{suffix}", snapshot.data()),
-    ):
-        parts.append(BackupPart(part, *write_backup_part(partial_folder / part, source, sealed_to)))
+    sealed_texts = gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, text_keys, nonce))
+    sources = [(f"sealed.jsonl.gz{suffix}", sealed_texts), (f"{snapshot.suffix}{suffix}", snapshot.data())]
+    for part_name, chunks in sources:
+        size, sha256 = write_backup_part(partial_folder / part_name, chunks, sealed_to)
+        parts.append(BackupPart(part_name, size, sha256))
 
     secret_keys = recovery_key.encrypt_secret_keys([settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS)])
     parts.append(
@@ -198,7 +196,7 @@ def _write_backup_set(
         nonce=nonce.hex(),
         seconds_ms=int(1000 * (time.monotonic() - start_time)),
         files=len(files),
-        size=sum(part.size for part in parts) + sum(int(file[1]) for file in files),
+        size=sum(part.size for part in parts) + sum(int(size) for _name, size, _sha in files),
         parts=parts,
         sequence=sequence,
         missing=sorted(attachment_paths - {name.removesuffix(suffix) for name, _size, _sha in files}),
@@ -227,11 +225,13 @@ def _back_up_files(
             (partial_folder / FILES / folder).mkdir(mode=0o700, exist_ok=True)
 
         name = target.relative_to(partial_folder / FILES).as_posix()
-        known = previous_files.get(name)
-        same = known is not None and (bool(suffix) or known[1] == file.size)
-        if known is not None and same and _try_hard_link(known[0], target, known[1], known[2]):
-            yield name, known[1], known[2]
-            continue
+        if name in previous_files:
+            previous_path, size, sha256 = previous_files[name]
+            # The size of an encrypted copy cannot be compared with that of the file.
+            is_unchanged = bool(suffix) or size == file.size
+            if is_unchanged and _try_hard_link(previous_path, target, size, sha256):
+                yield name, size, sha256
+                continue
 
         try:
             yield name, *write_backup_part(target, storage.read_file_chunks(file.name), sealed_to)
@@ -241,9 +241,8 @@ def _back_up_files(
 
 def _try_hard_link(source: Path, target: Path, size: int, sha256: str) -> bool:
     try:
-        manifest.require_intact_backup_file(
-            source, size, sha256
-        )  # damage would otherwise pass from each set to the next
+        # Damage would otherwise pass from each set to the next.
+        manifest.require_intact_backup_file(source, size, sha256)
         os.link(source, target)
     except (OSError, Unusable):
         return False

@@ -76,6 +76,11 @@ def _list_erasable_columns(label: str) -> list[str]:
     return columns.get(label, [])
 
 
+def _read_uuids(snapshot: Snapshot, query: str) -> list[str]:
+    """Return the uuids that a query selects, in their canonical spelling."""
+    return [str(UUID(str(row[0]))) for row in snapshot.rows(query)]
+
+
 def _build_keys_file_records(
     snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
 ) -> Iterator[dict[str, Any]]:
@@ -91,8 +96,8 @@ def _build_keys_file_records(
         if "uuid" not in columns:  # a backup before `mulin migrate` meets the tables of the version before
             continue
 
-        names = [str(UUID(str(row[0]))) for row in snapshot.rows(f"SELECT uuid FROM {meta.db_table}")]  # noqa: S608
-        yield {"model": label, "living": names}
+        query = f"SELECT uuid FROM {meta.db_table}"  # noqa: S608
+        yield {"model": label, "living": _read_uuids(snapshot, query)}
         for column in _list_erasable_columns(label):
             if column not in columns:
                 continue
@@ -100,13 +105,10 @@ def _build_keys_file_records(
             model_field: Any = meta.get_field(column)
             is_empty = "IS NULL" if model_field.null else "= ''"
             query = f'SELECT uuid FROM {meta.db_table} WHERE "{column}" {is_empty}'  # noqa: S608
-            yield {
-                "field": f"{label}.{column}",
-                "emptied": [str(UUID(str(row[0]))) for row in snapshot.rows(query)],
-            }
+            yield {"field": f"{label}.{column}", "emptied": _read_uuids(snapshot, query)}
 
     query = f"SELECT uuid FROM voice_voice WHERE state = '{WITHDRAWN}'"  # noqa: S608
-    yield {WITHDRAWN: [str(UUID(str(row[0]))) for row in snapshot.rows(query)]}
+    yield {WITHDRAWN: _read_uuids(snapshot, query)}
 
 
 def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
@@ -181,7 +183,9 @@ def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken_error: Unu
 
 def _add_parsed_keys_file_record(keys_file: KeysFile, record: dict[str, Any]) -> None:
     if "key" in record:
-        keys_file.keys[UUID(record["key"][0])] = base64.b64decode(record["key"][1])
+        text_uuid = record["key"][0]
+        secret = record["key"][1]
+        keys_file.keys[UUID(text_uuid)] = base64.b64decode(secret)
     elif "living" in record:
         keys_file.living[record["model"]] = {UUID(uuid) for uuid in record["living"]}
     elif "emptied" in record:

@@ -72,7 +72,9 @@ def fingerprint_secret_key(secret: str) -> str:
 def write_manifest(folder: Path, manifest: Manifest) -> None:
     """Write a backup set's manifest atomically; this is the last step, and marks the set as complete."""
     body = {"app": "mulin", **asdict(manifest)}
-    text = canon.to_canonical_json({**body, "seal": hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()})
+    seal = hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()
+    text = canon.to_canonical_json({**body, "seal": seal})
+
     partial_path = folder / f".{MANIFEST}"
     with create_owner_only_file(partial_path) as file:
         file.write(text.encode())

@@ -147,9 +147,11 @@ def locate_backup_set_folder(source: Path, scratch: Path, only: Container[str] |
     if not set_folders:
         raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")
 
-    return get_newest_backup_set(
-        sorted(set_folders, key=lambda one: order.read_sort_key_from_manifest(one / MANIFEST)[1])
-    )
+    def get_rank(folder: Path) -> order.BackupRank:
+        _installation, rank = order.read_sort_key_from_manifest(folder / MANIFEST)
+        return rank
+
+    return get_newest_backup_set(sorted(set_folders, key=get_rank))
 
 
 def keys_files(folder: Path, named: Path | None) -> list[Path]:
@@ -162,7 +164,9 @@ def keys_files(folder: Path, named: Path | None) -> list[Path]:
     """
     if named is not None and not named.is_dir():
         return [named]
-    for root in (named, named.parent) if named else (folder, folder.parent, folder.parent.parent):
+
+    roots = (named, named.parent) if named else (folder, folder.parent, folder.parent.parent)
+    for root in roots:
         if paths := BackupFolder(root).list_keys_files():
             return paths
     raise Unusable(

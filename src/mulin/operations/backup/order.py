@@ -34,7 +34,9 @@ def get_backup_sequence_number(header: Mapping[str, Any]) -> int:
 
 def compute_backup_sort_key(heads: Mapping[str, list[Any]], sequence: int) -> BackupRank:
     """Compute a backup's sort key from the heads of its hash chains and its sequence number."""
-    return BackupRank(int(heads.get("register", [0])[0]), sum(int(head[0]) for head in heads.values()), sequence)
+    register_length = int(heads.get("register", [0])[0])
+    total_length = sum(int(head[0]) for head in heads.values())
+    return BackupRank(register_length, total_length, sequence)
 
 
 def read_sort_key_from_manifest(manifest: Path) -> tuple[str, BackupRank]:

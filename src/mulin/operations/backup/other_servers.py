@@ -30,10 +30,7 @@ def refresh_local_backup_keys(now: datetime) -> None:
     if latest_backup.at <= now and all(
         moment < parse_backup_set_name(latest_backup.name) for moment in keys_file_times
     ):
-        copy_keys_file_to_mirror(
-            creation.create_keys_file(
-                backup_folder, backup_settings.rule, now=now, recipient=backup_settings.recipient
-            ),
-            backup_settings,
-            now=now,
+        keys_path = creation.create_keys_file(
+            backup_folder, backup_settings.rule, now=now, recipient=backup_settings.recipient
         )
+        copy_keys_file_to_mirror(keys_path, backup_settings, now=now)

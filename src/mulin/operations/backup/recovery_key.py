@@ -66,6 +66,7 @@ def decrypt_secret_keys(data: bytes, typed: str) -> list[str]:
     from cryptography.exceptions import InvalidTag  # noqa: PLC0415
 
     try:
-        return list(json.loads(_build_cipher(typed).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)))
+        plain_text = _build_cipher(typed).decrypt(data[:NONCE_BYTES], data[NONCE_BYTES:], None)
+        return list(json.loads(plain_text))
     except InvalidTag as error:
         raise Unusable(WRONG_KEY) from error

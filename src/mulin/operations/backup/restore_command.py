@@ -105,7 +105,10 @@ def _restore_into_home(args: argparse.Namespace, plan: RestorePlan, role: str, s
         return print_error(command_errors.explain_known_error(known_error))
     except Exception as error:
         _discard_work(work_folder)
-        if isinstance(error, NotReady) or not (cause := describe_system_error(error)):
+        if isinstance(error, NotReady):
+            raise
+        cause = describe_system_error(error)
+        if not cause:
             raise
         return print_error(f"恢复失败：{cause}。未留下任何数据，可以重试。 Nothing was restored, try again ({error}).")
 

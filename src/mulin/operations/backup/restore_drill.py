@@ -78,10 +78,12 @@ def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple
             **database_variables,
         }  # the proxy's folder and the object store belong to the live installation
         command = [sys.executable, "-m", "mulin", "restore", str(folder), "--to-home", str(home), "--without-films"]
-        command += ["--identity", str(identity)] if identity else []
+        if identity:
+            command += ["--identity", str(identity)]
         process = _run_subprocess(command, env)
         if process.returncode:
-            return [PARTS], [line for line in process.stderr.splitlines() if line.strip()][-20:] or ["restore"]
+            error_lines = [line for line in process.stderr.splitlines() if line.strip()]
+            return [PARTS], error_lines[-20:] or ["restore"]
 
         process = _run_subprocess([sys.executable, "-m", "mulin.operations.backup.smoke_test"], env)
         if process.returncode:
@@ -130,7 +132,8 @@ def _create_scratch_database(schema: str) -> Iterator[dict[str, str]]:
 
         url = urlsplit(os.environ["DATABASE_URL"])
         options = [option for option in url.query.split("&") if option and not option.startswith("schema=")]
-        options += [f"schema={schema}"] if schema else []
+        if schema:
+            options.append(f"schema={schema}")
         yield {"DATABASE_URL": urlunsplit(url._replace(path=f"/{name}", query="&".join(options)))}
     finally:
         with admin_connection.cursor() as cursor:

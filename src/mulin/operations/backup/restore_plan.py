@@ -71,7 +71,8 @@ def read_backup_keys(source: Path, given: str) -> BackupKeys:
         folder = opening.locate_backup_set_folder(source, Path(scratch), only={MANIFEST, recovery_key.PART})
         set_manifest = manifest.read_manifest(folder)
         try:
-            return BackupKeys(set_manifest, folder, _read_secret_keys(folder, set_manifest, given) if given else [])
+            secret_keys = _read_secret_keys(folder, set_manifest, given) if given else []
+            return BackupKeys(set_manifest, folder, secret_keys)
         except UnicodeDecodeError as error:
             raise Unusable(recovery_key.WRONG_KEY) from error
 
@@ -122,7 +123,8 @@ def plan_settings(plan: RestorePlan, backup: BackupKeys) -> None:
         plan.loses_key = fingerprint_secret_key(secret_key) != backup.manifest.secret
         if backup.manifest.recipient:
             plan.new_settings["MULIN_BACKUP_RECIPIENT"] = backup.manifest.recipient
-        if (backup_folder := backup.folder.parent.parent).name.startswith(choices.FOLDER_PREFIX):
+        backup_folder = backup.folder.parent.parent
+        if backup_folder.name.startswith(choices.FOLDER_PREFIX):
             plan.choices["folder"] = str(backup_folder.resolve())
 
 

@@ -59,9 +59,10 @@ class RestoreResult:
 
 def _is_keys_file_recent_enough(keys: KeysFile, manifest: Manifest) -> bool:
     """Return whether a keys file is at least as recent as a backup set."""
-    return keys.sequence >= manifest.sequence and all(
-        keys.heads.get(name, [0])[0] >= head[0] for name, head in manifest.heads.items()
-    )
+    if keys.sequence < manifest.sequence:
+        return False
+    # The first item of a head is the length of its chain.
+    return all(keys.heads.get(name, [0])[0] >= head[0] for name, head in manifest.heads.items())
 
 
 def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
@@ -150,7 +151,10 @@ def restore_backup_set(
     outcome = RestoreResult()
 
     step("数据 · data")
-    (_restore_sqlite if connection.vendor == "sqlite" else _restore_postgres)(found, keys)
+    if connection.vendor == "sqlite":
+        _restore_sqlite(found, keys)
+    else:
+        _restore_postgres(found, keys)
 
     step("核对清单 · checking against the manifest")
     outcome.wrong += list(_compare_restore_with_manifest(found))
@@ -192,7 +196,7 @@ def _insert_restored_personal_texts(backup: OpenedBackup, keys: KeysFile) -> Non
     rows = _read_backed_up_personal_texts(backup, keys)
     with transaction.atomic(), connection.cursor() as cursor:  # by itself each row would wait for the disk
         while batch := list(islice(rows, BATCH)):
-            columns = batch[0][0]
+            columns, _name, _key, _values = batch[0]
             placeholders = f"({', '.join(['%s'] * len(columns))})"
             cursor.executemany(
                 f"INSERT INTO {SEALED} ({', '.join(columns)}) VALUES {placeholders}",  # noqa: S608 - names of the set
@@ -299,7 +303,7 @@ def _compare_restore_with_manifest(backup: OpenedBackup) -> Iterator[str]:
                 yield f"{table}：应有 {expected} 行，恢复出 {actual} 行。 {expected} rows expected, {actual} restored."
 
         cursor.execute("SELECT name, seq, head FROM records_chain")
-        heads = {row[0]: [row[1], row[2]] for row in cursor.fetchall()}
+        heads = {name: [sequence, head] for name, sequence, head in cursor.fetchall()}
         if heads != backup.manifest.heads:
             yield "台账末条记录与清单不一致。 The heads of the chains are not those of the manifest."
 
@@ -329,8 +333,9 @@ def _check_attachment_hashes() -> Iterator[str]:
     for number, name, expected_hash in Attachment.objects.values_list("thread__number", "path", "sha256").iterator():
         if name not in hashes_by_path:
             digest = hashlib.sha256()
-            for piece in storage.read_file_chunks(name) if storage.get_file_size(name) else ():
-                digest.update(piece)
+            if storage.get_file_size(name):
+                for chunk in storage.read_file_chunks(name):
+                    digest.update(chunk)
             hashes_by_path[name] = digest.hexdigest()
         if hashes_by_path[name] != expected_hash:
             yield f"{number} 的附件 {name} 缺失或已被改动，其余照常恢复。 An attachment is missing or changed."

@@ -1,6 +1,6 @@
 """The smoke test of a restored copy: signs in and opens one page of every app, in a process of its own.
 
-The copy is thrown away afterwards, so a password may be set in it; the living installation is never touched.
+The copy is thrown away afterwards, so a password may be set in it; the live installation is never touched.
 """
 
 from __future__ import annotations
@@ -44,13 +44,15 @@ def _sign_in_as_staff(client: Any) -> str:
     login.set_password(password)
     login.first_until = None
     login.save()
-    came = client.post("/in/staff/", {"username": login.username, "password": password})
-    if came.status_code == 302 and came.url.endswith("/in/second/"):
+
+    response = client.post("/in/staff/", {"username": login.username, "password": password})
+    if response.status_code == 302 and response.url.endswith("/in/second/"):
         device = SecondFactor.objects.filter(user=login).order_by("-confirmed", "pk").first()
         if device is None:
             return ""
         totp = TOTP(device.bin_key, device.step, device.t0, device.digits, device.drift)
-        came = client.post("/in/second/", {"code": f"{totp.token():0{device.digits}d}"})
+        client.post("/in/second/", {"code": f"{totp.token():0{device.digits}d}"})
+
     return str(login.uuid) if "_auth_user_id" in client.session else ""
 
 

@@ -184,12 +184,16 @@ def build_postgres_connection_args(entry: dict[str, Any]) -> list[str]:
 
     parameters = {"dbname": entry["NAME"], "host": entry["HOST"], "port": entry["PORT"], "user": entry["USER"]}
     parameters |= entry["OPTIONS"] | {"application_name": ""}  # a restore finds its own tool by PGAPPNAME
-    return [f"--dbname={make_conninfo(**{key: value for key, value in parameters.items() if value})}", "--no-password"]
+    conninfo = make_conninfo(**{key: value for key, value in parameters.items() if value})
+    return [f"--dbname={conninfo}", "--no-password"]
 
 
 def build_pgpassword_environment(entry: dict[str, Any]) -> dict[str, str]:
     """Build a PostgreSQL tool's environment with PGPASSWORD, to keep the password off the command line."""
-    return {**os.environ, **({"PGPASSWORD": str(entry["PASSWORD"])} if entry.get("PASSWORD") else {})}
+    environment = dict(os.environ)
+    if entry.get("PASSWORD"):
+        environment["PGPASSWORD"] = str(entry["PASSWORD"])
+    return environment
 
 
 @contextmanager

@@ -99,9 +99,10 @@ def find_place_apart_from_data() -> Path | None:
         backup_settings = read_backup_settings()
     except Unusable:
         return None
-    return backup_settings.sets_copy or (
-        None if backup_settings.root.is_relative_to(settings.HOME) else backup_settings.root
-    )
+
+    if backup_settings.sets_copy:
+        return backup_settings.sets_copy
+    return None if backup_settings.root.is_relative_to(settings.HOME) else backup_settings.root
 
 
 def is_recovery_key_kept() -> bool:
@@ -119,9 +120,9 @@ def _read_folder_setting(name: str) -> Path | None:
 def is_backup_set_in_all_mirrors(to: BackupSettings, name: str) -> bool:
     """Return whether a backup set and its keys file exist in every configured secondary location."""
     try:
-        return (to.sets_copy is None or (BackupFolder(to.sets_copy).sets / name).is_dir()) and (
-            to.keys_copy is None or any(BackupFolder(to.keys_copy).keys.glob(f"{name}.keys*"))
-        )
+        if to.sets_copy is not None and not (BackupFolder(to.sets_copy).sets / name).is_dir():
+            return False
+        return to.keys_copy is None or any(BackupFolder(to.keys_copy).keys.glob(f"{name}.keys*"))
     except OSError:
         return False
 
@@ -134,15 +135,13 @@ def is_backup_mirrored(to: BackupSettings, backup: BackupSummary) -> bool:
 def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
     """Return the last readable backup made in a folder or, without a folder, by any server."""
     if root is None:
-        here = read_backup_settings().root
-        found = [
-            find_latest_backup(here),
-            *(
-                _parse_other_server_backup_status(report, BackupFolder(here))
-                for report in server_reports.load_other_server_reports()
-            ),
+        local_root = read_backup_settings().root
+        backups = [find_latest_backup(local_root)]
+        backups += [
+            _parse_other_server_backup_status(report, BackupFolder(local_root))
+            for report in server_reports.load_other_server_reports()
         ]
-        return max(filter(None, found), key=lambda set_manifest: set_manifest.at, default=None)
+        return max(filter(None, backups), key=lambda backup: backup.at, default=None)
 
     backup_folder = BackupFolder(root)
     try:
@@ -171,11 +170,11 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
 def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
     """Return the last restore drill of a folder or, without a folder, of any server."""
     if root is None:
-        found = [
-            find_latest_restore_drill(read_backup_settings().root),
-            *(_parse_restore_drill_result(one.get("drill")) for one in server_reports.load_other_server_reports()),
+        drills = [find_latest_restore_drill(read_backup_settings().root)]
+        drills += [
+            _parse_restore_drill_result(report.get("drill")) for report in server_reports.load_other_server_reports()
         ]
-        return max(filter(None, found), key=lambda one: one.at, default=None)
+        return max(filter(None, drills), key=lambda drill: drill.at, default=None)
 
     try:
         return _parse_restore_drill_result(json.loads((root / DRILL).read_bytes()))

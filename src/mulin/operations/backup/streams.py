@@ -43,8 +43,12 @@ class ChunkReader:
             if chunk is None:
                 return b""
             self.rest = memoryview(chunk)
-        taken, self.rest = (self.rest, memoryview(b"")) if size < 0 else (self.rest[:size], self.rest[size:])
-        return bytes(taken)
+
+        if size < 0:
+            size = len(self.rest)
+        piece = self.rest[:size]
+        self.rest = self.rest[size:]
+        return bytes(piece)
 
 
 class HashingWriter:
@@ -139,9 +143,8 @@ def read_age_encryption_private_key(path: Path) -> pyrage.x25519.Identity:
     """
     try:
         lines = path.read_text(encoding="utf-8").splitlines()
-        return pyrage.x25519.Identity.from_str(
-            next(line.strip() for line in lines if line.startswith("AGE-SECRET-KEY"))
-        )
+        key_line = next(line.strip() for line in lines if line.startswith("AGE-SECRET-KEY"))
+        return pyrage.x25519.Identity.from_str(key_line)
     except (OSError, UnicodeDecodeError, StopIteration, pyrage.IdentityError) as error:
         raise Unusable(f"{path} 里没有 age 私钥。 No age identity in this file.") from error
 

@@ -41,10 +41,14 @@ def check_machine_capacity() -> Iterator[Finding]:
 
 def check_free_memory(meminfo: str) -> Iterator[Finding]:
     """Yield a warning if the text of /proc/meminfo shows too little available memory."""
-    found = re.search(r"^MemAvailable:\s+(\d+) kB", meminfo, re.MULTILINE)
-    if found and (free := int(found[1]) // 1024) < SPARE_MB:
+    match = re.search(r"^MemAvailable:\s+(\d+) kB", meminfo, re.MULTILINE)
+    if match is None:
+        return
+
+    free_mb = int(match[1]) // 1024
+    if free_mb < SPARE_MB:
         yield Finding(
-            WARNING, "memory", f"内存只剩 {free} MB。", f"Only {free} MB of memory are available.",
+            WARNING, "memory", f"内存只剩 {free_mb} MB。", f"Only {free_mb} MB of memory are available.",
             "请调低 MULIN_WORKERS，或增加内存。", "Lower MULIN_WORKERS or add memory.",
         )  # fmt: skip
 
@@ -68,7 +72,9 @@ def check_postgres_capacity() -> Iterator[Finding]:
         limit, used_by_others, role, may_create = cursor.fetchone()
 
     with suppress(NotReady):  # reported with the machine
-        if (needed := sizes.compute_max_connections()) > (available := limit - used_by_others):
+        needed = sizes.compute_max_connections()
+        available = limit - used_by_others
+        if needed > available:
             yield Finding(
                 WARNING, "connections", f"本系统最多需要 {needed} 个数据库连接，只剩 {available} 个。",
                 f"This street needs up to {needed} database connections; {available} are left.",

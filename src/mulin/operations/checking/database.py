@@ -34,20 +34,24 @@ def check_database(now: datetime) -> Iterator[Finding]:
         if not MigrationRecorder(connection).has_table():
             yield _build_missing_database_finding()
             return
-        steps = count_pending_migrations()
+        pending_count = count_pending_migrations()
         refusal = check_unknown_migrations()
     except DatabaseError as error:
         yield Finding.from_message(UNSAFE, "database", command_errors.explain_database_error(error))
         return
+
     if refusal:
         yield Finding.from_message(UNSAFE, "newer", refusal)
         return
-    if steps:
+
+    if pending_count:
         yield Finding(
-            UNSAFE, "migrations", f"数据库还有 {steps} 步升级未执行。", f"The database lacks {steps} migrations.",
+            UNSAFE, "migrations", f"数据库还有 {pending_count} 步升级未执行。",
+            f"The database lacks {pending_count} migrations.",
             "请先备份，再运行 mulin migrate。", "Back it up, then run `mulin migrate`.",
         )  # fmt: skip
         return
+
     yield from _check_no_demo_data()
     yield from _check_append_only_triggers()
     yield from _check_table_ownership()
@@ -72,17 +76,18 @@ def _build_partial_restore_finding() -> Finding:
 
 
 def _check_identity_number_keys() -> Iterator[Finding]:
-    if lost := list_undecryptable_numbers().count():
+    if lost_count := list_undecryptable_numbers().count():
         yield Finding(
-            WARNING, "identity-key", f"{lost} 个身份证号无法读取：设置中缺少对应的密钥。",
-            f"{lost} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
+            WARNING, "identity-key", f"{lost_count} 个身份证号无法读取：设置中缺少对应的密钥。",
+            f"{lost_count} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
             "请把原来的 MULIN_SECRET_KEY 放进 MULIN_SECRET_KEY_FALLBACKS；如无法找回，请社区重新导入号码。",
             "Put the former MULIN_SECRET_KEY into MULIN_SECRET_KEY_FALLBACKS; if it is lost, import the numbers again.",
         )  # fmt: skip
-    if waiting := list_numbers_under_old_keys().count():
+
+    if old_key_count := list_numbers_under_old_keys().count():
         yield Finding(
-            WARNING, "identity-renewal", f"{waiting} 个身份证号仍使用旧密钥加密。",
-            f"{waiting} identity numbers are still encrypted under a former key.",
+            WARNING, "identity-renewal", f"{old_key_count} 个身份证号仍使用旧密钥加密。",
+            f"{old_key_count} identity numbers are still encrypted under a former key.",
             "服务运行时会自动更换。完成前请勿移除 MULIN_SECRET_KEY_FALLBACKS。",
             "The running service renews them. Keep MULIN_SECRET_KEY_FALLBACKS until it has.",
         )  # fmt: skip
@@ -110,6 +115,7 @@ def _check_append_only_triggers() -> Iterator[Finding]:
 def _check_table_ownership() -> Iterator[Finding]:
     if connection.vendor != "postgresql":
         return
+
     owned = migrating.list_owned_tables()
     if owned and settings.PRODUCTION:
         yield Finding(
@@ -121,8 +127,8 @@ def _check_table_ownership() -> Iterator[Finding]:
 
 
 def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
-    last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
-    if last is not None and last - now > CLOCK_TOLERANCE:
+    last_entry_time = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
+    if last_entry_time is not None and last_entry_time - now > CLOCK_TOLERANCE:
         yield Finding(
             UNSAFE, "clock", f"本机时间（{now:%Y-%m-%d %H:%M} UTC）早于台账最后一条记录。",
             f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
@@ -137,10 +143,10 @@ def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
 
 
 def _check_overdue_jobs(now: datetime) -> Iterator[Finding]:
-    late = jobs.list_overdue_jobs(now - MAX_JOB_WAIT).count()
-    if late:
+    overdue_count = jobs.list_overdue_jobs(now - MAX_JOB_WAIT).count()
+    if overdue_count:
         yield Finding(
-            WARNING, "worker", f"有 {late} 个后台任务已等待超过十分钟，后台服务可能未运行。",
-            f"{late} jobs have waited for more than ten minutes; no worker seems to run.",
+            WARNING, "worker", f"有 {overdue_count} 个后台任务已等待超过十分钟，后台服务可能未运行。",
+            f"{overdue_count} jobs have waited for more than ten minutes; no worker seems to run.",
             "请检查 mulin serve（或 mulin work）是否在运行。", "See whether `mulin serve` (or `mulin work`) runs.",
         )  # fmt: skip

@@ -84,7 +84,7 @@ KNOWN_VARIABLES = frozenset(
 MIN_KEY_LENGTH = 50
 MIN_DISTINCT_CHARACTERS = 12
 OLDEST_PYTHON = (3, 11)
-# said by our own findings, or no matter here: the site is one host and not on a browser's preload list
+# Covered by Mulin's own findings, or irrelevant: the site is one host and not on a browser's preload list.
 IGNORED_DJANGO_CHECKS = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))
 
 
@@ -92,8 +92,9 @@ def check_environment(environ: Mapping[str, str] = os.environ) -> Iterator[Findi
     """Yield findings about the settings and the software versions."""
     yield from _check_production_mode()
     yield from _check_secret_key(settings.SECRET_KEY, "MULIN_SECRET_KEY")
-    for former in settings.SECRET_KEY_FALLBACKS:
-        yield from _check_secret_key(str(former), "MULIN_SECRET_KEY_FALLBACKS")
+    for former_key in settings.SECRET_KEY_FALLBACKS:
+        yield from _check_secret_key(str(former_key), "MULIN_SECRET_KEY_FALLBACKS")
+
     yield from _check_hosts_and_https()
     yield from check_unknown_variables(environ)
     yield from _check_notification_gateways()
@@ -111,6 +112,7 @@ def _check_production_mode() -> Iterator[Finding]:
             "DEBUG is on: error pages show the inside.",
             "请在 settings 中关闭。", "Turn it off in the settings.",
         )  # fmt: skip
+
     if not settings.PRODUCTION:
         yield Finding(
             UNSAFE, "mode", f"运行方式是 {settings.MULIN_MODE}，不是正式运行。", f"The mode is {settings.MULIN_MODE}.",
@@ -140,6 +142,7 @@ def _check_hosts_and_https() -> Iterator[Finding]:
             "请填写访问网址，如 mulin.example.cn，多个用逗号分隔。",
             "Name the hosts people use, comma-separated.",
         )  # fmt: skip
+
     if not settings.HTTPS:
         yield Finding(
             WARNING, "https", "未启用 HTTPS，密码和反映内容可能被同一网络内的人截获。",
@@ -153,6 +156,7 @@ def _check_public_video_folder() -> Iterator[Finding]:
     """Check that the video folder is writable and apart from the data, because the proxy serves it publicly."""
     if not settings.MULIN_FILMS:
         return
+
     folder = Path(settings.MULIN_FILMS).resolve()
     if folder.is_relative_to(settings.HOME) or settings.HOME.is_relative_to(folder):
         yield Finding(
@@ -175,26 +179,28 @@ def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:
     """Warn about MULIN* environment variables that nothing reads, which are probably mistyped."""
     for name in sorted(environ):
         if name.startswith("MULIN") and name not in KNOWN_VARIABLES:
-            near = difflib.get_close_matches(name, KNOWN_VARIABLES, n=1)
-            maybe_zh, maybe_en = (f"是不是 {near[0]}？", f"Is it {near[0]}?") if near else ("", "")
+            similar_names = difflib.get_close_matches(name, KNOWN_VARIABLES, n=1)
+            guess_zh = f"是不是 {similar_names[0]}？" if similar_names else ""
+            guess_en = f"Is it {similar_names[0]}?" if similar_names else ""
             yield Finding(
-                WARNING, "unknown", f"设置项 {name} 不存在。{maybe_zh}", f"Nobody reads {name}. {maybe_en}".strip(),
+                WARNING, "unknown", f"设置项 {name} 不存在。{guess_zh}", f"Nobody reads {name}. {guess_en}".strip(),
                 "请修改或删除。", "Correct it or take it away.",
             )  # fmt: skip
 
 
 def _check_notification_gateways() -> Iterator[Finding]:
     """Report notification gateways that are configured but cannot be used."""
-    for way, setting in backends.GATEWAY_SETTINGS.items():
-        name = backends.get_backend_setting(way)
-        if fault := backends.find_gateway_setting_error(way):
+    for channel, setting in backends.GATEWAY_SETTINGS.items():
+        name = backends.get_backend_setting(channel)
+        if remedy := backends.find_gateway_setting_error(channel):
             yield Finding(
-                UNSAFE, "port", f"{setting}={name} 不完整，{way.label}无法发送。", f"{setting}={name} is incomplete.",
-                *fault,
+                UNSAFE, "port", f"{setting}={name} 不完整，{channel.label}无法发送。",
+                f"{setting}={name} is incomplete.", *remedy,
             )  # fmt: skip
-        elif name and backends.load_backend(way) is None:
+        elif name and backends.load_backend(channel) is None:
             yield Finding(
-                UNSAFE, "port", f"{setting}={name} 不可用，{way.label}无法发送。", f"{setting}={name} names no port.",
+                UNSAFE, "port", f"{setting}={name} 不可用，{channel.label}无法发送。",
+                f"{setting}={name} names no port.",
                 "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
                 "Write file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
             )  # fmt: skip
@@ -210,8 +216,11 @@ def _check_group_robot() -> Iterator[Finding]:
 
 
 def _check_alert_recipients() -> Iterator[Finding]:
-    for way in sorted({way for way, _to in alerts.list_alert_recipients() if not backends.get_backend_setting(way)}):
-        setting = backends.GATEWAY_SETTINGS[way]
+    unconfigured_channels = {
+        channel for channel, _to in alerts.list_alert_recipients() if not backends.get_backend_setting(channel)
+    }
+    for channel in sorted(unconfigured_channels):
+        setting = backends.GATEWAY_SETTINGS[channel]
         yield Finding(
             WARNING, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
             f"请配置 {setting}。", f"Set {setting}.",
@@ -235,7 +244,9 @@ def _check_software_versions() -> Iterator[Finding]:
 
 def _run_django_checks() -> Iterator[Finding]:
     """Yield the messages of Django's `check --deploy` that Mulin's own checks do not cover."""
-    for one in checks.run_checks(include_deployment_checks=True):
-        if one.id not in IGNORED_DJANGO_CHECKS and not one.is_silenced():
-            level = UNSAFE if one.level >= checks.ERROR else WARNING
-            yield Finding(level, str(one.id), f"Django 提示：{one.msg}", "Django says so.", str(one.hint or ""), "")
+    for message in checks.run_checks(include_deployment_checks=True):
+        if message.id not in IGNORED_DJANGO_CHECKS and not message.is_silenced():
+            level = UNSAFE if message.level >= checks.ERROR else WARNING
+            yield Finding(
+                level, str(message.id), f"Django 提示：{message.msg}", "Django says so.", str(message.hint or ""), ""
+            )

@@ -69,7 +69,8 @@ class Server:
 
         self.process.wait()
         lines = self.log.read_bytes()[self.log_start :].decode(errors="replace").splitlines()
-        raise CommandFailedError("\n".join([line for line in lines if not line.startswith("{")][-LINES_OF_CAUSE:]))
+        cause_lines = [line for line in lines if not line.startswith("{")]  # without the JSON log records
+        raise CommandFailedError("\n".join(cause_lines[-LINES_OF_CAUSE:]))
 
     def is_running(self) -> bool:
         """Return whether the process still lives."""

@@ -111,9 +111,8 @@ def restore_backup(request: HttpRequest, site: Site) -> HttpResponse:
     form = RestoreForm(request.POST or None, backups=list_attached_backups())
     if form.is_valid():
         cleaned_data = form.cleaned_data
-        return site.begin_task(
-            _("正在恢复"), partial(site.launcher.restore_installation, cleaned_data["source"], cleaned_data["key"])
-        )
+        restore = partial(site.launcher.restore_installation, cleaned_data["source"], cleaned_data["key"])
+        return site.begin_task(_("正在恢复"), restore)
     return _render(request, "restore", 422 if form.errors else 200, form=form)
 
 

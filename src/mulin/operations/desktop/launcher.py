@@ -103,7 +103,8 @@ class Launcher:
     def restore_installation(self, source: Path, key: str) -> str:
         """Restore a backup, with the recovery key unless that is empty, and start it."""
         self._stop("server")
-        run_command(["restore", *(["--recovery-key", "-"] if key else []), "--", str(source)], self.environment, key)
+        key_options = ["--recovery-key", "-"] if key else []
+        run_command(["restore", *key_options, "--", str(source)], self.environment, key)
         return self.start_server()
 
     def start_demo(self) -> str:

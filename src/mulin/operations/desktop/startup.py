@@ -55,7 +55,8 @@ def run_launcher() -> int:
         launcher.stop_servers()  # a closed window leaves its addresses behind
         cleanup.callback(launcher.stop_servers)
         try:
-            _open_browser(launcher.start_server() if launcher.is_in_use() else _serve_first_page(launcher, cleanup))
+            address = launcher.start_server() if launcher.is_in_use() else _serve_first_page(launcher, cleanup)
+            _open_browser(address)
             launcher.run_tasks_forever()
         except CommandFailedError as error:
             raise NotReady(f"睦邻启动失败。 Mulin did not start.\n{error}") from error

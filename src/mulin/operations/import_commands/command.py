@@ -28,10 +28,18 @@ if TYPE_CHECKING:
 
 def add_list_import_parsers(commands: Any) -> None:
     """Add a `mulin import` subcommand for each type of list, and `mulin import undo`."""
-    kinds = {"places": "places", "people": "residents", "units": "units, committees, bureaus"}
-    kinds["logins"] = "workers and their roles"
-    kinds |= {"assets": "collective assets", "contracts": "earlier contracts", "stakes": "members and their stakes"}
-    for kind, description in {**kinds, "facilities": "shops, clinics, canteens ...", "books": "books"}.items():
+    descriptions = {
+        "places": "places",
+        "people": "residents",
+        "units": "units, committees, bureaus",
+        "logins": "workers and their roles",
+        "assets": "collective assets",
+        "contracts": "earlier contracts",
+        "stakes": "members and their stakes",
+        "facilities": "shops, clinics, canteens ...",
+        "books": "books",
+    }
+    for kind, description in descriptions.items():
         parser: argparse.ArgumentParser = commands.add_parser(
             kind, help=f"a list of {description}: Excel, CSV, Word or PDF"
         )
@@ -159,9 +167,10 @@ def _resolve_columns_and_answers(
     from mulin.operations.import_commands import console  # noqa: PLC0415
 
     remembered = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
-    remembered = (
-        remembered_choices.RememberedChoices(remembered.headings) if args.afresh else remembered
-    ).with_returned_columns(sheet)
+    if args.afresh:
+        remembered = remembered_choices.RememberedChoices(remembered.headings)
+    remembered = remembered.with_returned_columns(sheet)
+
     columns = _resolve_column_mapping(args, kind.fields, sheet.head, remembered)
     answers = console.parse_answer_options(args.answer)
     if missing_fields := list_unmapped_required_fields(kind.fields, columns):
@@ -204,9 +213,8 @@ def _import_list_file(args: argparse.Namespace) -> int:
         raise BadTable(f"未找到代号为 {args.community} 的社区（村）。")
 
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
-    original_sheet = rejected_rows.strip_error_column_and_example_rows(
-        read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
-    )
+    original_sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
+    original_sheet = rejected_rows.strip_error_column_and_example_rows(original_sheet)
 
     kind = IMPORT_TYPES[args.kind]
     now = timezone.now()

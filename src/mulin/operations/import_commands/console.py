@@ -66,11 +66,9 @@ def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
         question = asked.question
         if not _needs_explicit_answer(asked):
             other_choices = "、".join(value for value, _label in question.choices if value != asked.answer)
-            change_hint = (
-                ""
-                if asked.origin is AnswerOrigin.GIVEN
-                else f"如需修改：--answer {shlex.quote(f'{key}=…')}（{other_choices}）"
-            )
+            change_hint = ""
+            if asked.origin is not AnswerOrigin.GIVEN:
+                change_hint = f"如需修改：--answer {shlex.quote(f'{key}=…')}（{other_choices}）"
             yield f"{question.text}{question.evidence} → {asked.label}。{ORIGIN_NOTES[asked.origin]}{change_hint}"
         else:
             previous_answer_note = f"上次导入同类表格时选的是“{asked.label}”。" if asked.answer else ""
@@ -88,8 +86,9 @@ def require_all_answered(draft: ImportDraft) -> None:
 def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:
     """Yield how the first rows' cells were interpreted, and each numeric column's total, minimum and maximum."""
     for number, cells in readings.rows:
-        if read := [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]:
-            yield f"第 {number} 行读作：{'；'.join(read)}"
+        cell_texts = [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]
+        if cell_texts:
+            yield f"第 {number} 行读作：{'；'.join(cell_texts)}"
 
     for figure in readings.figures:
         total = f"合计 {figure.total}，" if figure.total else ""

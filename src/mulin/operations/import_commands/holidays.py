@@ -13,10 +13,10 @@ ADDRESS = "https://raw.githubusercontent.com/NateScarlet/holiday-cn/master/YEAR.
 
 
 def add_holidays_parser(commands: Any) -> None:
-    one: argparse.ArgumentParser = commands.add_parser("holidays", help="a year's days off (JSON of holiday-cn)")
-    one.add_argument("file", help=f"a copy of {ADDRESS}, or - for standard input")
-    one.add_argument("--dry-run", action="store_true", help="read only")
-    one.set_defaults(run=run_import_holidays_command)
+    parser: argparse.ArgumentParser = commands.add_parser("holidays", help="a year's days off (JSON of holiday-cn)")
+    parser.add_argument("file", help=f"a copy of {ADDRESS}, or - for standard input")
+    parser.add_argument("--dry-run", action="store_true", help="read only")
+    parser.set_defaults(run=run_import_holidays_command)
 
 
 def run_import_holidays_command(args: argparse.Namespace) -> int:
@@ -29,22 +29,26 @@ def run_import_holidays_command(args: argparse.Namespace) -> int:
     from mulin.core.refusals import Refusal  # noqa: PLC0415
 
     try:
-        year, days, source = holiday_file.parse_holiday_file(
-            sys.stdin.buffer.read() if args.file == "-" else Path(args.file).read_bytes()
-        )
-        known = {row.day: row for row in calendar.list_calendar_days(year)}
-        different = [one for one in days if one.day not in known or known[one.day].works != one.works]
-        local = [one for one in different if one.day in known and known[one.day].set_by != SYSTEM.ref]
-        new = [one for one in different if one not in local]
-        if new and not args.dry_run:
-            calendar.record_calendar_days(year=year, days=new, source=source, by=SYSTEM, now=timezone.now())
-    except (OSError, Refusal) as fault:
-        sys.stderr.write(f"无法读取：{fault}\n")
+        content = sys.stdin.buffer.read() if args.file == "-" else Path(args.file).read_bytes()
+        year, days, source = holiday_file.parse_holiday_file(content)
+
+        stored_days = {stored_day.day: stored_day for stored_day in calendar.list_calendar_days(year)}
+        differing_days = [day for day in days if day.day not in stored_days or stored_days[day.day].works != day.works]
+        local_days = [
+            day for day in differing_days if day.day in stored_days and stored_days[day.day].set_by != SYSTEM.ref
+        ]
+        new_days = [day for day in differing_days if day not in local_days]
+        if new_days and not args.dry_run:
+            calendar.record_calendar_days(year=year, days=new_days, source=source, by=SYSTEM, now=timezone.now())
+    except (OSError, Refusal) as error:
+        sys.stderr.write(f"无法读取：{error}\n")
         return 2
-    worked = sum(one.works for one in days)
-    done = "试运行，未保存" if args.dry_run else "已保存"
+
+    working_count = sum(day.works for day in days)
+    status_text = "试运行，未保存" if args.dry_run else "已保存"
     sys.stdout.write(
-        f"{year} 年：放假 {len(days) - worked} 天，调休上班 {worked} 天，其中新增 {len(new)} 天。{done}。\n"
+        f"{year} 年：放假 {len(days) - working_count} 天，调休上班 {working_count} 天，"
+        f"其中新增 {len(new_days)} 天。{status_text}。\n"
     )
-    sys.stdout.writelines(f"{one.day} 本地另有安排，未修改。\n" for one in local)
+    sys.stdout.writelines(f"{day.day} 本地另有安排，未修改。\n" for day in local_days)
     return 0

@@ -66,9 +66,8 @@ def resolve_message_columns(
         if name.strip().lower() not in names:
             raise BadTable(f"未找到“{name}”列。文件中的列：{headings}")
         column = names.index(name.strip().lower())
-        mapping = {code: index for code, index in mapping.items() if index != column or code in chosen} | {
-            field_code: column
-        }
+        mapping = {code: index for code, index in mapping.items() if index != column or code in chosen}
+        mapping[field_code] = column
 
     for field_code, columns in find_ambiguous_fields(VOICES, head).items():
         if field_code not in mapping:
@@ -113,18 +112,17 @@ def import_messages_file(
 
     data = path.read_bytes()
     table = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
-    table = table.slice_rows(0, limit) if limit else table
-    table = (
-        rejected_rows.strip_error_column_and_example_rows(table)
-        if rejected_rows.CHOICES_PREFIX in table.title
-        else table
-    )
+    if limit:
+        table = table.slice_rows(0, limit)
+    if rejected_rows.CHOICES_PREFIX in table.title:
+        table = rejected_rows.strip_error_column_and_example_rows(table)
+
     kind = IMPORT_TYPES["voices"]
     remembered = remembered_choices.load_remembered_choices(kind.code, table.head, by)
     given_answers = console.parse_answer_options(answers)
-    remembered = (
-        remembered_choices.RememberedChoices(remembered.headings) if afresh else remembered
-    ).with_returned_columns(table)
+    if afresh:
+        remembered = remembered_choices.RememberedChoices(remembered.headings)
+    remembered = remembered.with_returned_columns(table)
     mapping = resolve_message_columns(table.head, chosen, remembered)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, table.head))
 
@@ -154,9 +152,8 @@ def import_messages_file(
     import_record = history.create_import_record(
         kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices
     )
-    history.mark_import_done(
-        import_record
-    )  # each batch is complete: what a run that was broken off brought in can be undone too
+    # Marked done at once, so that the batches of an interrupted run can be undone too.
+    history.mark_import_done(import_record)
     outcome.source = import_record
     for start in range(0, len(table.lines), BATCH):
         batch = table.slice_rows(start, start + BATCH)

@@ -53,14 +53,17 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
     if place is None:
         sys.stdout.write("社区不存在，请先创建街道和社区（mulin demo，或导入楼栋房屋）。\n")
         return 2
+
     try:
-        chosen = {what: column for what, _equals, column in (part.partition("=") for part in args.map)}
+        chosen_columns = {
+            field_code: column for field_code, _equals, column in (option.partition("=") for option in args.map)
+        }
         outcome = message_import.import_messages_file(
             args.file,
             place=place,
             by=SYSTEM,
             now=timezone.now(),
-            chosen=chosen,
+            chosen=chosen_columns,
             dry=args.dry_run,
             limit=args.limit,
             sheet=args.sheet,
@@ -68,19 +71,21 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
             afresh=args.afresh,
             other_sheets=args.all_sheets,
         )
-    except (spreadsheet.BadTable, ValueError) as bad:
-        sys.stdout.write(f"{sheet_options.explain_unreadable_file(bad)}\n")
+    except (spreadsheet.BadTable, ValueError) as error:
+        sys.stdout.write(f"{sheet_options.explain_unreadable_file(error)}\n")
         return 2
-    kind = "试运行，未导入任何数据" if args.dry_run else f"已导入{place.name}"
+
+    heading = "试运行，未导入任何数据" if args.dry_run else f"已导入{place.name}"
     sys.stdout.write(
-        f"\n{kind}：已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}\n"
+        f"\n{heading}：已读取 {outcome.read} 条，新增 {outcome.new}，已有 {outcome.known}，"
+        f"退回 {len(outcome.rejected)}\n"
     )
-    for said in outcome.told:
-        sys.stdout.write(f"{said}\n")
+    for note in outcome.told:
+        sys.stdout.write(f"{note}\n")
     if outcome.unread:
         sys.stdout.write(f"未读取的列：{'、'.join(outcome.unread)}\n")
-    for line, why, _cells in outcome.rejected[:20]:
-        sys.stdout.write(f"  第 {line} 行：{why}\n")
+    for line, reason, _cells in outcome.rejected[:20]:
+        sys.stdout.write(f"  第 {line} 行：{reason}\n")
     if outcome.rejected and args.rejects:
         message_import.write_rejects_file(args.rejects, outcome)
         sys.stdout.write(f"退回的行已保存到 {args.rejects}，修改后可重新导入。\n")

@@ -53,13 +53,13 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     statuses = {}
     for name in names:
         place = find_community_by_worksheet_name(name)
-        sys.stdout.write(f"\n工作表“{name}”{f'，未填社区的行归入{place.name}' if place else ''}：\n")
+        place_note = f"，未填社区的行归入{place.name}" if place else ""
+        sys.stdout.write(f"\n工作表“{name}”{place_note}：\n")
         statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
 
     failed_names = "、".join(name for name, status in statuses.items() if status)
-    sys.stdout.write(
-        f"\n已读取 {len(names)} 个工作表。{f'以下未导入或未全部导入：{failed_names}' if failed_names else ''}\n"
-    )
+    failure_note = f"以下未导入或未全部导入：{failed_names}" if failed_names else ""
+    sys.stdout.write(f"\n已读取 {len(names)} 个工作表。{failure_note}\n")
     return max(statuses.values())
 
 
@@ -68,7 +68,10 @@ def _build_sheet_args(args: argparse.Namespace, name: str, community: str) -> ar
     sheet_args = copy(args)
     sheet_args.sheet = name
     sheet_args.community = community
-    for option in ("errors", "rejects") if args.all_sheets else ():
+    if not args.all_sheets:
+        return sheet_args
+
+    for option in ("errors", "rejects"):
         if path := getattr(args, option, None):
             safe_name = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)
             setattr(sheet_args, option, path.with_stem(f"{path.stem}-{safe_name}"))

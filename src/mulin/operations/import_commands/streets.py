@@ -104,9 +104,12 @@ def _create_initial_street(args: argparse.Namespace, now: datetime) -> Any:
 
 def _find_nearest_community(communities: list[Any], lon7: int, lat7: int) -> Any:
     """Return the community nearest to a point, or the first one if none has a position."""
-    known = [home for home in communities if home.lon_e7 is not None]
-    far = lambda home: (home.lon_e7 - lon7) ** 2 + (home.lat_e7 - lat7) ** 2  # noqa: E731
-    return min(known, key=far) if known else communities[0]
+
+    def measure_squared_distance(community: Any) -> Any:
+        return (community.lon_e7 - lon7) ** 2 + (community.lat_e7 - lat7) ** 2
+
+    located_communities = [community for community in communities if community.lon_e7 is not None]
+    return min(located_communities, key=measure_squared_distance) if located_communities else communities[0]
 
 
 def _import_buildings(features: list[Any], now: datetime) -> int:
@@ -129,15 +132,19 @@ def _import_buildings(features: list[Any], now: datetime) -> int:
         community = _find_nearest_community(communities, feature.lon7, feature.lat7)
         building_counts[community.path] += 1
         code = str(building_counts[community.path])
-        written = feature.tags.get("name") or " ".join(
-            filter(None, (feature.tags.get("addr:street"), feature.tags.get("addr:housenumber")))
-        )
+        address = " ".join(filter(None, (feature.tags.get("addr:street"), feature.tags.get("addr:housenumber"))))
+        name = feature.tags.get("name") or address or f"{code}幢"
         buildings.append(
             Place(
-                kind=Kind.BUILDING, code=code, path=f"{community.path}{code}/", name=(written or f"{code}幢")[:80],
-                lat_e7=feature.lat7, lon_e7=feature.lon7,
+                kind=Kind.BUILDING,
+                code=code,
+                path=f"{community.path}{code}/",
+                name=name[:80],
+                lat_e7=feature.lat7,
+                lon_e7=feature.lon7,
             )
-        )  # fmt: skip
+        )
+
     bulk_create_places(rows=buildings, by=SYSTEM, now=now)
     return len(buildings)
 

@@ -45,17 +45,23 @@ def parse_site_address(typed: str) -> SiteAddress:
     except ValueError:
         ip = None
 
-    is_mistyped = ip.is_unspecified if ip else host.replace(".", "").isdecimal() or host[0] in "*."
+    is_mistyped = ip.is_unspecified if ip else (host.replace(".", "").isdecimal() or host[0] in "*.")
     if is_mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
         raise _build_address_error(typed)
 
     is_local = address_parsing.is_private_host(host)
     if parts.scheme == "https" or not (parts.scheme or is_local):
-        origin = f"https://{host}" + (f":{port}" if port not in {None, 443} else "")
-        return SiteAddress(origin, f"127.0.0.1:{PORT + (port == PORT)}", is_local or ip is not None)
+        port_suffix = "" if port in {None, 443} else f":{port}"
+        backend_port = PORT + 1 if port == PORT else PORT  # the proxy needs the typed port for itself
+        return SiteAddress(f"https://{host}{port_suffix}", f"127.0.0.1:{backend_port}", is_local or ip is not None)
 
-    listen = host if ip else "127.0.0.1" if host == "localhost" else "0.0.0.0"  # noqa: S104 - a name of the network
-    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen}:{port or PORT}", is_local)
+    if ip:
+        listen_host = host
+    elif host == "localhost":
+        listen_host = "127.0.0.1"
+    else:
+        listen_host = "0.0.0.0"  # noqa: S104 - a name of the network
+    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen_host}:{port or PORT}", is_local)
 
 
 def _build_address_error(typed: str) -> NotReady:

@@ -70,10 +70,11 @@ def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
     os.environ.update(values)
     prepare()
     name, code = _check_database(args, had_key=had_key)
-    chosen = {*(["MULIN_HOSTS", "MULIN_HTTPS"] if args.address else []), "MULIN_BIND"}
-    settings_file.update_settings_file(
-        path, {key: text for key, text in values.items() if key in chosen or not stored_settings.get(key)}
-    )
+
+    overwritten_keys = {"MULIN_HOSTS", "MULIN_HTTPS", "MULIN_BIND"} if args.address else {"MULIN_BIND"}
+    changes = {key: text for key, text in values.items() if key in overwritten_keys or not stored_settings.get(key)}
+    settings_file.update_settings_file(path, changes)
+
     _create_tables()
     _finish_installation(args, path, name, code)
 
@@ -95,8 +96,9 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
     if values.setdefault("MULIN_MODE", "production") != "production":
         raise NotReady("mulin init 用于正式安装，请先取消设置 MULIN_MODE。 Unset MULIN_MODE first.")
 
-    shared = operating_system.get_data_folder()
-    home = Path(args.home or values.get("MULIN_HOME") or (path.parent if path.parent.name == ".mulin" else shared))
+    data_folder = operating_system.get_data_folder()
+    default_home = path.parent if path.parent.name == ".mulin" else data_folder
+    home = Path(args.home or values.get("MULIN_HOME") or default_home)
     if Path(stored_settings.get("MULIN_HOME") or home).resolve() != home.resolve():
         raise NotReady(
             f"{path} 是 {stored_settings['MULIN_HOME']} 的设置文件。如需另行安装，请用 --settings 指定新文件。\n"
@@ -106,15 +108,15 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored_settings: dict[
     values["MULIN_HOME"] = str(home.resolve())
     if args.address or not values.get("MULIN_HOSTS"):
         address = parse_site_address(args.address or THIS_COMPUTER)
-        hosts = [
-            address.origin,
-            *address_parsing.split_setting_list(values.get("MULIN_HOSTS", "")),
-        ]  # printed addresses stay valid
+        # The former hosts stay, so that printed addresses remain valid.
+        hosts = [address.origin, *address_parsing.split_setting_list(values.get("MULIN_HOSTS", ""))]
         values["MULIN_HOSTS"] = ",".join(dict.fromkeys(hosts))
         values["MULIN_HTTPS"] = str(int(address.https))
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
 
-    return values | ({"MULIN_BIND": args.bind} if args.bind else {})
+    if args.bind:
+        values["MULIN_BIND"] = args.bind
+    return values
 
 
 def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, str]:
@@ -131,15 +133,27 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
 
     if restore_marker.has_unfinished_restore(settings.HOME):
         raise NotReady(preflight.RESTORING)
+
     streets = Place.objects.filter(kind=Kind.STREET).values_list("name", "code")
-    if "places_place" in connection.introspection.table_names() and (known := streets.first()):
-        if why := preflight.find_startup_obstacle() or ("" if had_key else NO_KEY):
-            raise NotReady(why)
-        if args.street and known[0] not in {typed := clean_place_name(args.street), parse_community_name(typed)[0]}:
-            raise NotReady(f"此处已安装{known[0]}，未作改动。 Another sub-district is installed here.")
-        return known
-    if why := preflight.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
-        raise NotReady(why)
+    existing_street = streets.first() if "places_place" in connection.introspection.table_names() else None
+    if existing_street:
+        if obstacle := preflight.find_startup_obstacle():
+            raise NotReady(obstacle)
+        if not had_key:
+            raise NotReady(NO_KEY)
+
+        existing_name, _code = existing_street
+        if args.street:
+            typed_name = clean_place_name(args.street)
+            if existing_name not in {typed_name, parse_community_name(typed_name)[0]}:
+                raise NotReady(f"此处已安装{existing_name}，未作改动。 Another sub-district is installed here.")
+        return existing_street
+
+    if obstacle := preflight.check_unknown_migrations():
+        raise NotReady(obstacle)
+    if not args.street.strip():
+        raise NotReady(NO_NAME)
+
     name = clean_place_name(args.street)
     short_name = parse_community_name(name)[0].removesuffix("办事处")
     return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(short_name))
@@ -199,7 +213,8 @@ def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: 
     elif settings.HTTPS:
         lines.append("\nHTTPS 需由 Caddy 提供。 HTTPS needs Caddy in front; write its file with: mulin init --service")
     if not args.service:
-        lines.append(f"\n启动 Start:  {f'MULIN_SETTINGS={path} ' if args.settings else ''}mulin serve")
+        settings_prefix = f"MULIN_SETTINGS={path} " if args.settings else ""
+        lines.append(f"\n启动 Start:  {settings_prefix}mulin serve")
 
     if token:
         lines.append("\n请首位管理员在三天内打开此链接，仅可使用一次。如需新链接，请重新运行 mulin init。")

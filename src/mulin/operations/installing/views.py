@@ -87,9 +87,8 @@ def _reset_admin(username: str, key: str) -> tuple[Login, str]:
     if not recovery_key.is_recovery_key_of(settings.SECRET_KEY, key):
         raise Refusal(_("恢复密钥不正确，请核对后重新输入。"))
 
-    administrators = Login.objects.filter(
-        role_grants__in=RoleGrant.objects.current(timezone.localdate(now)).filter(role=create_admin.ROLE)
-    ).distinct()
+    current_grants = RoleGrant.objects.current(timezone.localdate(now)).filter(role=create_admin.ROLE)
+    administrators = Login.objects.filter(role_grants__in=current_grants).distinct()
     login = administrators.filter(username__iexact=username).first()
     if login is None:
         names = _("、").join(administrators.values_list("username", flat=True))

@@ -83,6 +83,11 @@ def read_table_rows(model: type[models.Model], using: str) -> Iterator[tuple[Any
     yield from rows.iterator(chunk_size=BATCH)
 
 
+def _serialize_row_for_hash(row: tuple[Any, ...]) -> bytes:
+    line = json.dumps([_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str)
+    return line.encode("utf-8", "surrogatepass") + b"\n"
+
+
 def hash_table_rows(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
     """Return the number of rows and one hash over all of them.
 
@@ -96,10 +101,7 @@ def hash_table_rows(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
     digest = hashlib.sha256()
     count = 0
     for row in rows:
-        line = json.dumps(
-            [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
-        )
-        digest.update(line.encode("utf-8", "surrogatepass") + b"\n")
+        digest.update(_serialize_row_for_hash(row))
         count += 1
 
     return count, digest.hexdigest()
@@ -120,18 +122,13 @@ def insert_table_rows(
     count = 0
     with connection.cursor() as cursor:
         while batch := list(islice(rows, BATCH)):
-            cursor.executemany(
-                statement,
-                [
-                    [field.get_db_prep_save(value, connection) for field, value in zip(fields, row, strict=True)]
-                    for row in batch
-                ],
-            )
+            prepared_rows = [
+                [field.get_db_prep_save(value, connection) for field, value in zip(fields, row, strict=True)]
+                for row in batch
+            ]
+            cursor.executemany(statement, prepared_rows)
             for row in batch:
-                line = json.dumps(
-                    [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
-                )
-                digest.update(line.encode("utf-8", "surrogatepass") + b"\n")
+                digest.update(_serialize_row_for_hash(row))
 
             count += len(batch)
             told(len(batch))

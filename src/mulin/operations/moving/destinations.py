@@ -168,9 +168,8 @@ class SqliteDestination:
 
     def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy and verify all tables, then consolidate the database into a single file."""
-        tables = _copy_and_verify(
-            {**build_database_entry("", settings.HOME), "NAME": self.work / self.path.name}, progress
-        )
+        entry = {**build_database_entry("", settings.HOME), "NAME": self.work / self.path.name}
+        tables = _copy_and_verify(entry, progress)
         vacuum.checkpoint_wal_file(self.work / self.path.name)
         return tables
 

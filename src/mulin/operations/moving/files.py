@@ -50,11 +50,12 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
         if not is_source_unchanged():
             raise still_running_error
 
-        for file in [] if into_store else home.list_files():  # nor may it stay from before the move into the store
-            if ATTACHMENT.fullmatch(file.name) and file.name not in attachment_paths:
-                target.delete(file.name)
-
         if into_store:
             peer_checks.claim_object_store()
+        else:
+            # Erased photos may also remain in the home folder from before the move into the store.
+            for file in home.list_files():
+                if ATTACHMENT.fullmatch(file.name) and file.name not in attachment_paths:
+                    target.delete(file.name)
 
     return len(names), source.describe(), target.describe()

@@ -58,8 +58,10 @@ def is_object_store_claimed_elsewhere() -> bool:
 
 def claim_object_store() -> None:
     """Mark the object store location as this installation's, unless it is already claimed."""
-    if not storage.is_storage_local() and storage.read_file(OWNER) is None and (street := _get_installation_id()):
-        storage.save_file(OWNER, street)
+    if storage.is_storage_local() or storage.read_file(OWNER) is not None:
+        return
+    if installation_id := _get_installation_id():
+        storage.save_file(OWNER, installation_id)
 
 
 def check_storage_matches_database() -> str:
@@ -113,8 +115,9 @@ def find_server_conflict() -> str:
             return OTHER_FILES.format(where=storage.get_storage_backend().describe())
         name = marker_files[token].name
         # The file holds only an HMAC of its own name, so secret keys are compared without being stored.
-        if (said := json.loads(storage.read_file(name) or b"{}")) and said["key"] != _sign_with_secret_key(name):
-            return OTHER_KEY.format(server=said["server"])
+        marker = json.loads(storage.read_file(name) or b"{}")
+        if marker and marker["key"] != _sign_with_secret_key(name):
+            return OTHER_KEY.format(server=marker["server"])
 
     return ""
 
@@ -156,10 +159,8 @@ class WorkerPresence:
             return
 
         if not storage.get_storage_backend().exists(self.name):
-            storage.save_file(
-                self.name,
-                json.dumps({"server": servers.describe_server(), "key": _sign_with_secret_key(self.name)}).encode(),
-            )
+            marker = {"server": servers.describe_server(), "key": _sign_with_secret_key(self.name)}
+            storage.save_file(self.name, json.dumps(marker).encode())
 
         token = _compute_server_presence_lock_id(self.name)
         connection.ensure_connection()

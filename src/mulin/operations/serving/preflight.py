@@ -31,7 +31,8 @@ A newer version has migrated this database ({step}). Install it again, or restor
 def check_unknown_migrations() -> str:
     """Return an error message if the database has migrations that this version does not know, else ""."""
     loader = MigrationLoader(connection)
-    known_steps = {*loader.disk_migrations, *(old for one in loader.disk_migrations.values() for old in one.replaces)}
+    replaced_steps = [step for migration in loader.disk_migrations.values() for step in migration.replaces]
+    known_steps = {*loader.disk_migrations, *replaced_steps}
     app_labels = {config.label for config in apps.get_app_configs()}  # an outside app may have been taken out again
     unknown_steps = sorted(
         step for step in loader.applied_migrations if step[0] in app_labels and step not in known_steps
@@ -64,12 +65,15 @@ def diagnose_database() -> str:
 def diagnose_database_error(fault: Error) -> str:
     """Explain a database error from the error or the database's state; return "" if it is a program bug."""
     # Django raises its own error while it handles the refusal to make the table of migrations
-    for one in (fault, fault.__context__):
-        if one and (said := command_errors.explain_database_error(one)) != command_errors.UNREACHABLE:
-            return said
-    return diagnose_database() or (
-        command_errors.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else ""
-    )
+    for error in (fault, fault.__context__):
+        if error:
+            message = command_errors.explain_database_error(error)
+            if message != command_errors.UNREACHABLE:
+                return message
+
+    if diagnosis := diagnose_database():
+        return diagnosis
+    return command_errors.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else ""
 
 
 def find_startup_obstacle() -> str:
@@ -80,10 +84,11 @@ def find_startup_obstacle() -> str:
         return NO_HOSTS
 
     try:
-        if restore_marker.has_unfinished_restore(
-            settings.HOME
-        ):  # before anything else is asked: asking SQLite makes the file
+        # This comes first, because any query to SQLite creates the database file.
+        if restore_marker.has_unfinished_restore(settings.HOME):
             return RESTORING
-        return check_unknown_migrations() or (DEMO if demo_marker.find_demo_marker() else diagnose_database())
+        if message := check_unknown_migrations():
+            return message
+        return DEMO if demo_marker.find_demo_marker() else diagnose_database()
     except DatabaseError as error:
         return command_errors.explain_database_error(error)

@@ -52,9 +52,8 @@ class SupervisedProcess:
             self.refused = True
             return
 
-        self.pause = (
-            1.0 if now - self.began >= HEALTHY_AFTER_SECONDS or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
-        )
+        was_healthy = now - self.began >= HEALTHY_AFTER_SECONDS
+        self.pause = 1.0 if was_healthy or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
         self.process = None
         self.due = now + self.pause
         log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))

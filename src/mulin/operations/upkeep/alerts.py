@@ -67,8 +67,9 @@ def _list_destinations() -> list[_Destination]:
 def list_grave_problems(now: datetime) -> list[str]:
     """List the problems that need an operator today, one sentence each."""
     try:
-        found = [str(one.what) for one in list_operator_alarms(collect_system_status(now), now) if one.grave]
-        return [_("夜间备份、演练或校验失败。"), *found] if list_failed_nightly_jobs().exists() else found
+        alarms = list_operator_alarms(collect_system_status(now), now)
+        problems = [str(alarm.what) for alarm in alarms if alarm.grave]
+        return [_("夜间备份、演练或校验失败。"), *problems] if list_failed_nightly_jobs().exists() else problems
     except Error:
         connections.close_all()
         return [_("无法连接数据库。")]

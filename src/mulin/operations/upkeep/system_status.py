@@ -135,6 +135,10 @@ def collect_system_status(now: datetime) -> SystemStatus:
         _find_worker_heartbeat(),
         *(datetime.fromisoformat(report["worked_at"]) for report in reports if "worked_at" in report),
     ]
+    written_at = None
+    if chains:
+        _name, _seq, _head, written_at = chains[0]
+
     return SystemStatus(
         production=settings.PRODUCTION,
         mulin=__version__,
@@ -158,7 +162,7 @@ def collect_system_status(now: datetime) -> SystemStatus:
             report.get("conflict") and server_reports.is_server_report_recent(report, now) for report in reports
         ),
         drill=status.find_latest_restore_drill(local_root) if backup_settings else None,
-        written=chains[0][3] if chains else None,
+        written=written_at,
         sealed_day=day.date if day else None,
         sealed_code=day.code if day else "",
         chains=tuple((name, seq, head) for name, seq, head, _written in chains),

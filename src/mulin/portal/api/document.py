@@ -26,7 +26,9 @@ def _build_parameter_spec(parameter: Parameter) -> Schema:
         "description": parameter.about,
         "schema": dict(parameter.schema),
     }
-    return spec | ({"required": True} if parameter.where == "path" else {})
+    if parameter.where == "path":
+        spec["required"] = True
+    return spec
 
 
 def _build_response_spec(about: str, schema: Any) -> Schema:

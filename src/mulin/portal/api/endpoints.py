@@ -194,17 +194,15 @@ def api_endpoint(
             now = timezone.now()
             language = request.GET.get("lang", settings.LANGUAGE_CODE)
             with translation.override(language if language in LANG.schema["enum"] else settings.LANGUAGE_CODE):
+                rate_limit_response = check_api_rate_limit(request, now)
+                if rate_limit_response is not None:
+                    return rate_limit_response
                 if scope:
-                    return check_api_rate_limit(request, now) or _serve_authenticated_endpoint(
-                        endpoint, request, given, now
-                    )
-                return check_api_rate_limit(request, now) or add_cors_headers(
-                    _serve_json_endpoint(endpoint, request, given, now)
-                )
+                    return _serve_authenticated_endpoint(endpoint, request, given, now)
+                return add_cors_headers(_serve_json_endpoint(endpoint, request, given, now))
 
-        return declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)(
-            serve_endpoint
-        )
+        declare_access = declare_page_access(everybody=True, program=True, get=body is None, post=body is not None)
+        return declare_access(serve_endpoint)
 
     return decorate_handler
 

@@ -78,9 +78,8 @@ def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
         last_matter = Matter.objects.filter(thread__number=given["cursor"]).values("opened_at", "pk").first()
         if last_matter is None:
             raise Http404
-        matters = matters.filter(
-            Q(opened_at__lt=last_matter["opened_at"]) | Q(opened_at=last_matter["opened_at"], pk__lt=last_matter["pk"])
-        )
+        opened_at = last_matter["opened_at"]
+        matters = matters.filter(Q(opened_at__lt=opened_at) | Q(opened_at=opened_at, pk__lt=last_matter["pk"]))
 
     # One row more than the limit shows whether there is a next page.
     page_matters = list(matters[: limit + 1])
@@ -142,8 +141,9 @@ def get_matter_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # no
 @lru_cache(maxsize=2)
 def _build_matters_csv(_etag: str) -> tuple[bytes, ...]:
     """Return the CSV of all matters in chunks, cached in memory so that no withdrawn text stays on disk."""
-    whole = b"".join(stream_csv(iter_matter_table_rows(serialize_matters(_filter_public_matters({}, timezone.now())))))
-    return tuple(whole[at : at + CHUNK] for at in range(0, len(whole), CHUNK))
+    matters = serialize_matters(_filter_public_matters({}, timezone.now()))
+    content = b"".join(stream_csv(iter_matter_table_rows(matters)))
+    return tuple(content[start : start + CHUNK] for start in range(0, len(content), CHUNK))
 
 
 @declare_page_access(everybody=True, program=True)

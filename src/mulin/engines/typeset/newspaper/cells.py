@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from itertools import product
 from typing import Final, NamedTuple
 
 import numpy as np
@@ -94,7 +95,13 @@ def get_preferred_story_width(priority: int) -> int:
     [4, 3, 2, 1]
 
     """
-    return 4 if priority == 10 else 3 if priority >= 7 else 2 if priority >= 4 else 1
+    if priority == 10:
+        return 4
+    if priority >= 7:
+        return 3
+    if priority >= 4:
+        return 2
+    return 1
 
 
 class CellLayouts:
@@ -125,9 +132,18 @@ class CellLayouts:
         if (index, columns) not in self._heads:
             story_part = self.items[index]
             priority = story_part.story.priority
-            sizes_to_skip = 0 if priority >= 8 else 1 if priority >= 5 else 2
-            if priority < LEAD_PRIORITY:  # standing wide for want of others makes nothing more important
+            if priority >= 8:
+                sizes_to_skip = 0
+            elif priority >= 5:
+                sizes_to_skip = 1
+            else:
+                sizes_to_skip = 2
+
+            if priority < LEAD_PRIORITY:
+                # A story that is wide only because the page has room gets no larger headline for it.
                 sizes_to_skip += max(0, columns - get_preferred_story_width(priority))
+            if story_part.part:
+                sizes_to_skip += 2
 
             story = replace(story_part.story, byline="") if story_part.part else story_part.story
             self._heads[index, columns] = lay_out_headline(
@@ -137,7 +153,7 @@ class CellLayouts:
                 grid=self.grid,
                 seams=self._seams,
                 widths=self._widths,
-                modest=sizes_to_skip + 2 * bool(story_part.part),
+                modest=sizes_to_skip,
             )
 
         return self._heads[index, columns]
@@ -175,22 +191,20 @@ class CellLayouts:
             plans = {}
             for height in range(headline_rows + GAP + LEAST_TEXT, self.rows + GAP + 1):
                 body_rows = height - GAP - headline_rows
-                sketches = [
-                    sketch
-                    for air in (0, 1)
-                    for photo_size in photo_sizes
-                    if (
-                        sketch := self._allocate_rows_below_headline(
-                            self.items[index], columns, body_rows - air, air, photo_size
-                        )
+                sketches = []
+                for air, photo_size in product((0, 1), photo_sizes):
+                    sketch = self._allocate_rows_below_headline(
+                        self.items[index], columns, body_rows - air, air, photo_size
                     )
-                ]
-                candidate_plans = (
-                    self._flow_text_into_balanced_columns(self.items[index], columns, body_rows, sketch)
-                    for sketch in sorted(sketches)
-                )
-                if plan := next(filter(None, candidate_plans), None):
-                    plans[height] = plan
+                    if sketch:
+                        sketches.append(sketch)
+
+                # Take the cheapest sketch into which the text really fits.
+                for sketch in sorted(sketches):
+                    plan = self._flow_text_into_balanced_columns(self.items[index], columns, body_rows, sketch)
+                    if plan:
+                        plans[height] = plan
+                        break
 
             self._plans[index, columns] = plans
 
@@ -208,9 +222,12 @@ class CellLayouts:
 
         sizes = []
         priority = self.items[index].story.priority
-        min_span = 2 if priority == LEAD_PRIORITY and columns > 2 else 1  # the lead is seen from across the street
-        for span in range(min_span, min(columns, 2 if priority < 8 else COLUMNS) + 1):
-            photo_height = self.grid.get_span_width(span) * photo[1] / photo[0]
+        pixel_width, pixel_height = photo
+        # The lead's photo should be visible from across the street.
+        min_span = 2 if priority == LEAD_PRIORITY and columns > 2 else 1
+        max_span = min(columns, 2 if priority < 8 else COLUMNS)
+        for span in range(min_span, max_span + 1):
+            photo_height = self.grid.get_span_width(span) * pixel_height / pixel_width
             caption_height = len(self.get_caption_lines(index, span)) * CAPTION + 9
             min_rows, max_rows = ((photo_height * crop + caption_height) / self.grid.pitch for crop in CROP)
             if math.ceil(min_rows) <= math.floor(max_rows):
@@ -224,28 +241,24 @@ class CellLayouts:
         """Allocate the rows below a headline: text first, then the tallest possible photo, then a filler."""
         photo_columns, min_photo_rows, max_photo_rows = photo_size
         spare_lines = columns * body_rows - story_part.lines
-        min_text_rows = (
-            0 if story_part.table and photo_columns < columns else LEAST_TEXT
-        )  # a table may stand beside its text
-        photo_rows = (
-            min(
-                max_photo_rows,
-                max(min_photo_rows, (spare_lines - story_part.headings) // photo_columns),
-                body_rows - min_text_rows,
-            )
-            if photo_columns
-            else 0
-        )
+        # A table may stand beside its text.
+        min_text_rows = 0 if story_part.table and photo_columns < columns else LEAST_TEXT
+
+        photo_rows = 0
+        if photo_columns:
+            free_rows = (spare_lines - story_part.headings) // photo_columns
+            photo_rows = min(max_photo_rows, max(min_photo_rows, free_rows), body_rows - min_text_rows)
         spare_lines -= photo_columns * photo_rows
         if spare_lines < 0 or photo_rows < min_photo_rows:
             return None
 
+        min_filler_rows, max_filler_rows = FILLER_ROW_RANGE
         filler_rows = 0
-        if self._fillers and (spare_lines - story_part.headings) // columns >= FILLER_ROW_RANGE[0]:
+        if self._fillers and (spare_lines - story_part.headings) // columns >= min_filler_rows:
             filler_rows = (spare_lines - story_part.headings) // columns
             spare_lines -= filler_rows * columns
         if (
-            filler_rows > FILLER_ROW_RANGE[1]
+            filler_rows > max_filler_rows
             or spare_lines > 3 * columns + story_part.headings
             or body_rows - filler_rows - photo_rows < min_text_rows
         ):
@@ -256,12 +269,11 @@ class CellLayouts:
             + TIGHT_HEADING_COST * max(0, story_part.headings - spare_lines)
             + APPEARANCE_COST * air
             + self._compute_story_shape_penalty(story_part, columns, body_rows - filler_rows, photo_columns)
-            + 3
-            * APPEARANCE_COST
-            * max(0, photo_rows - MAX_PHOTO_ROWS)
-            * (photo_columns > 1 and story_part.story.priority < 9 and not story_part.table)
         )
-        cost += FILLER_BOX_COST + FILLER_LINE_COST * filler_rows * columns if filler_rows else 0
+        if photo_columns > 1 and story_part.story.priority < 9 and not story_part.table:
+            cost += 3 * APPEARANCE_COST * max(0, photo_rows - MAX_PHOTO_ROWS)
+        if filler_rows:
+            cost += FILLER_BOX_COST + FILLER_LINE_COST * filler_rows * columns
         return CellSketch(cost, air, photo_columns, photo_rows, filler_rows, spare_lines)
 
     def _flow_text_into_balanced_columns(
@@ -269,10 +281,9 @@ class CellLayouts:
     ) -> CellPlan | None:
         """Flow the text into balanced columns; spare lines go above headings first, then to the last columns."""
         cost, air, photo_columns, photo_rows, filler_rows, spare_lines = sketch
-        column_heights = [
-            body_rows - air - filler_rows - (photo_rows if column >= columns - photo_columns else 0)
-            for column in range(columns)
-        ]
+        text_rows = body_rows - air - filler_rows
+        first_photo_column = columns - photo_columns
+        column_heights = [text_rows - (photo_rows if column >= first_photo_column else 0) for column in range(columns)]
 
         for spaced_headings in range(min(spare_lines, story_part.headings), -1, -1):
             balanced_heights = list(column_heights)
@@ -303,16 +314,21 @@ class CellLayouts:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
         priority = story_part.story.priority
         extra_columns = columns - get_preferred_story_width(priority)
-        cost = (
-            extra_columns * 2 * APPEARANCE_COST
-            if extra_columns > 0
-            else -extra_columns * (30 if priority >= 8 else 5) * APPEARANCE_COST
-        )
-        cost += APPEARANCE_COST * max(0, body_rows - 34) + APPEARANCE_COST * max(0, 2 + 2 * columns - body_rows)
-        if photo_columns and not story_part.table:
-            cost += 8 * APPEARANCE_COST * (photo_columns > 2 and priority < 9)  # the lead has the largest photo
-            cost += (60 if priority >= 9 else 20 if priority == 8 else 2) * APPEARANCE_COST * (
-                photo_columns == 1 < columns
-            ) + 2 * APPEARANCE_COST * (photo_columns == columns == COLUMNS)
+        points_per_missing_column = 30 if priority >= 8 else 5
+        points = 2 * extra_columns if extra_columns > 0 else -extra_columns * points_per_missing_column
+        points += max(0, body_rows - 34) + max(0, 2 + 2 * columns - body_rows)
 
-        return cost
+        if photo_columns and not story_part.table:
+            if photo_columns > 2 and priority < 9:  # the lead should have the largest photo
+                points += 8
+            if photo_columns == 1 and columns > 1:  # a narrow photo in a wide story
+                if priority >= 9:
+                    points += 60
+                elif priority == 8:
+                    points += 20
+                else:
+                    points += 2
+            if photo_columns == columns == COLUMNS:
+                points += 2
+
+        return APPEARANCE_COST * points

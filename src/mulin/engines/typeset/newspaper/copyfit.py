@@ -85,11 +85,13 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
     """
     limit = measure * EM
     line_groups: list[list[str]] = [[]]
-    width = _compute_first_line_indent(text, indent)
+    first_line_indent = _compute_first_line_indent(text, indent)
+    width = first_line_indent
     previous_char = ""
     for group in _split_into_unbreakable_text_runs(text, limit, widths):
         new_width = width + _measure_text_advance_width(group, previous_char, widths)
-        if line_groups[-1] and new_width - (HALF if group[-1] in CLOSING else 0) > limit and not group.isspace():
+        hanging_width = HALF if group[-1] in CLOSING else 0
+        if line_groups[-1] and new_width - hanging_width > limit and not group.isspace():
             line_groups.append([])
             new_width = _measure_text_advance_width(group, "", widths) - (HALF if group[0] in OPENING else 0)
         if line_groups[-1] or not group.isspace():
@@ -98,17 +100,12 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
             previous_char = group[-1]
 
     if len(line_groups) > 1 and len(line_groups[-1]) == 1 and HAN.match(line_groups[-1][0]):
-        _avoid_single_character_last_line(line_groups, limit, _compute_first_line_indent(text, indent), widths)
+        _avoid_single_character_last_line(line_groups, limit, first_line_indent, widths)
 
     lines = ["".join(groups).strip() for groups in line_groups]
     for index, line in enumerate(lines[:-1]):
-        if (
-            line
-            and limit
-            - _measure_text_advance_width(line, "", widths)
-            - (0 if index else _compute_first_line_indent(text, indent))
-            >= RAGGED
-        ):
+        line_indent = 0 if index else first_line_indent
+        if line and limit - _measure_text_advance_width(line, "", widths) - line_indent >= RAGGED:
             lines[index] = line + " "
 
     return tuple(lines)
@@ -123,18 +120,20 @@ def _avoid_single_character_last_line(
         new_groups[index + 1].insert(0, new_groups[index].pop())
         next_line = "".join(new_groups[index + 1])
         line = "".join(new_groups[index])
-        if (
-            _measure_text_advance_width(next_line, "", widths) - (HALF if next_line[-1] in CLOSING else 0) > limit
-            or not line
-        ):
+        next_line_width = _measure_text_advance_width(next_line, "", widths) - (HALF if next_line[-1] in CLOSING else 0)
+        if next_line_width > limit or not line:
             return
-        if limit - _measure_text_advance_width(line, "", widths) - (0 if index else indent) <= LOOSEST:
+
+        line_indent = 0 if index else indent
+        if limit - _measure_text_advance_width(line, "", widths) - line_indent <= LOOSEST:
             line_groups[:] = new_groups
             return
 
 
 def _compute_first_line_indent(text: str, indent: int) -> int:
-    return indent * EM - (HALF if indent and text[:1] in OPENING and text else 0)
+    if indent and text and text[0] in OPENING:
+        return indent * EM - HALF
+    return indent * EM
 
 
 def _measure_text_advance_width(group: str, before: str, widths: CharWidths) -> int:
@@ -163,11 +162,13 @@ def _split_into_unbreakable_text_runs(text: str, limit: int, widths: CharWidths)
         else:
             groups.append(unit)
 
-    return [
-        part
-        for group in groups
-        for part in (group if len(group) > 1 and _measure_text_advance_width(group, "", widths) > limit else [group])
-    ]
+    runs: list[str] = []
+    for group in groups:
+        if len(group) > 1 and _measure_text_advance_width(group, "", widths) > limit:
+            runs.extend(group)  # one character at a time
+        else:
+            runs.append(group)
+    return runs
 
 
 def split_text_at_line_limit(

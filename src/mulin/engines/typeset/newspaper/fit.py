@@ -78,9 +78,9 @@ def fit_stories_to_pages(
     sanitizer = TextSanitizer(book, measuring.ANY_LENGTH)
     stories = [measuring.make_story_printable(story, sanitizer) for story in items]
     printable_fillers = tuple(measuring.make_filler_text_printable(filler, sanitizer) for filler in fillers)
-    body_widths, headline_widths = measuring.measure_char_widths(
-        book, [text for story in stories for text in measuring.list_story_texts(story)]
-    )
+
+    texts = [text for story in stories for text in measuring.list_story_texts(story)]
+    body_widths, headline_widths = measuring.measure_char_widths(book, texts)
     break_costs = HeadlineBreakCosts([block.text for story in stories for block in story.text])
     stories_with_lines = [
         (story, measuring.break_story_into_lines(story, grid.measure, body_widths, headline_widths))
@@ -134,15 +134,16 @@ def fit_stories_to_pages(
     empty_rows_by_page = [
         strip.rows if strip and not _can_filler_text_fill_gap(strip, printable_fillers) else 0 for strip in strips
     ]
+    all_frames = [frame for page in frames for frame in page]
     return Layout(
         grid=grid,
         pages=tuple(map(tuple, frames)),
         strips=tuple(strips),
         fillers=printable_fillers,
         dropped=tuple(dropped),
-        remarks=tuple(_list_editor_warnings([frame for page in frames for frame in page], empty_rows_by_page)),
+        remarks=tuple(_list_editor_warnings(all_frames, empty_rows_by_page)),
         missing=sanitizer.missing,
-        white=sum(empty_rows_by_page) * COLUMNS + sum(frame.white for page in frames for frame in page),
+        white=sum(empty_rows_by_page) * COLUMNS + sum(frame.white for frame in all_frames),
         room=sum(rows_by_page) * COLUMNS,
         nodes=search.pages.nodes,
     )
@@ -191,7 +192,8 @@ def _validate_newspaper_issue_input(stories: Sequence[Story], pages: int, pins: 
 
 
 def _can_filler_text_fill_gap(strip: Box, fillers: Sequence[Filler]) -> bool:
-    return bool(fillers) and FILLER_ROW_RANGE[0] <= strip.rows + GAP <= FILLER_ROW_RANGE[1]
+    min_rows, max_rows = FILLER_ROW_RANGE
+    return bool(fillers) and min_rows <= strip.rows + GAP <= max_rows
 
 
 def _explain_why_story_was_dropped(story: Story, area: int) -> str:

@@ -24,7 +24,9 @@ def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int,
     row = FOLIO_ROWS if number else MASTHEAD_ROWS
     for band_index, band in enumerate(page.bands):
         column = 0
-        for width, pieces in band.columns if (band_index + number) % 2 == 0 else band.columns[::-1]:
+        is_mirrored = (band_index + number) % 2 == 1
+        band_columns = band.columns[::-1] if is_mirrored else band.columns
+        for width, pieces in band_columns:
             top = row
             for piece, height in zip(pieces, pages.split_column_height(width, pieces, band.height), strict=True):
                 frames.append(_build_positioned_story_frame(cells, piece, Box(column, top, width, height)))
@@ -40,23 +42,34 @@ def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> F
     headline = cells.get_headline(piece, box.columns)
     top = box.row + headline.rows + plan.air
     first_photo_column = box.columns - plan.photo_columns
+
+    text = []
+    for column, row, block in plan.text:
+        rows_of_photo_above = plan.photo_rows if column >= first_photo_column else 0
+        text.append((box.column + column, top + row + rows_of_photo_above, block))
+
+    photo = None
+    caption: tuple[str, ...] = ()
+    table = None
+    if plan.photo_columns:
+        photo = Box(box.column + first_photo_column, top, plan.photo_columns, plan.photo_rows)
+        caption = cells.get_caption_lines(piece, plan.photo_columns)
+        table = cells.get_wrapped_table(piece, plan.photo_columns)
+
+    filler = None
+    if plan.filler:
+        filler = Box(box.column, box.row + box.rows - GAP - plan.filler, box.columns, plan.filler)
+
     return Frame(
         story=cells.items[piece].story,
         part=cells.items[piece].part,
         box=box,
         head=headline,
         air=plan.air,
-        photo=Box(box.column + first_photo_column, top, plan.photo_columns, plan.photo_rows)
-        if plan.photo_columns
-        else None,
-        caption=cells.get_caption_lines(piece, plan.photo_columns) if plan.photo_columns else (),
-        table=cells.get_wrapped_table(piece, plan.photo_columns) if plan.photo_columns else None,
-        text=tuple(
-            (box.column + column, top + row + (plan.photo_rows if column >= first_photo_column else 0), block)
-            for column, row, block in plan.text
-        ),
-        filler=Box(box.column, box.row + box.rows - GAP - plan.filler, box.columns, plan.filler)
-        if plan.filler
-        else None,
+        photo=photo,
+        caption=caption,
+        table=table,
+        text=tuple(text),
+        filler=filler,
         white=plan.white,
     )

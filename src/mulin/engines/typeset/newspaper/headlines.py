@@ -1,18 +1,18 @@
 """Headlines: as large as their space allows, and not broken inside a word, as judged from the issue's own text.
 
-Chinese writes no blanks between words. What belongs together is learned from the texts of the issue: two characters
-that meet there again and again, and seldom apart, are a word. A writer's own line ends go before all of this.
+Chinese has no spaces between words, so words are learned from the texts of the issue: two characters that often
+occur together, and seldom apart, are a word. Line breaks typed by the writer take precedence.
 """
 
 from __future__ import annotations
 
 import math
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
 from itertools import accumulate, pairwise
-from typing import Final
+from typing import Final, NamedTuple
 
 from mulin.engines.typeset.newspaper.copyfit import (
     CLOSING,
@@ -96,9 +96,9 @@ class HeadlineBreakCosts:
         if pair_count > 1 and pair_count * 3 >= min(self._single[before], self._single[after]):
             return INSIDE_WORD_COST
 
-        return (
-            20 if before in GOOD_LINE_ENDS or after in GOOD_LINE_STARTS or not HAN.match(after) else DOUBTFUL_BREAK_COST
-        )
+        if before in GOOD_LINE_ENDS or after in GOOD_LINE_STARTS or not HAN.match(after):
+            return 20
+        return DOUBTFUL_BREAK_COST
 
 
 @dataclass(frozen=True)
@@ -127,11 +127,8 @@ def _compute_chinese_latin_spacing(text: str) -> list[int]:
 
 
 def _measure_headline(text: str, widths: CharWidths) -> int:
-    return (
-        sum(widths[char] for char in text)
-        + sum(_compute_chinese_latin_spacing(text))
-        - (HALF if text[-1:] in CLOSING and text else 0)
-    )
+    hanging_width = HALF if text and text[-1] in CLOSING else 0
+    return sum(widths[char] for char in text) + sum(_compute_chinese_latin_spacing(text)) - hanging_width
 
 
 def split_title_lines(title: str) -> tuple[str, ...]:
@@ -164,28 +161,48 @@ def break_headline_into_lines(
         return offsets[end] - offsets[start] - gaps[start] - (HALF if title[end - 1] in CLOSING else 0)
 
     @cache
-    def find_best_line_breaks(start: int, left: int) -> tuple[int, int, tuple[str, ...]] | None:
+    def find_best_line_breaks(start: int, lines_left: int) -> tuple[int, int, tuple[str, ...]] | None:
+        """Return the total cost, the cost of the worst break and the lines for the title from `start` on."""
         if measure_line_width(start, len(title)) <= room:
             return 0, 0, (title[start:].strip(),)
 
+        if lines_left <= 1:
+            return None
+
         best = None
-        for end in range(start + 1, len(title)) if left > 1 else ():
+        for end in range(start + 1, len(title)):
             if measure_line_width(start, end) > room:
                 break
-            if rest := find_best_line_breaks(end, left - 1):
-                break_cost = seams.compute_break_cost(title, end)
-                unevenness = abs(measure_line_width(start, end) - offsets[-1] // most) // 200
-                candidate = (
-                    rest[0] + break_cost + unevenness,
-                    max(break_cost, rest[1]),
-                    (title[start:end].strip(), *rest[2]),
-                )
-                best = candidate if best is None else min(best, candidate)
+            rest = find_best_line_breaks(end, lines_left - 1)
+            if rest is None:
+                continue
+
+            rest_cost, rest_worst_break, rest_lines = rest
+            break_cost = seams.compute_break_cost(title, end)
+            unevenness = abs(measure_line_width(start, end) - offsets[-1] // most) // 200
+            lines = (title[start:end].strip(), *rest_lines)
+            candidate = (rest_cost + break_cost + unevenness, max(break_cost, rest_worst_break), lines)
+            best = candidate if best is None else min(best, candidate)
 
         return best
 
     best_breaks = find_best_line_breaks(0, most)
-    return None if best_breaks is None else (best_breaks[1], best_breaks[2])
+    return best_breaks[1:] if best_breaks else None  # without the total cost
+
+
+class _HeadlineOption(NamedTuple):
+    size: int
+    break_cost: int
+    lines: tuple[str, ...]
+
+
+def _pick_headline_option(options: Sequence[_HeadlineOption]) -> _HeadlineOption | None:
+    """Return the first option with good breaks, or else the first with doubtful ones, or else the first of all."""
+    for cost_limit in (DOUBTFUL_BREAK_COST, INSIDE_WORD_COST, FORBIDDEN_BREAK_COST + 1):
+        for option in options:
+            if option.break_cost < cost_limit:
+                return option
+    return None
 
 
 def lay_out_headline(
@@ -206,34 +223,30 @@ def lay_out_headline(
 
     Returns
     -------
-    Head
+    Headline
         With more rows than any page has when the title does not fit this width.
 
     """
     width = grid.get_span_width(columns)
     sizes = SIZES[columns][min(modest, len(SIZES[columns]) - 2) :]
-    tries = [(size, most) for most in range(1, LINES[columns] + 1) for size in sizes]
-    tries += [(sizes[-1], most) for most in range(LINES[columns] + 1, MOST_LINES + 1)]
-    found = [
-        (size, break_headline_into_lines(story.title, int(width * EM / size), most, seams, widths))
-        for size, most in tries
-    ]
-    ways = [(size, *way) for size, way in found if way]
-    own = split_title_lines(story.title)
-    ways = [way for way in ways if way[2] == own] or ways  # smaller print rather than other line ends than the writer's
-    size, seam, broken = next(
-        (
-            way
-            for least in (DOUBTFUL_BREAK_COST, INSIDE_WORD_COST, FORBIDDEN_BREAK_COST + 1)
-            for way in ways
-            if way[1] < least
-        ),
-        (sizes[-1], FORBIDDEN_BREAK_COST, ()),
-    )
-    if not broken:
-        return Headline((), size, (), (), UNFIT, doubtful=False)
+    attempts = [(size, max_lines) for max_lines in range(1, LINES[columns] + 1) for size in sizes]
+    attempts += [(sizes[-1], max_lines) for max_lines in range(LINES[columns] + 1, MOST_LINES + 1)]
 
-    below = break_into_lines(deck, int(width / DECK), 0, widths) if deck else ()
-    writer = break_into_lines(story.byline, int(width / SMALL), 0, widths) if story.byline else ()
-    head = Headline(broken, size, below, writer, 0, doubtful=seam >= DOUBTFUL_BREAK_COST)
-    return replace(head, rows=math.ceil((head.height + HEADLINE_PADDING) / grid.pitch - 0.15))
+    options = []
+    for size, max_lines in attempts:
+        breaks = break_headline_into_lines(story.title, int(width * EM / size), max_lines, seams, widths)
+        if breaks:
+            options.append(_HeadlineOption(size, *breaks))
+
+    # Prefer smaller print to line breaks other than the writer's.
+    typed_lines = split_title_lines(story.title)
+    options_as_typed = [option for option in options if option.lines == typed_lines]
+    best = _pick_headline_option(options_as_typed or options)
+    if best is None:
+        return Headline((), sizes[-1], (), (), UNFIT, doubtful=False)
+
+    deck_lines = break_into_lines(deck, int(width / DECK), 0, widths) if deck else ()
+    byline_lines = break_into_lines(story.byline, int(width / SMALL), 0, widths) if story.byline else ()
+    is_doubtful = best.break_cost >= DOUBTFUL_BREAK_COST
+    headline = Headline(best.lines, best.size, deck_lines, byline_lines, 0, doubtful=is_doubtful)
+    return replace(headline, rows=math.ceil((headline.height + HEADLINE_PADDING) / grid.pitch - 0.15))

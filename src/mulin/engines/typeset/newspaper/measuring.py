@@ -44,9 +44,10 @@ def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidth
         package_cache_path=str(TEMPLATES),
     )
     measured_body, measured_headline = json.loads(compiler.query("<widths>", field="value", one=True))
-    return CharWidths(zip(chars, map(round, measured_body), strict=True)), CharWidths(
-        zip(chars, map(round, measured_headline), strict=True)
-    )
+
+    body_widths = CharWidths(zip(chars, map(round, measured_body), strict=True))
+    headline_widths = CharWidths(zip(chars, map(round, measured_headline), strict=True))
+    return body_widths, headline_widths
 
 
 T = TypeVar("T")
@@ -62,27 +63,29 @@ def _copy_with_unvalidated_changes(thing: T, **changes: object) -> T:
 
 def make_story_printable(story: Story, ink: TextSanitizer) -> Story:
     """Return a copy of a story with every undrawable character replaced."""
-    plain = {
-        name: ink.make_printable(join_lines_with_spaces(getattr(story, name))) for name in ("deck", "byline", "section")
-    }
-    photo = story.photo and _copy_with_unvalidated_changes(
-        story.photo,
-        **{
-            name: ink.make_printable(join_lines_with_spaces(getattr(story.photo, name)))
-            for name in ("alt", "caption", "credit")
-        },
-    )
+
+    def make_fields_printable(source: object, *names: str) -> dict[str, str]:
+        return {name: ink.make_printable(join_lines_with_spaces(getattr(source, name))) for name in names}
+
+    single_line_fields = make_fields_printable(story, "deck", "byline", "section")
+    photo = None
+    if story.photo:
+        photo_fields = make_fields_printable(story.photo, "alt", "caption", "credit")
+        photo = _copy_with_unvalidated_changes(story.photo, **photo_fields)
+
     title = "\n".join(ink.make_printable(part) for part in split_paragraphs([story.title]))
     text = [type(block)(ink.make_printable(block.text)) for block in story.text]
-    table = story.table and _copy_with_unvalidated_changes(
-        story.table,
-        columns=[
+
+    table = None
+    if story.table:
+        columns = [
             _copy_with_unvalidated_changes(column, title=ink.make_printable(column.title))
             for column in story.table.columns
-        ],
-        rows=[[ink.make_printable(join_lines_with_spaces(cell)) for cell in row] for row in story.table.rows],
-    )
-    return _copy_with_unvalidated_changes(story, **plain, title=title, text=text, photo=photo, table=table)
+        ]
+        rows = [[ink.make_printable(join_lines_with_spaces(cell)) for cell in row] for row in story.table.rows]
+        table = _copy_with_unvalidated_changes(story.table, columns=columns, rows=rows)
+
+    return _copy_with_unvalidated_changes(story, **single_line_fields, title=title, text=text, photo=photo, table=table)
 
 
 def list_story_texts(story: Story) -> list[str]:
@@ -154,10 +157,14 @@ def split_long_story(
         part_blocks, rest = split_text_at_line_limit(rest, line_limit if part < continuations else total_lines)
         if part < continuations:
             part_blocks += (LineBlock("jump", (f"（下转第{page + part + 2}版）",)),)
-        follows = f"（上接第{page + part}版）" if part else ""
-        story_parts.append(
-            StoryPart(story, part, part_blocks, None if part else photo, follows, None if part else story.table)
-        )
-        line_limit = -(-sum(len(block.lines) for block in rest) // max(1, continuations - part))
+
+        if part:
+            story_parts.append(StoryPart(story, part, part_blocks, None, f"（上接第{page + part}版）", None))
+        else:
+            story_parts.append(StoryPart(story, part, part_blocks, photo, "", story.table))
+
+        # Share the remaining lines evenly among the remaining parts, rounding up.
+        lines_left = sum(len(block.lines) for block in rest)
+        line_limit = -(-lines_left // max(1, continuations - part))
 
     return story_parts

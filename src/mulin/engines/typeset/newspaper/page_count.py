@@ -56,11 +56,10 @@ def fit_to_fewest_pages(
         )
 
     last_pinned_page = max((pins or {}).values(), default=1)
-    page_counts = [
-        pages for pages in choices if pages >= last_pinned_page and pages * MOST_ON_A_PAGE >= len(items)
-    ] or choices[-1:]
+    page_counts = [pages for pages in choices if pages >= last_pinned_page and pages * MOST_ON_A_PAGE >= len(items)]
+
     layouts = []
-    for pages in page_counts:
+    for pages in page_counts or choices[-1:]:
         layouts.append(try_newspaper_layout(pages, A3.measure))
         if len(layouts[-1].dropped) <= len(items) // DROP_ONE_IN:
             break

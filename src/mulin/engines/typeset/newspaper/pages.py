@@ -1,8 +1,8 @@
 """The exact layout of one newspaper page: which stories share a band, their widths, and each band's height.
 
-A page is a stack of bands; a band holds one to three pieces side by side, two of them perhaps one above the other.
-The most important piece left always leads the next band, so a page reads from its top. Under that rule every set of
-pieces is reached in every way there is, and the cheapest is kept for every number of rows.
+A page is a stack of bands; a band holds one to three stories side by side, two of which may be stacked. The most
+important remaining story always leads the next band, so importance falls from the top of the page. Within that rule,
+dynamic programming tries every arrangement of every set of stories and keeps the cheapest for each number of rows.
 """
 
 from __future__ import annotations
@@ -189,9 +189,10 @@ class PageSolver:
                 continue
 
             current_costs = costs[placed]
-            for next_placed, positions in list_possible_next_story_groups(len(pieces))[placed]:
+            next_steps = list_possible_next_story_groups(len(pieces))[placed]
+            for next_placed, positions in next_steps:
                 band = tuple(pieces[position] for position in positions)
-                band_costs = self._get_story_row_layout_costs(band)[0]
+                band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
                 if band_costs.min() < IMPOSSIBLE_COST:
                     new_costs = self._combine_stacked_story_costs(current_costs, band_costs)
                     costs[next_placed] = (
@@ -199,7 +200,9 @@ class PageSolver:
                     )
                     predecessors.setdefault(next_placed, []).append((placed, band))
 
-            first_unplaced = list_possible_next_story_groups(len(pieces))[placed][0][1][0]
+            # Alternatively, leave out the first unplaced story; it is alone in the first step's band.
+            _mask, first_band = next_steps[0]
+            first_unplaced = first_band[0]
             next_placed = placed | 1 << first_unplaced
             new_costs = np.minimum(current_costs + self.get_omission_cost(pieces[first_unplaced]), IMPOSSIBLE_COST)
             costs[next_placed] = np.minimum(costs[next_placed], new_costs) if next_placed in costs else new_costs
@@ -228,7 +231,7 @@ class PageSolver:
         while placed:
             previous_placed, band, height = self._find_previous_layout_step(costs, predecessors, pieces, placed, row)
             if band:
-                costs_by_arrangement = self._get_story_row_layout_costs(band)[1]
+                _band_costs, costs_by_arrangement = self._get_story_row_layout_costs(band)
                 cheapest = min(
                     range(len(costs_by_arrangement)), key=lambda index: int(costs_by_arrangement[index][height])
                 )
@@ -256,9 +259,8 @@ class PageSolver:
                     return previous_placed, band, 0
                 continue
 
-            costs_by_band_height = (
-                costs[previous_placed][row::-1] + self._get_story_row_layout_costs(band)[0][: row + 1]
-            )
+            band_costs, _costs_by_arrangement = self._get_story_row_layout_costs(band)
+            costs_by_band_height = costs[previous_placed][row::-1] + band_costs[: row + 1]
             height = int(costs_by_band_height.argmin())
             if costs_by_band_height[height] == costs[placed][row]:
                 return previous_placed, band, height

@@ -21,7 +21,7 @@ PAGE: Final = b"#set page(width: auto, height: auto, margin: 0pt)\n#image(sys.in
 def remove_photo_from_pdf(pdf: bytes, photo: Photo) -> bytes:
     """Return a newspaper PDF with a photo blanked out, or the same bytes if the photo is not in it.
 
-    The picture itself goes, it is not covered: nobody finds it in the file any more.
+    The image data is replaced, not covered, so it cannot be recovered from the file.
     """
     parts = []
     end = 0
@@ -39,12 +39,14 @@ def remove_photo_from_pdf(pdf: bytes, photo: Photo) -> bytes:
 def render_pdf_page_png(pdf: Path, number: int, *, ppi: int) -> bytes:
     """Render one page of a PDF file as a PNG."""
     inputs = {"file": f"/{pdf.name}", "page": str(number)}
-    return cast("bytes", typst.Compiler(PAGE, root=str(pdf.parent), sys_inputs=inputs).compile(format="png", ppi=ppi))
+    compiler = typst.Compiler(PAGE, root=str(pdf.parent), sys_inputs=inputs)
+    return cast("bytes", compiler.compile(format="png", ppi=ppi))
 
 
 def _are_images_alike(first_jpeg: bytes, second_jpeg: bytes) -> bool:
     with Image.open(io.BytesIO(first_jpeg)) as first, Image.open(io.BytesIO(second_jpeg)) as second:
-        return max(ImageStat.Stat(ImageChops.difference(first, second)).mean) < MAX_PIXEL_DIFFERENCE
+        difference = ImageChops.difference(first, second)
+        return max(ImageStat.Stat(difference).mean) < MAX_PIXEL_DIFFERENCE
 
 
 def _build_blank_jpeg(width: int, height: int) -> bytes:

@@ -73,7 +73,8 @@ def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) ->
     filler_queue = list(layout.fillers)
     pages = []
     for number, frames in enumerate(layout.pages):
-        elements = [*(_draw_page_header(paper, layout, number, ink) if number else _draw_masthead(paper, layout, ink))]
+        header = _draw_page_header(paper, layout, number, ink) if number else _draw_masthead(paper, layout, ink)
+        elements = list(header)
         elements += [element for frame in frames for element in _draw_story(layout.grid, frame, paper.colour)]
         elements += _draw_story_separators(layout.grid, frames)
         for box in [*(frame.filler for frame in frames), layout.strips[number]]:
@@ -213,22 +214,37 @@ def _draw_masthead(paper: Newspaper, layout: Layout, sanitizer: TextSanitizer) -
 
     yield _build_ruled_line_element(left, top + 6.6 * pitch, width, 3, paper.colour)
     yield _build_ruled_line_element(left, top + 6.6 * pitch + 5, width, 0.6, paper.colour)
-    heads = [[frame for frame in frames if not frame.part] for frames in layout.pages]
-    leads = [(number, max(page, key=lambda frame: frame.story.priority)) for number, page in enumerate(heads) if page]
-    leads = leads[1:4] if heads[0] else leads[:3]
-    if leads:
-        each = (width - (len(leads) - 1) * grid.gutter) / len(leads)
-        for order, (number, frame) in enumerate(leads):
-            x = left + order * (each + grid.gutter)
-            title = frame.story.title.replace("\n", "")
-            text_width = int(each / 10.5) - 3
-            title = title if len(title) <= text_width else title[: text_width - 1] + "…"
-            yield _build_text_element(
-                x, top + 7.6 * pitch, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour
-            )
-            yield _build_text_element(x + 28, top + 7.6 * pitch, each - 28, [title], 10.5)
+    yield from _draw_page_teasers(paper, layout)
 
-        yield _build_ruled_line_element(left, top + (MASTHEAD_ROWS - 1.1) * pitch, width, 0.6, HAIRLINE_COLOUR)
+
+def _draw_page_teasers(paper: Newspaper, layout: Layout) -> Iterator[PageElement]:
+    """Draw the titles of the lead stories of up to three inside pages at the foot of the masthead."""
+    grid = layout.grid
+    left = grid.get_column_left(0)
+    top = grid.get_row_top(0)
+    width = grid.get_span_width(COLUMNS)
+
+    leads = []
+    for number, frames in enumerate(layout.pages):
+        first_parts = [frame for frame in frames if not frame.part]
+        if number and first_parts:
+            leads.append((number, max(first_parts, key=lambda frame: frame.story.priority)))
+    leads = leads[:3]
+    if not leads:
+        return
+
+    y = top + 7.6 * grid.pitch
+    teaser_width = (width - (len(leads) - 1) * grid.gutter) / len(leads)
+    max_chars = int(teaser_width / 10.5) - 3
+    for position, (number, lead) in enumerate(leads):
+        x = left + position * (teaser_width + grid.gutter)
+        title = lead.story.title.replace("\n", "")
+        if len(title) > max_chars:
+            title = title[: max_chars - 1] + "…"
+        yield _build_text_element(x, y, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour)
+        yield _build_text_element(x + 28, y, teaser_width - 28, [title], 10.5)
+
+    yield _build_ruled_line_element(left, top + (MASTHEAD_ROWS - 1.1) * grid.pitch, width, 0.6, HAIRLINE_COLOUR)
 
 
 def _draw_page_header(paper: Newspaper, layout: Layout, number: int, sanitizer: TextSanitizer) -> Iterator[PageElement]:
@@ -303,7 +319,10 @@ def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
             "w": grid.get_span_width(1),
             "lines": block.lines,
         }
-        indent = (1.5 if block.lines[0][:1] in OPENING else 2) if block.opens and block.kind == "text" else 0
+        indent: float = 0
+        if block.opens and block.kind == "text":
+            # An opening mark brings half an em of white with it.
+            indent = 1.5 if block.lines[0][:1] in OPENING else 2
         yield {"kind": block.kind, "indent": indent, "closes": block.closes, "colour": colour} | placement
 
 
@@ -336,12 +355,20 @@ def _draw_table(
     y = grid.get_row_top(box.row) + 2
     width = grid.get_span_width(box.columns)
     extra_row_height = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
-    tones = ["", *((source_table and source_table.tones) or [""] * len(table.rows))]
+    body_tones = source_table.tones if source_table and source_table.tones else [""] * len(table.rows)
+    tones = ["", *body_tones]  # the heading row has none
+
     yield _build_ruled_line_element(x, y - 2, width, 1.2, colour)
     for row_index, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
         for column_index, (lines, (left, cell_width)) in enumerate(zip(cells, table.edges, strict=True)):
             is_last_column = column_index == len(cells) - 1
-            text_colour = TONES[tones[row_index]] if is_last_column and row_index else SOFT if not row_index else INK
+            if row_index == 0:
+                text_colour = SOFT
+            elif is_last_column:
+                text_colour = TONES[tones[row_index]]
+            else:
+                text_colour = INK
+
             bold = not row_index or (is_last_column and bool(tones[row_index]))
             align = source_table.columns[column_index].align if source_table else "left"
             top = y + (PADDING + extra_row_height) / 2
@@ -413,7 +440,8 @@ def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, .
         )  # typst sets figures apart from the text
         breaks = break_headline_into_lines(text, line_width, max_lines, HeadlineBreakCosts(()), CharWidths())
         if breaks and 19 + max_lines * size * 1.5 <= _compute_filler_panel_height(grid, box) - 8:
-            return size, breaks[1]
+            _break_cost, lines = breaks
+            return size, lines
     return None
 
 
@@ -423,11 +451,14 @@ def _compute_filler_panel_height(grid: Grid, box: Box) -> float:
 
 def _draw_filler_panel(grid: Grid, box: Box, filler_queue: list[Filler], colour: str) -> Iterator[PageElement]:
     """Draw a panel with the next filler text that fits, and move that text to the end of the queue."""
-    found = next(((one, small) for one in filler_queue if (small := _fit_filler_text(grid, box, one.text))), None)
-    if found is None:
+    for filler in filler_queue:
+        size_and_lines = _fit_filler_text(grid, box, filler.text)
+        if size_and_lines:
+            break
+    else:
         return
 
-    filler, (size, lines) = found
+    size, lines = size_and_lines
     filler_queue.remove(filler)
     filler_queue.append(filler)
 

@@ -48,10 +48,11 @@ class PageAssignmentSearch:
 
     def estimate_story_area(self, piece: int) -> int:
         """Return the area, in lines of one column, that a story takes at its best size with headline and photo."""
-        tries = [
+        costs_and_areas = [
             (int(costs.min()), int(costs.argmin()) * width) for width, costs in self._list_story_costs_by_width(piece)
         ]
-        return min(tries)[1]
+        _cost, area = min(costs_and_areas)
+        return area
 
     def _list_story_costs_by_width(self, piece: int) -> list[tuple[int, CostsByHeight]]:
         return [(width, self.cells.get_costs_by_height(piece, width)) for width in range(1, COLUMNS + 1)]
@@ -95,11 +96,8 @@ class PageAssignmentSearch:
         wrong_page_cost = sum(
             self._get_wrong_page_penalty(piece, page) for piece, page in enumerate(assignment) if page != UNPLACED
         )
-        return (
-            omission_cost
-            + wrong_page_cost
-            + sum(self._solve_page_layout(assignment, number).cost for number in range(len(self._rows)))
-        )
+        layout_cost = sum(self._solve_page_layout(assignment, number).cost for number in range(len(self._rows)))
+        return omission_cost + wrong_page_cost + layout_cost
 
     def run(self, chance: random.Random, budget: int) -> None:
         """Try random moves and swaps of stories between pages until the step budget is used."""
@@ -109,8 +107,10 @@ class PageAssignmentSearch:
             # Count every attempt, even one answered from the cache, so that the loop always ends.
             self.pages.nodes += 1
             assignment = self._propose_random_move(chance, movable_pieces)
-            if max(map(assignment.count, range(len(self._rows)))) > MOST_ON_A_PAGE:
+            most_stories_on_a_page = max(assignment.count(page) for page in range(len(self._rows)))
+            if most_stories_on_a_page > MOST_ON_A_PAGE:
                 continue
+
             new_cost = self._compute_total_cost(assignment)
             if new_cost < cost:
                 self._place = assignment

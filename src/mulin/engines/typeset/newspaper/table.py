@@ -83,13 +83,14 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
     if min(column_width for _, column_width in edges) < MIN_COLUMN_CHARS * TABLE_FONT_SIZE:
         return None
 
-    rows = tuple(
-        tuple(
+    def wrap_row(cells: Sequence[str]) -> tuple[tuple[str, ...], ...]:
+        return tuple(
             break_into_lines(join_lines_with_spaces(text), int(column_width / TABLE_FONT_SIZE), 0, widths) or ("",)
             for text, (_, column_width) in zip(cells, edges, strict=True)
         )
-        for cells in [[column.title for column in table.columns], *table.rows]
-    )
+
+    headings = [column.title for column in table.columns]
+    rows = tuple(wrap_row(cells) for cells in [headings, *table.rows])
     if max(len(cell) for row in rows for cell in row) > MAX_CELL_LINES:
         return None
 
