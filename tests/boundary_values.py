@@ -1,4 +1,4 @@
-"""Short ways to write the two sides of a figure in a test."""
+"""Short helpers for testing the values on both sides of a limit."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ day = date.fromisoformat
 
 
 def moment(text: str) -> datetime:
-    """A time in Shanghai, given in UTC as the views give it: code that takes the UTC day for the local one shows."""
+    """Return a Shanghai time in UTC, as views pass it, which exposes code that takes the UTC day for the local one."""
     return datetime.fromisoformat(text).replace(tzinfo=ZoneInfo("Asia/Shanghai")).astimezone(UTC)
 
 
 def refusal_of(function: Callable[..., object], *args: Any, **kwargs: Any) -> str:
-    """The sentence with which a call is refused; empty when it succeeds."""
+    """Return the message with which a call is refused, or "" if it succeeds."""
     try:
         function(*args, **kwargs)
     except Refusal as refusal:

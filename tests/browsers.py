@@ -19,11 +19,12 @@ from tests.world import NOON
 
 
 def signed_in(name: str, role: str | None, place: Place) -> Client:
-    """A browser in which that login is signed in, past its second factor."""
+    """Return a browser in which the login is signed in, past its second factor."""
     client = Client()
     login = Login.objects.get(username=name)
     if role and not login.role_grants.exists():
         grant_role(login, role=role, place=place, by=SYSTEM, now=NOON)
+
     client.force_login(login)
     device, _new = TOTPDevice.objects.get_or_create(user=login, name="test", confirmed=True)
     session = client.session

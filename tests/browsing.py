@@ -91,9 +91,9 @@ class Page:
 
     def submit(self, action: str = "", /, **typed: Any) -> Page:
         """Send a form that must be accepted."""
-        answer = self.send(action, **typed)
-        assert answer.status == 200, answer.text
-        return answer
+        page = self.send(action, **typed)
+        assert page.status == 200, page.text
+        return page
 
     def press(self, label: str, /, **typed: Any) -> Page:
         """Fill in a form and press its button, whose text begins with the label; the form must be accepted."""
@@ -103,7 +103,7 @@ class Page:
 
         button = buttons[0]
         form = next(button.iterancestors("form"))
-        pressed = {button.get("name"): button.get("value", "")} if button.get("name") else {}
-        answer = self._send_form(form, button.get("formaction", form.get("action", "")), {**pressed, **typed})
-        assert answer.status == 200, answer.text
-        return answer
+        button_value = {button.get("name"): button.get("value", "")} if button.get("name") else {}
+        page = self._send_form(form, button.get("formaction", form.get("action", "")), {**button_value, **typed})
+        assert page.status == 200, page.text
+        return page

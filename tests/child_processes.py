@@ -1,4 +1,4 @@
-"""Other processes that see the database of the test: for killing them."""
+"""Child processes that use the test's database, so that tests can kill them."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ for line in sys.stdin:
 
 
 def environment(home: Path) -> dict[str, str]:
-    """What a process needs to find the database of the test; `home` becomes its home folder."""
+    """Return the environment with which a process finds the test's database; `home` becomes its home folder."""
     env = {
         **os.environ,
         "DJANGO_SETTINGS_MODULE": "mulin.project.settings",
@@ -46,48 +46,53 @@ def environment(home: Path) -> dict[str, str]:
         (home / "mulin.sqlite3").symlink_to(name)
     else:
         env["DATABASE_URL"] = os.environ["DATABASE_URL"].replace("/mulin?", f"/{name}?")
+
     return env
 
 
 class Nursery:
-    """A process that has loaded everything and forks a child for each word it is given: a child starts in no time."""
+    """A process that has loaded everything and forks a child for each word it is given, so children start at once."""
 
     def __init__(self, process: subprocess.Popen[str]) -> None:
         self.process = process
 
     def _line(self) -> str:
         assert self.process.stdout is not None
+
         line = self.process.stdout.readline()
         assert line, "the nursery died"
+
         return line.strip()
 
     def child(self, word: str) -> Iterator[str]:
-        """Start a child and give what it prints, its pid first, until it is gone."""
+        """Start a child and yield the lines it prints, its pid first, until it exits."""
         assert self.process.stdin is not None
+
         self.process.stdin.write(f"{word}\n")
         self.process.stdin.flush()
         while (line := self._line()) != "gone":
             yield line
 
     def killed_after(self, word: str, lines: int, *, pause: float = 0) -> list[str]:
-        """Let a child print so many lines, kill it with -9 after a pause, and give what it printed."""
-        said: list[str] = []
+        """Let a child print a number of lines, kill it with SIGKILL after a pause, and return what it printed."""
+        printed_lines: list[str] = []
         pid = 0
         for line in self.child(word):
             if line.startswith("pid "):
                 pid = int(line.split()[1])
             else:
-                said.append(line)
-            if pid and len(said) >= lines:
+                printed_lines.append(line)
+            if pid and len(printed_lines) >= lines:
                 time.sleep(pause)
                 os.kill(pid, signal.SIGKILL)
-                lines = sys.maxsize
-        return said
+                lines = sys.maxsize  # kill only once
+
+        return printed_lines
 
 
 @contextmanager
 def nursery(module: str, function: str, home: Path) -> Iterator[Nursery]:
-    """A nursery whose children call `tests.<module>.<function>(word)`."""
+    """Start a nursery whose children call `tests.<module>.<function>(word)`."""
     process = subprocess.Popen(
         [sys.executable, "-c", NURSERY.format(module=module, function=function)],
         env=environment(home),

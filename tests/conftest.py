@@ -1,4 +1,4 @@
-"""What every test may use."""
+"""Fixtures that every test may use."""
 
 from __future__ import annotations
 
@@ -39,23 +39,24 @@ def postgres_url() -> Iterator[str]:
 
 @pytest.fixture(scope="session", autouse=True)
 def outbound() -> Iterator[list[str]]:
-    """Sockets lead to this machine only; gives where the test that runs now wanted to go."""
-    with watched() as tried:
-        yield tried
+    """Allow sockets to this machine only; yield the other addresses that the running test tried."""
+    with watched() as attempts:
+        yield attempts
 
 
 @pytest.fixture(autouse=True)
 def _nothing_went_out(outbound: list[str]) -> Iterator[None]:
-    """A test that tried to leave fails, even where a library swallowed the refusal."""
+    """Fail a test that tried to reach another machine, even if a library swallowed the error."""
     yield
-    gone = list(outbound)
+    attempts = list(outbound)
     outbound[:] = []
-    assert not gone, f"outbound: {gone}"
+
+    assert not attempts, f"outbound: {attempts}"
 
 
 @pytest.fixture(autouse=True)
 def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Questions are counted without the one that is asked once a minute, whatever the minute."""
+    """Never expire the cached duty telephone, so that query counts do not depend on the clock."""
     from mulin.portal import context_processors  # noqa: PLC0415 - settings first
 
     monkeypatch.setattr(context_processors, "DUTY_SECONDS", None)
@@ -63,7 +64,7 @@ def _duty_is_asked_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(autouse=True)
 def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A test begins in a process that has read the switches of an empty database, and reads again after a change."""
+    """Start each test with the feature switches of an empty database; they are read again after a change."""
     from mulin.core.practices import state  # noqa: PLC0415 - settings first
 
     monkeypatch.setattr(state, "SECONDS", float("inf"))
@@ -75,7 +76,7 @@ def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture(scope="session")
 def _lent(django_db_modify_db_settings: None) -> bool:
-    """Whether the run begins with the tables a run before left: no migration changed since."""
+    """Return whether the run reuses the tables of an earlier run, because no migration has changed since."""
     from tests import schema_dump  # noqa: PLC0415 - settings first
 
     return schema_dump.lend()
@@ -83,7 +84,7 @@ def _lent(django_db_modify_db_settings: None) -> bool:
 
 @pytest.fixture(scope="session")
 def django_db_keepdb(_lent: object) -> bool:
-    """The test database is not dropped at the end but at the next beginning: PostgreSQL drops none that is in use."""
+    """Drop the test database at the start of the next run, not at the end: PostgreSQL cannot drop one in use."""
     return True
 
 
@@ -91,7 +92,7 @@ def django_db_keepdb(_lent: object) -> bool:
 def django_db_setup(
     request: pytest.FixtureRequest, django_db_setup: None, django_db_blocker: DjangoDbBlocker
 ) -> Iterator[Snapshot]:
-    """What stands in the test database after the migrations; brought back where Django would empty the tables."""
+    """Snapshot the migrated database, and restore the snapshot wherever Django would flush the tables."""
     from django.core.management.commands import flush  # noqa: PLC0415 - settings first
 
     from tests import schema_dump, snapshot  # noqa: PLC0415 - settings first
@@ -99,10 +100,10 @@ def django_db_setup(
     with django_db_blocker.unblock():
         if not request.getfixturevalue("_lent"):
             schema_dump.keep()
-        empty = snapshot.taken()
+        empty_snapshot = snapshot.taken()
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(flush.Command, "handle", lambda _self, **_options: empty.restore())
-        yield empty
+        patch.setattr(flush.Command, "handle", lambda _self, **_options: empty_snapshot.restore())
+        yield empty_snapshot
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -112,10 +113,10 @@ def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: Dj
 
     if connection.vendor != "postgresql" or connection.connection is None:
         return
-    empty = request.getfixturevalue("django_db_setup")
+    empty_snapshot = request.getfixturevalue("django_db_setup")
     with django_db_blocker.unblock():
-        if empty.is_bloated():
-            empty.restore()
+        if empty_snapshot.is_bloated():
+            empty_snapshot.restore()
 
 
 @pytest.fixture(autouse=True)
@@ -128,9 +129,9 @@ def _prebuilt_data_is_replayed(request: pytest.FixtureRequest) -> Iterator[None]
 
 @pytest.fixture(scope="session")
 def _folders(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """New folders without end."""
-    every = tmp_path_factory.mktemp("files")
-    return (every / str(number) for number in count())
+    """Return an endless supply of new folder paths."""
+    root = tmp_path_factory.mktemp("files")
+    return (root / str(number) for number in count())
 
 
 @pytest.fixture(autouse=True)
@@ -160,7 +161,7 @@ def _quick_passwords(request: pytest.FixtureRequest, settings: Any) -> None:
 
 @pytest.fixture
 def _unset_paper(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A PDF is the text that would stand on it: that can be searched, and costs no typesetting."""
+    """Replace each PDF by the text that it would show, which can be searched and needs no typesetting."""
 
     def sheet(_name: str, data: object, **_more: object) -> SimpleNamespace:
         return SimpleNamespace(pdf=f"%PDF- {data!r} %%EOF".encode(), pages=1, missing=())
@@ -169,7 +170,7 @@ def _unset_paper(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def pytest_collection_finish() -> None:
-    """What is loaded by now stays: the collector of rubbish need not look through all of it again and again."""
+    """Freeze what is loaded by now, so that the garbage collector does not scan it again and again."""
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 20, 100)

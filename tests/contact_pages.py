@@ -29,7 +29,7 @@ def mark_as_alone(*names: str) -> None:
 
 
 def read_last_visit(street: NewStreet, name: str, role: str = "secretary") -> str:
-    """Return what a resident's record says of her last visit."""
+    """Return what a resident's record says about the last visit."""
     return re.findall(r"上次走访 (无走访记录|\S天|\d+ 天前)", open_record(street, name, role=role).text)[0]
 
 

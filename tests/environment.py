@@ -11,7 +11,7 @@ os.environ["MULIN_MODE"] = "test"
 os.environ["MULIN_HOME"] = tempfile.mkdtemp(prefix="mulin-test-")
 atexit.register(shutil.rmtree, os.environ["MULIN_HOME"], ignore_errors=True)
 
-# the same examples each time, and no failure because the machine was busy; long random runs look further
+# Use the same examples each time, and never fail because the machine was busy; soak runs draw at random.
 settings.register_profile(
     "mulin",
     deadline=None,
@@ -22,7 +22,7 @@ settings.load_profile("mulin")
 
 
 def pytest_configure() -> None:
-    """Nothing waits for the disk, and no browser of a test lists all static files before its first page."""
+    """Turn off waiting for the disk, and keep test clients from listing all static files before their first page."""
     from django.conf import settings as django  # noqa: PLC0415 - after the lines above
 
     options = django.DATABASES["default"]["OPTIONS"]

@@ -1,4 +1,4 @@
-"""`mulin serve` as it runs for real, over the database of the test: to be spoken to, and to be killed."""
+"""A real `mulin serve` over the test's database, for tests that send it requests or kill it."""
 
 from __future__ import annotations
 
@@ -35,8 +35,8 @@ def free_port() -> int:
 
 
 def children(pid: int) -> list[int]:
-    found = Path(f"/proc/{pid}/task/{pid}/children").read_text(encoding="ascii").split()
-    return [int(one) for one in found]
+    child_pids = Path(f"/proc/{pid}/task/{pid}/children").read_text(encoding="ascii").split()
+    return [int(child_pid) for child_pid in child_pids]
 
 
 def is_worker(pid: int) -> bool:
@@ -53,22 +53,24 @@ class Server:
 
     def part(self, what: str) -> int:
         """The pid of a part: the worker, the web master, or a web process; waits until it is there."""
-        until = time.monotonic() + PATIENCE
-        while time.monotonic() < until:
+        deadline = time.monotonic() + PATIENCE
+        while time.monotonic() < deadline:
             try:
-                both = children(self.process.pid)
-                found = [pid for pid in both if is_worker(pid) == (what == "worker")]
+                child_pids = children(self.process.pid)
+                part_pids = [pid for pid in child_pids if is_worker(pid) == (what == "worker")]
                 if what == "web process":
-                    found = [pid for master in found for pid in children(master)]
-                if found:
-                    return found[0]
+                    part_pids = [pid for master in part_pids for pid in children(master)]
+                if part_pids:
+                    return part_pids[0]
             except FileNotFoundError:
                 pass
+
             time.sleep(0.05)
+
         pytest.fail(f"no {what} came back")
 
     def kill(self) -> None:
-        """Kill -9 all of it, as when the power goes; nothing of it is left to answer."""
+        """Kill all of the server's processes with SIGKILL, as in a power cut."""
         for master in [self.process.pid, *children(self.process.pid)]:
             for pid in [*children(master), master]:
                 with suppress(ProcessLookupError):
@@ -76,24 +78,25 @@ class Server:
         self.process.wait(60)
 
     def answers(self) -> None:
-        """Wait until the first page is there, however slow the machine; tell what the server said when it ended."""
-        until = time.monotonic() + PATIENCE
-        while self.process.poll() is None and time.monotonic() < until:
+        """Wait until the home page is served; if it never is, fail with the end of the server's log."""
+        deadline = time.monotonic() + PATIENCE
+        while self.process.poll() is None and time.monotonic() < deadline:
             try:
                 urllib.request.urlopen(f"http://127.0.0.1:{self.port}/", timeout=10)
             except OSError:
                 time.sleep(0.05)
             else:
                 return
+
         pytest.fail(f"the server does not come up: {self.log.read_text(encoding='utf-8')[-2000:]}")
 
 
 @contextmanager
 def started(env: dict[str, str], port: int, log: Path) -> Iterator[Server]:
-    """The server in that environment, until the block ends; it may not answer yet."""
+    """Run the server in an environment until the block ends; it may not answer yet."""
     command = [sys.executable, "-m", "mulin", "serve", "--bind", f"127.0.0.1:{port}", "--workers", "1"]
-    with log.open("wb") as out:
-        process = subprocess.Popen(command, env=env, cwd=ROOT, stderr=out, stdout=out)
+    with log.open("wb") as log_file:
+        process = subprocess.Popen(command, env=env, cwd=ROOT, stderr=log_file, stdout=log_file)
     try:
         yield Server(process, port, log)
     finally:
@@ -103,7 +106,7 @@ def started(env: dict[str, str], port: int, log: Path) -> Iterator[Server]:
 
 @contextmanager
 def serving(home: Path, port: int = 0) -> Iterator[Server]:
-    """The server over the database of the test, until the block ends; again on the same port where one is named."""
+    """Run the server over the test's database until the block ends, on `port` if one is given."""
     with started(environment(home) | PRODUCTION, port or free_port(), home / "log") as server:
         server.answers()
         yield server

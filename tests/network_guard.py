@@ -1,4 +1,4 @@
-"""No test, and nothing a test runs, speaks to another machine: an attempt fails the test, also when it is caught."""
+"""A guard against connections to other machines: an attempt fails the test, even if the error is caught."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def stays(address: Any) -> bool:
 
 @contextmanager
 def watched() -> Iterator[list[str]]:
-    """Refuse every connection and name look-up that leaves; gives what was tried."""
+    """Refuse every connection and name look-up to another machine; yield the addresses that were tried."""
     tried: list[str] = []
 
     def refusing(plain: Any, *, name_only: bool = False) -> Any:

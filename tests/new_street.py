@@ -112,10 +112,10 @@ def list_verify_findings() -> list[str]:
 
 def finish_import(preview: Page) -> Page:
     """Confirm an import's preview and let any job finish; return the import's own page."""
-    finished = preview.submit(do="store")
+    finished_page = preview.submit(do="store")
     while run_next_job(timezone.now):
         pass
-    return finished.open(f"/desk/import/past/{Import.objects.latest('pk').uuid}/")
+    return finished_page.open(f"/desk/import/past/{Import.objects.latest('pk').uuid}/")
 
 
 def undo_import(finished: Page) -> None:

@@ -29,12 +29,12 @@ def start_store() -> Iterator[str]:
 
 
 def use(variables: dict[str, str]) -> Any:
-    """Have this process keep its files as these MULIN_S3_* say; without any, in its folder."""
+    """Make this process store its files as these MULIN_S3_* variables say; without any, in its folder."""
     return override_settings(STORAGES=settings.STORAGES | {"default": build_storage_settings(variables)})
 
 
 def make_bucket(endpoint: str) -> dict[str, str]:
-    """Give the settings of a street in a new bucket."""
+    """Create a bucket and return the settings of a street that uses it."""
     values = {"ENDPOINT": endpoint, "BUCKET": uuid.uuid4().hex, "PREFIX": "a", "ACCESS_KEY": "k", "SECRET_KEY": "s"}
     variables = {f"MULIN_S3_{name}": value for name, value in values.items()}
     with use(variables):
@@ -45,7 +45,7 @@ def make_bucket(endpoint: str) -> dict[str, str]:
 @contextmanager
 def take_away(variables: dict[str, str]) -> Iterator[None]:
     """The store refuses connections: its address is a port that we hold and do not listen on."""
-    with socket.socket() as held:
-        held.bind(("127.0.0.1", 0))
-        with use(variables | {"MULIN_S3_ENDPOINT": f"http://127.0.0.1:{held.getsockname()[1]}"}):
+    with socket.socket() as unused_socket:
+        unused_socket.bind(("127.0.0.1", 0))
+        with use(variables | {"MULIN_S3_ENDPOINT": f"http://127.0.0.1:{unused_socket.getsockname()[1]}"}):
             yield

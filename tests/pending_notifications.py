@@ -1,4 +1,4 @@
-"""What a resident has waiting for her, and a worker who passes it on."""
+"""A resident's pending notifications, and a worker who passes them on."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from mulin.core.people.models import Person
 
 
 def waiting_for(person: Person, now: datetime) -> list[str]:
-    """As it would be read out at that moment."""
+    """Return a person's pending notifications as they would be read out at that moment."""
     return [
         row.text
         for row in kinds.refresh_notification_wording(
@@ -21,7 +21,7 @@ def waiting_for(person: Person, now: datetime) -> list[str]:
 
 
 def ring(person: Person, now: datetime) -> list[str]:
-    """Tell her all that waits, and return it."""
+    """Mark a person's pending notifications as told, and return their texts."""
     texts = waiting_for(person, now)
     delivery_records.mark_pending_as_delivered(
         Notification.objects.filter(person=person), outcome="told", by_ref="login:worker", now=now

@@ -153,15 +153,16 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
         if tracker is None or tracker.position is None:
             return build(*args, **kwargs)
 
-        known = tracker.position.following
+        recordings = tracker.position.following
         plain_arguments = [value for value in (*args, *kwargs.values()) if isinstance(value, str | int)]
         minute = timezone.now().replace(second=0, microsecond=0)
         key = (build, minute, _describe_settings(), *plain_arguments)
-        if key in known:
-            tracker.replay(known[key])
-            _write_media_files(known[key].files)
-            tracker.position = known[key]
-            return pickle.loads(known[key].result)  # noqa: S301 - written below
+
+        if key in recordings:
+            tracker.replay(recordings[key])
+            _write_media_files(recordings[key].files)
+            tracker.position = recordings[key]
+            return pickle.loads(recordings[key].result)  # noqa: S301 - written below
 
         recording = Recording()
         tracker.position = None  # a prebuilt function that this one calls becomes part of this recording
@@ -170,9 +171,10 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
             result = build(*args, **kwargs)
         finally:
             tracker.recording = None
+
         recording.files = _read_media_files()
         recording.result = pickle.dumps(result)
-        known[key] = recording
+        recordings[key] = recording
         tracker.position = recording
         return result
 

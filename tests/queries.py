@@ -15,26 +15,26 @@ VALUE_LIST = re.compile(r"\((%s, )*%s\)")
 
 @contextmanager
 def statements() -> Iterator[list[str]]:
-    """The SQL that is sent in here, without its values: Django's own record of it costs a second query for each."""
+    """Collect the SQL sent in the block, without its values; Django's own log costs a second query for each."""
     sent: list[str] = []
 
-    def note(execute: Callable[..., object], sql: str, *more: object) -> object:
+    def note(execute: Callable[..., object], sql: str, *arguments: object) -> object:
         sent.append(sql)
-        return execute(sql, *more)
+        return execute(sql, *arguments)
 
     with connection.execute_wrapper(note):
         yield sent
 
 
 def find_repeats(sent: Sequence[str], most: int = MOST_REPEATS) -> dict[str, int]:
-    """The statements that were sent more than a few times, as a loop over rows sends them."""
+    """Return the statements that were sent more than a few times, as a loop over rows would send them."""
     shapes = Counter(VALUE_LIST.sub("(%s)", sql) for sql in sent)
     return {sql: times for sql, times in shapes.items() if times > most}
 
 
 @contextmanager
 def no_query_per_row() -> Iterator[list[str]]:
-    """Fail if the block repeats a statement. Gives the statements, so that a test can compare two sizes too."""
+    """Fail if the block repeats a statement; yield the statements, so that a test can also compare two sizes."""
     with statements() as sent:
         yield sent
     assert find_repeats(sent) == {}

@@ -1,4 +1,4 @@
-"""A new street's roll, worked on through its pages."""
+"""Helpers that work on a new street's list of residents through its pages."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def import_list(street: NewStreet, table: str, role: str = "worker") -> Page:
 
 
 def get_person(name: str) -> Person:
-    """Return the one resident of this name, as she is stored now."""
+    """Return the one resident of this name, freshly loaded."""
     return Person.objects.select_related("place", "household").get(name=name)
 
 

@@ -13,8 +13,8 @@ from tests.roll_pages import get_person
 
 def start_round(street: NewStreet, kind: str, *names: str, role: str = "worker", **typed: Any) -> Page:
     """Start a round for these residents, or for the targets that it proposes, and return its table."""
-    ticked = "&".join(f"id={get_person(name).uuid}" for name in names)
-    return street.open(f"/desk/rounds/new/{kind}/?{ticked}", role).submit(**typed)
+    query = "&".join(f"id={get_person(name).uuid}" for name in names)
+    return street.open(f"/desk/rounds/new/{kind}/?{query}", role).submit(**typed)
 
 
 def get_stop(name: str, kind: str = "") -> Stop:

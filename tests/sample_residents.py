@@ -51,19 +51,19 @@ class Roll:
 
 
 def _place(kind: str, code: str, name: str, parent: Place) -> Place:
-    known = {"kind": kind, "code": code, "name": name, "name_key": build_name_key(name), "parent": parent}
-    return Place.objects.get_or_create(path=f"{parent.path}{code}/", defaults=known)[0]
+    defaults = {"kind": kind, "code": code, "name": name, "name_key": build_name_key(name), "parent": parent}
+    return Place.objects.get_or_create(path=f"{parent.path}{code}/", defaults=defaults)[0]
 
 
 def _add_marks(person: Person, marks: str) -> None:
     for mark in marks.split(","):
-        said, _, last = mark.partition("<")
-        kind, _, value = said.partition(":")
+        kind_and_value, _, last_day = mark.partition("<")
+        kind, _, value = kind_and_value.partition(":")
         Mark.objects.create(
             person=person,
             kind=kind,
             value=value,
-            ends_on=date.fromisoformat(last) if last else None,
+            ends_on=date.fromisoformat(last_day) if last_day else None,
             checked_on=date(2026, 3, 2),
             checked_by="system",
             check_due_on=date(2027, 3, 2),
@@ -75,23 +75,25 @@ def build_roll(world: World) -> Roll:
     """Add the twelve to a world, whose own residents stay. `lu` is a member of the party branch."""
     hb, qs = (_place("community", *one, world.street) for one in (("HB", "河埠头社区"), ("QS", "青石桥社区")))
     roll = Roll({}, {}, {}, hb, qs)
-    for count, line in enumerate(PEOPLE.strip().splitlines(), 1):
+
+    for position, line in enumerate(PEOPLE.strip().splitlines(), 1):
         key, name, sex, born, serial, home, relation, marks = line.split()
         place = hb
         household = None
         if home != "-":
             estate, building, door = home.split("/")
-            within = _place("compound", ESTATES[estate], estate, world.gh)
-            roll.buildings[building] = _place("building", building, f"{building}幢", within)
+            compound = _place("compound", ESTATES[estate], estate, world.gh)
+            roll.buildings[building] = _place("building", building, f"{building}幢", compound)
             place = _place("door", door, door, roll.buildings[building])
             household = Household.objects.get_or_create(door=place, label="")[0]
+
         person = roll.people[key] = Person.objects.create(
             name=name,
             name_key=build_name_key(name),
             place=place,
             place_path=place.path,
             household=household,
-            phone=f"138000000{count:02}",
+            phone=f"138000000{position:02}",
             birth_date=date.fromisoformat(born),
             sex=sex,
             relation=relation,
@@ -101,12 +103,14 @@ def build_roll(world: World) -> Roll:
         )
         search.index_person(person)
         if serial != "-":
-            first = f"990101{born.replace('-', '')}{serial}"
-            roll.numbers[key] = first + compute_identity_check_digit(first)
-            row = IdentityNumber(person=person, recorded_at=NOON, recorded_by="system")
-            encryption.encrypt_identity_number(row, roll.numbers[key]).save()
+            first_digits = f"990101{born.replace('-', '')}{serial}"
+            roll.numbers[key] = first_digits + compute_identity_check_digit(first_digits)
+            identity_number = IdentityNumber(person=person, recorded_at=NOON, recorded_by="system")
+            encryption.encrypt_identity_number(identity_number, roll.numbers[key]).save()
+
         if marks != "-":
             _add_marks(person, marks)
+
     name = "桂花新村社区党支部"
     branch = Group.objects.create(
         key="gh-branch",

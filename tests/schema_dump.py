@@ -1,4 +1,4 @@
-"""The tables as the migrations make them, kept beside the code until a migration changes."""
+"""The tables that the migrations create, cached beside the code until a migration changes."""
 
 from __future__ import annotations
 
@@ -26,69 +26,74 @@ SHELF = ROOT / ".pytest_cache" / "migrated"
 
 
 def _kept(vendor: str) -> Path:
-    """Where they lie, if a run before left them."""
-    text = hashlib.sha256(repr(django.VERSION).encode())
+    """Return the path at which an earlier run would have cached the tables."""
+    digest = hashlib.sha256(repr(django.VERSION).encode())
     for path in sorted((ROOT / "src").rglob("migrations/*.py")):
-        text.update(path.read_bytes())
+        digest.update(path.read_bytes())
     SHELF.mkdir(parents=True, exist_ok=True)
-    return SHELF / f"{text.hexdigest()[:16]}.{vendor}"
+    return SHELF / f"{digest.hexdigest()[:16]}.{vendor}"
 
 
-def _put(part: Path, kept: Path) -> None:
-    """Keep a finished file, in the place of older ones."""
-    part.replace(kept)
-    for old in {*SHELF.glob(f"*{kept.suffix}")} - {kept}:
-        old.unlink(missing_ok=True)
+def _put(partial_file: Path, cache_path: Path) -> None:
+    """Move a finished file into the cache, and delete the older ones."""
+    partial_file.replace(cache_path)
+    for old_file in {*SHELF.glob(f"*{cache_path.suffix}")} - {cache_path}:
+        old_file.unlink(missing_ok=True)
 
 
-def _postgres(program: str, *words: str) -> None:
-    """Run one of PostgreSQL's programs as the tests speak to it."""
-    said = connection.settings_dict
+def _postgres(program: str, *arguments: str) -> None:
+    """Run one of PostgreSQL's programs with the tests' connection settings."""
+    database_settings = connection.settings_dict
     names = {"PGHOST": "HOST", "PGPORT": "PORT", "PGUSER": "USER", "PGPASSWORD": "PASSWORD"}
-    env = {**os.environ, **{name: said[key] for name, key in names.items() if said[key]}}
-    subprocess.run([binaries() / program, *words], env=env, check=True, stdout=subprocess.DEVNULL)
+    env = {**os.environ, **{name: database_settings[key] for name, key in names.items() if database_settings[key]}}
+    subprocess.run([binaries() / program, *arguments], env=env, check=True, stdout=subprocess.DEVNULL)
 
 
 def _settle(url: str, source: str, target: str) -> None:
-    with psycopg.connect(url) as plain:
-        schemas.move_schema_contents(plain.cursor(), source=source, target=target)
+    with psycopg.connect(url) as database:
+        schemas.move_schema_contents(database.cursor(), source=source, target=target)
 
 
 def _load(database: str, url: str) -> None:
-    """Load the tables into a PostgreSQL database. The first process to ask migrates, on the server of that address.
+    """Load the tables into a PostgreSQL database.
 
-    It migrates the harder way, in a schema, so that other tests can start from a street in one.
+    The first process to ask runs the migrations, on the server at `url`. It migrates into a schema, which is the
+    harder case, so that other tests can start from a street in one.
     """
-    kept = _kept("postgresql")
+    cache_path = _kept("postgresql")
     with (SHELF / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not kept.exists():
-            with empty_database(url, f"migrated_{os.getpid()}") as new:
-                env = {**os.environ, "DATABASE_URL": replace_url_schema(new, "street")}
+        if not cache_path.exists():
+            with empty_database(url, f"migrated_{os.getpid()}") as new_url:
+                env = {**os.environ, "DATABASE_URL": replace_url_schema(new_url, "street")}
                 subprocess.run(
                     [sys.executable, "-m", "mulin", "migrate"], env=env, check=True, stdout=subprocess.DEVNULL
                 )
-                _settle(new, "street", schemas.DEFAULT)
-                _postgres("pg_dump", "--no-owner", "-f", str(SHELF / "part"), new)
-            _put(SHELF / "part", kept)
-    _postgres("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", database, "-f", str(kept))
+                _settle(new_url, "street", schemas.DEFAULT)
+                _postgres("pg_dump", "--no-owner", "-f", str(SHELF / "part"), new_url)
+            _put(SHELF / "part", cache_path)
+
+    _postgres("psql", "-q", "-1", "-v", "ON_ERROR_STOP=1", "-d", database, "-f", str(cache_path))
 
 
 def lend() -> bool:
-    """Make the test database from what is kept; False when it has yet to be migrated and kept."""
+    """Create the test database from the cache; return False if it has yet to be migrated and cached."""
     name = connection.creation._get_test_db_name()
     if connection.vendor == "postgresql":
         _postgres("dropdb", "--if-exists", "--force", name)
         _postgres("createdb", name)
         _load(name, os.environ["DATABASE_URL"])
         return True
-    kept = _kept("sqlite")
+
+    cache_path = _kept("sqlite")
     Path(name).unlink(missing_ok=True)
-    if kept.exists():
-        shutil.copyfile(kept, name)
+    if cache_path.exists():
+        shutil.copyfile(cache_path, name)
         return True
+
     with closing(sqlite3.connect(name)) as database:  # tests/promises runs the dumped migrations on SQLite
         database.executescript(DUMP.read_text(encoding="utf-8"))
+
     return False
 
 
@@ -104,9 +109,9 @@ def furnish(home: Path, url: str = "", schema: str = "") -> None:
 
 
 def keep() -> None:
-    """Keep what the migrations just made on SQLite."""
-    kept = _kept("sqlite")
-    part = SHELF / f"{os.getpid()}.part"
+    """Cache the tables that the migrations have just created on SQLite."""
+    cache_path = _kept("sqlite")
+    partial_file = SHELF / f"{os.getpid()}.part"
     with connection.cursor() as cursor:
-        cursor.execute("VACUUM INTO %s", [str(part)])
-    _put(part, kept)
+        cursor.execute("VACUUM INTO %s", [str(partial_file)])
+    _put(partial_file, cache_path)

@@ -55,22 +55,22 @@ LONGEST = (
 
 
 def share(nodeid: str) -> str:
-    """The share a test belongs to."""
+    """Return the share (the group run by one worker) that a test belongs to."""
     file = nodeid.partition("::")[0]
     if file in ALONE:
         return nodeid
-    return next((name for begin, name in TOGETHER.items() if file.startswith(begin)), file)
+    return next((name for prefix, name in TOGETHER.items() if file.startswith(prefix)), file)
 
 
 def turn(nodeid: str) -> int:
-    """When its share begins."""
+    """Return the rank at which a test's share starts; the longest shares come first."""
     name = share(nodeid)
-    return next((place for place, begin in enumerate(LONGEST) if name.startswith(begin)), len(LONGEST))
+    return next((rank for rank, prefix in enumerate(LONGEST) if name.startswith(prefix)), len(LONGEST))
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """The longest begin; within a share the order stays."""
+    """Put the longest shares first; within a share the order stays."""
     items.sort(key=lambda item: turn(item.nodeid))
 
 

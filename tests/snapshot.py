@@ -1,4 +1,4 @@
-"""What stands in the test database, kept once and brought back as often as wanted: quicker than making it again."""
+"""Snapshots of the test database, which are quicker to restore than the data is to build again."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ BLOATED_BYTES = 4 * 2**20
 
 
 class _Pages:
-    """SQLite: every page of the file, also what no model knows."""
+    """A SQLite snapshot: every page of the file, including tables that no model knows."""
 
     def __init__(self) -> None:
         self.kept = sqlite3.connect(":memory:", check_same_thread=False)
@@ -51,6 +51,7 @@ class _Rows:
                 else:
                     for name in self._with_rows():
                         cursor.execute(sql.SQL("DELETE FROM {}").format(sql.Identifier(name)))
+
                 for name, (columns, rows) in self.kept.items():
                     with cursor.copy(self._copy(name, columns, "FROM STDIN")) as stream:
                         stream.write(rows)
@@ -65,12 +66,12 @@ class _Rows:
     def _with_rows(self) -> list[str]:
         with self._cursor() as cursor:  # planning a look at all tables costs more than the rest of a restore
             names = [row[0] for row in cursor.execute(EVER_WRITTEN)]
-        asked = sql.SQL(" UNION ALL ").join(
+        tables_with_rows_query = sql.SQL(" UNION ALL ").join(
             sql.SQL("SELECT {} WHERE EXISTS (SELECT FROM {})").format(sql.Literal(name), sql.Identifier(name))
             for name in names
         )
         with self._cursor() as cursor:
-            return [row[0] for row in cursor.execute(asked)]
+            return [row[0] for row in cursor.execute(tables_with_rows_query)]
 
     def _copied(self, name: str) -> tuple[list[str], bytes]:
         with self._cursor() as cursor:
@@ -80,13 +81,13 @@ class _Rows:
                 return columns, b"".join(bytes(part) for part in stream)
 
     @staticmethod
-    def _copy(name: str, columns: list[str], way: str) -> sql.Composed:
-        listed = sql.SQL(", ").join(map(sql.Identifier, columns))
-        return sql.SQL("COPY {} ({}) ").format(sql.Identifier(name), listed) + sql.SQL(way)
+    def _copy(name: str, columns: list[str], direction: str) -> sql.Composed:
+        column_list = sql.SQL(", ").join(map(sql.Identifier, columns))
+        return sql.SQL("COPY {} ({}) ").format(sql.Identifier(name), column_list) + sql.SQL(direction)
 
     @staticmethod
     def _cursor() -> Any:
-        """The driver's own: Django's knows no COPY."""
+        """Return the driver's own cursor, because Django's does not support COPY."""
         connection.ensure_connection()
         return connection.connection.cursor()
 
@@ -95,5 +96,5 @@ Snapshot = _Pages | _Rows
 
 
 def taken() -> Snapshot:
-    """Keep what stands in the test database now; its `restore` brings it back."""
+    """Take a snapshot of the test database; its `restore` brings the contents back."""
     return _Pages() if connection.vendor == "sqlite" else _Rows()

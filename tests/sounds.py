@@ -12,17 +12,20 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 def wav(seconds: float = 1, *, loud: int = 8000, offset: int = 0) -> bytes:
     """A tone of 400 Hz, at 8,000 samples a second."""
-    period = b"".join(struct.pack("<h", offset + round(loud * math.sin(n * math.pi / 10))) for n in range(20))
-    out = io.BytesIO()
-    with wave.open(out, "wb") as file:
+    period = b"".join(struct.pack("<h", offset + round(loud * math.sin(sample * math.pi / 10))) for sample in range(20))
+    buffer = io.BytesIO()
+    with wave.open(buffer, "wb") as file:
         file.setparams((1, 2, 8000, 0, "NONE", ""))
         file.writeframes(period * round(seconds * 400))
-    return out.getvalue()
+    return buffer.getvalue()
 
 
 def amr(seconds: float = 1) -> bytes:
     """Frames of 12.2 kbit/s as WeChat sends them, which decode to noise."""
-    frames = (b"\x3c" + bytes((n * 37 + at * 101) % 256 for at in range(31)) for n in range(round(seconds * 50)))
+    frames = (
+        b"\x3c" + bytes((frame * 37 + position * 101) % 256 for position in range(31))
+        for frame in range(round(seconds * 50))
+    )
     return b"#!AMR\n" + b"".join(frames)
 
 

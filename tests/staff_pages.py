@@ -18,6 +18,6 @@ def read_rows(page: str) -> list[list[str]]:
 
 def read_filled_button(page: str) -> tuple[str, str] | None:
     """Return the label and address of the page's one filled link, if it has one."""
-    found = lxml.html.fromstring(page).xpath("//main//a[contains(@class, 'button--primary')]")
-    assert len(found) <= 1
-    return (found[0].text_content().strip(), found[0].get("href")) if found else None
+    buttons = lxml.html.fromstring(page).xpath("//main//a[contains(@class, 'button--primary')]")
+    assert len(buttons) <= 1
+    return (buttons[0].text_content().strip(), buttons[0].get("href")) if buttons else None

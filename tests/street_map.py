@@ -19,34 +19,34 @@ METRE = 104
 
 
 def at(east: int, north: int = 0) -> dict[str, int]:
-    """A point so many metres from the corner of the little town."""
+    """Return the coordinates of a point some metres east and north of the town's corner."""
     return {"lon_e7": LON + east * METRE, "lat_e7": LAT + north * 90}
 
 
 def house(community: Place, number: str, east: int, north: int = 10) -> Place:
-    """A building on the map."""
+    """Add a building to the map."""
     path = f"{community.path}{number}/"
     name = f"{number}幢"
-    row, _new = Place.objects.update_or_create(
+    building, _new = Place.objects.update_or_create(
         path=path,
         defaults={
             "kind": Kind.BUILDING, "code": number, "parent": community, "name": name, "name_key": build_name_key(name),
             **at(east, north),
         },
     )  # fmt: skip
-    return row
+    return building
 
 
 def facility(need: str, name: str, east: int, north: int = -10, **more: Any) -> Facility:
-    """A place that meets a need."""
-    facts = {"place_path": "BG/GH/", "source": "看过", "starts_on": date(2020, 1, 1), **more}
-    return Facility.objects.create(need=need, name=name, **at(east, north), **facts)
+    """Add a facility that meets a need."""
+    fields = {"place_path": "BG/GH/", "source": "看过", "starts_on": date(2020, 1, 1), **more}
+    return Facility.objects.create(need=need, name=name, **at(east, north), **fields)
 
 
 def survey() -> None:
     """桂花路 from west to east for 3 km, and 40 m of stairs up to a terrace at 600 m."""
     corners = {1: (0, 0), 2: (600, 0), 3: (3000, 0), 4: (600, 40), 5: (900, 40)}
-    raw = reach.from_tables(
+    network = reach.from_tables(
         [
             {"id": number, "lon7": spot["lon_e7"], "lat7": spot["lat_e7"]}
             for number, corner in corners.items()
@@ -61,7 +61,7 @@ def survey() -> None:
     Survey.objects.create(
         source="走过一遍",
         ways=3,
-        data=walking_network.serialize_walking_network(raw),
+        data=walking_network.serialize_walking_network(network),
         added_by=SYSTEM.ref,
         added_at=NOON,
         credit="© 试一试",
@@ -69,7 +69,7 @@ def survey() -> None:
 
 
 def build(community: Place) -> Place:
-    """All of it; gives building 3."""
+    """Add the ways, buildings and facilities, and return building 3."""
     survey()
     home = house(community, "3", 500)
     house(community, "88", 500, 3000)  # nobody has mapped a way to it

@@ -188,8 +188,8 @@ def foreign_keys() -> Iterator[tuple[type[Model], type[Model], str]]:
     for model in own_models():
         for field in model._meta.get_fields():
             target = field.related_model
-            outgoing = not field.auto_created and field.is_relation and isinstance(target, type)
-            if outgoing and target is not model:
+            is_outgoing = not field.auto_created and field.is_relation and isinstance(target, type)
+            if is_outgoing and target is not model:
                 yield model, target, f"{model._meta.label}.{field.name} -> {target._meta.label}"
 
 
@@ -209,56 +209,63 @@ def test_layers_are_kept(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_no_modules_import_each_other_in_a_circle() -> None:
     """Imports inside functions count, and those that only a type checker follows."""
     graph = grimp.build_graph("mulin", cache_dir=None)
-    imported = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
-    assert imported["mulin.core.web.submit"]
-    TopologicalSorter(imported).prepare()  # its CycleError names the modules
+    imports_by_module = {module: graph.find_modules_directly_imported_by(module) for module in graph.modules}
+
+    assert imports_by_module["mulin.core.web.submit"]
+
+    TopologicalSorter(imports_by_module).prepare()  # its CycleError names the modules
 
 
 def test_foreign_key_of_an_app_goes_only_to_itself_or_core_or_voice() -> None:
     keys = list(foreign_keys())
+
     assert any(layer(model) == "apps" and layer(target) == "core" for model, target, _name in keys), "nothing was seen"
-    astray = [
+
+    stray_keys = [
         name
         for model, target, name in keys
         if layer(model) == "apps"
         and not (model._meta.app_label == target._meta.app_label or target.__module__.startswith("mulin.core."))
         and not (model._meta.app_label in ON_VOICE and target._meta.app_label == "voice")
     ]
-    assert not astray
+    assert not stray_keys
 
 
 def test_foreign_keys_inside_core_go_down() -> None:
     keys = [(model, target, name) for model, target, name in foreign_keys() if layer(model) == "core"]
+
     assert {model._meta.app_label for model, _target, _name in keys} >= {"people", "groups", "access", "meetings"}
-    astray = [
+
+    stray_keys = [
         name
         for model, target, name in keys
         if target._meta.app_label not in CORE or CORE.index(target._meta.app_label) > CORE.index(model._meta.app_label)
     ]
-    assert not astray
+    assert not stray_keys
 
 
 def test_every_foreign_key_to_a_person_says_what_life_events_do() -> None:
-    pointing = {
+    person_keys = {
         f"{model._meta.label}.{field.name}"
         for model in apps.get_models(include_auto_created=True)
         for field in model._meta.concrete_fields
         if field.is_relation and field.related_model is Person
     }
-    said = [link.key for link in life_events.list_person_links()]
-    assert not pointing - set(said), "declare it in the package's life_events.py; see docs/life-events.md"
-    assert sorted(said) == sorted(pointing), "a link is declared twice, or points at nobody"
+    declared_keys = [link.key for link in life_events.list_person_links()]
+
+    assert not person_keys - set(declared_keys), "declare it in the package's life_events.py; see docs/life-events.md"
+    assert sorted(declared_keys) == sorted(person_keys), "a link is declared twice, or points at nobody"
 
 
 def test_what_a_link_declares_can_be_undone_and_verified() -> None:
-    left_behind = {key for part in merging.list_merge_rules() for key in part.stays}
+    staying_keys = {key for rule in merging.list_merge_rules() for key in rule.stays}
     for link in life_events.list_person_links():
         ends = OnDeparture.ENDS in (link.left, link.died)
         assert link.why, link.key
         assert (link.back is OnUndo.RESTORED) == ends, link.key
         assert link.running or not (ends or link.once), link.key
         assert link.died is OnDeparture.ENDS or not ends, link.key
-        assert (link.merged is OnMerge.STAYS) == (link.key in left_behind), link.key
+        assert (link.merged is OnMerge.STAYS) == (link.key in staying_keys), link.key
 
 
 def test_every_core_noun_is_in_the_order() -> None:
@@ -268,15 +275,16 @@ def test_every_core_noun_is_in_the_order() -> None:
 def test_every_module_can_be_imported() -> None:
     paths = [path.relative_to(SOURCE.parent) for path in sources(".py") if path.name != "__main__.py"]
     names = [".".join(path.with_suffix("").parts).removesuffix(".__init__") for path in paths]
+
     assert len(names) > 2000
     assert [import_module(name).__name__ for name in names] == names
 
 
 def test_no_module_is_named_by_nothing() -> None:
-    named = sources(".py")
-    assert named
-    assert not [str(path.relative_to(ROOT)) for path in named if path.stem in BANNED]
-    assert not [str(path.relative_to(ROOT)) for path in named if set(path.parts) & BANNED]
+    paths = sources(".py")
+    assert paths
+    assert not [str(path.relative_to(ROOT)) for path in paths if path.stem in BANNED]
+    assert not [str(path.relative_to(ROOT)) for path in paths if set(path.parts) & BANNED]
 
 
 def list_app_views(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[str, str]]:
@@ -298,6 +306,7 @@ def test_every_app_keeps_its_staff_pages_in_desk() -> None:
 def test_no_template_carries_a_style_attribute() -> None:
     templates = sources(".html", ".svg")
     assert templates
+
     pattern = re.compile(r"<[^>]*\sstyle\s*=", re.DOTALL)
     assert not [str(path.relative_to(ROOT)) for path in templates if pattern.search(path.read_text(encoding="utf-8"))]
 
@@ -307,12 +316,14 @@ def test_few_template_lines_are_long() -> None:
         line for path in sources(".html") for line in path.read_text(encoding="utf-8").splitlines() if line.strip()
     ]
     long_lines = [line for line in lines if len(line) > 200]
+
     assert len(long_lines) <= len(lines) * 0.02
 
 
 def test_every_model_has_a_policy_or_a_reason() -> None:
     covered = {model._meta.label for model in gate.get_registered_policies()}
     known = {model._meta.label for model in own_models()}
+
     assert not known - covered - set(NO_POLICY), "a model without a policy and without a reason"
     assert not covered & set(NO_POLICY), "a reason for a model that has a policy"
     assert not set(NO_POLICY) - known, "a reason for a model that is not there"
@@ -337,29 +348,48 @@ def test_every_link_of_the_prose_leads_to_a_file(text: Path) -> None:
 def test_every_module_that_the_prose_names_is_there() -> None:
     """A page may leave out the folders above: `rules/due.py`."""
     files = [path.parts for top in ("src", "tests", "tools") for path in (ROOT / top).rglob("*.py")]
-    known = {"/".join(parts[start:]) for parts in files for start in range(len(parts))}
-    named = {name for page in prose() for name in re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8"))}
-    assert len(named) > 100
-    assert not named - known
+    known_paths = {"/".join(parts[start:]) for parts in files for start in range(len(parts))}
+    named_paths = {
+        name for page in prose() for name in re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8"))
+    }
+
+    assert len(named_paths) > 100
+    assert not named_paths - known_paths
 
 
 def test_readme_names_both_languages_and_the_way_in() -> None:
     for page in ("README.md", "README.zh-CN.md"):
-        found = set(links(ROOT / page))
-        assert {"ARCHITECTURE.md", "GLOSSARY.md", "CONTRIBUTING.md", "LICENSE"} <= found
+        targets = set(links(ROOT / page))
+        assert {"ARCHITECTURE.md", "GLOSSARY.md", "CONTRIBUTING.md", "LICENSE"} <= targets
 
 
 def test_architecture_shows_the_picture_that_is_enforced() -> None:
     text = (ROOT / "ARCHITECTURE.md").read_text(encoding="utf-8")
     picture = re.search(r"```text\n(.*?)```", text, re.DOTALL)
+
     assert picture
-    rows = [line.split()[0] for line in picture[1].splitlines() if re.match(r"   [a-z]", line)]
-    assert rows == ["project", "bench", "demo", "district", "operations", "portal", "apps", "core", "engines", "canon"]
+
+    layers = [line.split()[0] for line in picture[1].splitlines() if re.match(r"   [a-z]", line)]
+    assert layers == [
+        "project",
+        "bench",
+        "demo",
+        "district",
+        "operations",
+        "portal",
+        "apps",
+        "core",
+        "engines",
+        "canon",
+    ]
+
     order = " ▸ ".join([*reversed(CORE), "web.pages", "gate", "parsing", "refusals"])
     assert order in text
+
     packages = {path.parent.name for path in (SOURCE / "core").glob("*/__init__.py")}
     assert not packages - set(re.findall(r"\w+", picture[1])), "a package of core is missing from the picture"
-    configured = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
+
+    pyproject = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
     for upper, lower in pairwise(
         [
             "mulin.core.meetings",
@@ -369,13 +399,15 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
             "mulin.core.people",
         ]
     ):
-        assert f'"{upper}", "{lower}"' in configured
+        assert f'"{upper}", "{lower}"' in pyproject
 
 
 def test_decisions_are_numbered_sentences() -> None:
     records = sorted((ROOT / "docs" / "adr").glob("*.md"))
+
     assert [int(path.name[:4]) for path in records] == list(range(1, len(records) + 1))
     assert records
+
     for path in records:
         lines = path.read_text(encoding="utf-8").splitlines()
         assert lines[0].startswith("# "), path.name
@@ -408,17 +440,18 @@ def test_the_reference_lists_every_verb_of_the_register() -> None:
         *election_entry_text.ENTRY_SENTENCES,
     }
     verbs |= collective_entry_text.ENTRY_TITLES.keys()
+
     assert len(verbs) > 40
     assert not [verb for verb in sorted(verbs) if f"| `{verb}` |" not in text]
 
 
 def test_every_action_that_is_labelled_as_an_edit_merges_concurrent_ones() -> None:
-    unmerged = []
+    unmerged_actions = []
     for path in sources(".py"):
         for node in list_nodes(path.read_text(encoding="utf-8")):
             is_action = isinstance(node, ast.Call) and len(node.args) > 2 and not ast.unparse(node.func).endswith("ink")
             if is_action and ast.unparse(node.args[0]).startswith("_('编辑"):
                 options = {keyword.arg for keyword in node.keywords}
-                unmerged += [] if "edits" in options else [f"{path.name}:{node.lineno}"]
+                unmerged_actions += [] if "edits" in options else [f"{path.name}:{node.lineno}"]
 
-    assert unmerged == []
+    assert unmerged_actions == []

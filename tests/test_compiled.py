@@ -19,14 +19,17 @@ def source(tmp_path, monkeypatch):
 
 
 def test_a_new_source_is_built_and_never_answered_by_an_old_library(source):
-    half = compiled.load_c_library(source)
-    assert half is not None
-    assert half.half(ctypes.c_int(84)) == 42
+    library = compiled.load_c_library(source)
+
+    assert library is not None
+    assert library.half(ctypes.c_int(84)) == 42
+
     source.write_text("int half(int n) { return n - 1; }\n")
     compiled.load_c_library.cache_clear()
-    again = compiled.load_c_library(source)
-    assert again is not None
-    assert again.half(ctypes.c_int(84)) == 83
+    rebuilt_library = compiled.load_c_library(source)
+
+    assert rebuilt_library is not None
+    assert rebuilt_library.half(ctypes.c_int(84)) == 83
 
 
 def test_a_running_service_builds_nothing(source, monkeypatch):
@@ -43,12 +46,14 @@ def test_a_folder_others_can_write_to_is_not_trusted(source, monkeypatch, tmp_pa
     (tmp_path / "mulin").mkdir()
     (tmp_path / "mulin").chmod(0o777)
     monkeypatch.setenv("MULIN_CACHE", str(tmp_path))
+
     assert compiled.load_c_library(source) is None
 
 
 def test_a_compiler_that_fails_is_no_compiler(source, monkeypatch, tmp_path):
-    broken = tmp_path / "cc"
-    broken.write_text("#!/bin/sh\nexit 1\n")
-    broken.chmod(0o755)
+    compiler = tmp_path / "cc"
+    compiler.write_text("#!/bin/sh\nexit 1\n")
+    compiler.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
+
     assert compiled.load_c_library(source) is None

@@ -41,19 +41,19 @@ UNWATCHED = {
 
 
 def due_days() -> set[str]:
-    """`starts_on` with `ends_on` is the period in which a rule or an office holds, and no deadline."""
-    found = set()
+    """List the deadline fields; `ends_on` beside `starts_on` ends a rule's or office's period and is not one."""
+    due_fields = set()
     for model in apps.get_models():
         names = {field.name for field in model._meta.fields if isinstance(field, DateField)}
         if "starts_on" in names:
             names.discard("ends_on")
-        found |= {f"{model._meta.label}.{name}" for name in names if DUE.search(name)}
-    return found
+        due_fields |= {f"{model._meta.label}.{name}" for name in names if DUE.search(name)}
+    return due_fields
 
 
 def test_no_due_day_is_stored_that_nobody_registered() -> None:
-    covered = {name for kind in tasks.list_task_types() for name in kind.covers}
-    assert due_days() - covered == set().union(*UNWATCHED.values())
+    covered_fields = {name for kind in tasks.list_task_types() for name in kind.covers}
+    assert due_days() - covered_fields == set().union(*UNWATCHED.values())
 
 
 def test_kinds_cover_only_days_that_exist() -> None:

@@ -51,13 +51,14 @@ def lines() -> list[Line]:
 
 def handler(line: Line) -> Callable[[Any], None]:
     module, _dot, name = line.handler.strip("`").rpartition(".")
-    found: Callable[[Any], None] = getattr(import_module(f"mulin.{module}"), name)
-    return found
+    function: Callable[[Any], None] = getattr(import_module(f"mulin.{module}"), name)
+    return function
 
 
 @pytest.mark.parametrize("event", EVENTS)
 def test_every_event_says_for_each_app_what_follows(event: str) -> None:
     apps = [line.app for line in lines() if line.event == event]
+
     assert len(apps) == len(set(apps))
     assert set(apps) - {"others"} <= APPS
     assert "others" in apps or set(apps) == APPS
@@ -70,6 +71,6 @@ def test_no_line_is_about_an_event_that_does_not_exist() -> None:
 
 @pytest.mark.parametrize("event", EVENTS)
 def test_exactly_the_handlers_of_the_table_listen(event: str) -> None:
-    named = {handler(line) for line in lines() if line.event == event and line.handler}
-    assert named == set(events.list_event_handlers(EVENTS[event]))
+    documented_handlers = {handler(line) for line in lines() if line.event == event and line.handler}
+    assert documented_handlers == set(events.list_event_handlers(EVENTS[event]))
     assert all(line.app in line.handler for line in lines() if line.handler)

@@ -23,11 +23,12 @@ def _finder_first(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.usefixtures("_finder_first")
 def test_every_former_path_warns_and_gives_todays_module(monkeypatch: pytest.MonkeyPatch) -> None:
     assert former.MODULES["mulin.core.records.finding.kinds"] == "mulin.core.records.search.kinds"
-    for old, new in former.MODULES.items():
-        monkeypatch.delitem(sys.modules, old, raising=False)
+
+    for old_name, new_name in former.MODULES.items():
+        monkeypatch.delitem(sys.modules, old_name, raising=False)
         with pytest.warns(DeprecationWarning, match="was renamed to"):
-            module = import_module(old)
-        assert module is import_module(new), old
+            module = import_module(old_name)
+        assert module is import_module(new_name), old_name
 
 
 @pytest.mark.usefixtures("_finder_first")
@@ -44,21 +45,21 @@ def test_module_that_left_its_package_is_still_imported_from_the_former_package(
 
 
 def test_no_former_path_hides_a_module() -> None:
-    for old in former.MODULES:
-        package, _dot, name = old.rpartition(".")
+    for old_name in former.MODULES:
+        package, _dot, name = old_name.rpartition(".")
         if package not in former.MODULES:
-            assert PathFinder.find_spec(name, import_module(package).__path__) is None, old
+            assert PathFinder.find_spec(name, import_module(package).__path__) is None, old_name
 
 
 @pytest.mark.parametrize("path", former.NAMES)
 def test_every_former_name_warns_and_gives_todays_object(path: str) -> None:
     module = import_module(path)
-    for old, new in former.NAMES[path].items():
-        with pytest.warns(DeprecationWarning, match=f"{old} was renamed to {new}"):
-            found = attrgetter(old)(module)
-        home, _colon, name = new.rpartition(":")
-        owner = old[: old.rfind(".") + 1]
-        assert found == attrgetter(owner + name)(import_module(home or path)), old
+    for old_name, new_name in former.NAMES[path].items():
+        with pytest.warns(DeprecationWarning, match=f"{old_name} was renamed to {new_name}"):
+            former_object = attrgetter(old_name)(module)
+        new_module, _colon, name = new_name.rpartition(":")
+        owner = old_name[: old_name.rfind(".") + 1]
+        assert former_object == attrgetter(owner + name)(import_module(new_module or path)), old_name
 
 
 def test_an_unknown_name_is_still_an_error() -> None:
@@ -68,11 +69,13 @@ def test_an_unknown_name_is_still_an_error() -> None:
 
 def test_the_warning_names_the_callers_line() -> None:
     code = "import django; django.setup()\nfrom mulin.portal.unchanged import kept"
-    done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
+    process = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
+
     assert (
-        "<string>:2: DeprecationWarning: mulin.portal.unchanged was renamed to mulin.portal.page_cache" in done.stderr
+        "<string>:2: DeprecationWarning: mulin.portal.unchanged was renamed to mulin.portal.page_cache"
+        in process.stderr
     )
-    assert "<string>:2: DeprecationWarning: mulin.portal.page_cache.kept was renamed to " in done.stderr
+    assert "<string>:2: DeprecationWarning: mulin.portal.page_cache.kept was renamed to " in process.stderr
 
 
 def test_replace_lives_on() -> None:
@@ -84,6 +87,7 @@ def test_replace_lives_on() -> None:
 def test_prepared_lives_on() -> None:
     with pytest.warns(DeprecationWarning, match="was removed"):
         module = import_module("mulin.core.prepared")
-    row = Sealed.objects.create(text="路灯")
-    assert module.prepared(lambda text: Sealed.objects.filter(text=text))("路灯") == [row]
-    assert module.first(Sealed, uuid=row.uuid) == row
+    sealed = Sealed.objects.create(text="路灯")
+
+    assert module.prepared(lambda text: Sealed.objects.filter(text=text))("路灯") == [sealed]
+    assert module.first(Sealed, uuid=sealed.uuid) == sealed

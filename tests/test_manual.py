@@ -42,25 +42,29 @@ def list_quoted_names(text: str) -> set[str]:
     """Return the compound names in backticks and Python blocks, without those that the page's examples define."""
     blocks = "".join(re.findall(r"(?s)```python\n(.*?)```", text))
     spans = re.findall(r"`([^`]+)`", re.sub(r"(?s)```.*?```", "", text))
-    defined = re.findall(r"(?:def|class) (\w+)", blocks)
-    return {word for word in split_words(" ".join([blocks, *spans])) if COMPOUND_NAME.fullmatch(word)} - {*defined}
+    defined_names = re.findall(r"(?:def|class) (\w+)", blocks)
+    return {word for word in split_words(" ".join([blocks, *spans])) if COMPOUND_NAME.fullmatch(word)} - {
+        *defined_names
+    }
 
 
 def test_every_name_in_the_manual_occurs_in_the_code() -> None:
     # The changelog tells of earlier versions, and test_tutorial.py runs the tutorial's code.
     pages = [page for page in prose() if page.name not in {"CHANGELOG.md", "tutorial.md"}]
-    named = {(page.name, name) for page in pages for name in list_quoted_names(page.read_text(encoding="utf-8"))}
+    quoted_names = {(page.name, name) for page in pages for name in list_quoted_names(page.read_text(encoding="utf-8"))}
     words = read_code_words() | FOREIGN_NAMES
-    assert len(named) > 500
-    assert not sorted((page, name) for page, name in named if name not in words)
+
+    assert len(quoted_names) > 500
+    assert not sorted((page, name) for page, name in quoted_names if name not in words)
 
 
 def test_the_sample_number_has_the_right_check_digit() -> None:
     sources = [SOURCE / "core/records/numbering.py", SOURCE / "apps/voice/forms/intake.py"]
     texts = [path.read_text(encoding="utf-8") for path in [*prose(), *sources]]
-    shown = {match[0] for text in texts for match in numbering.PATTERN.finditer(text)}
-    assert "GH-2026-000123-4" in shown
-    assert not [number for number in shown if numbering.compute_check_digit(number[:-2]) != number[-1]]
+    numbers = {match[0] for text in texts for match in numbering.PATTERN.finditer(text)}
+
+    assert "GH-2026-000123-4" in numbers
+    assert not [number for number in numbers if numbering.compute_check_digit(number[:-2]) != number[-1]]
 
 
 def test_names_are_found_in_backticks_and_python_blocks() -> None:
@@ -81,10 +85,11 @@ def test_the_guides_name_every_menu_entry() -> None:
 
 def test_every_make_target_in_the_manual_exists() -> None:
     text = "".join(page.read_text(encoding="utf-8") for page in prose())
-    named = set(re.findall(r"(?m)(?:^|`)make ([\w-]+)(?=`| +#|$)", text))
+    named_targets = set(re.findall(r"(?m)(?:^|`)make ([\w-]+)(?=`| +#|$)", text))
+
     assert (
         {"demo", "test", "test-full"}
-        <= named
+        <= named_targets
         <= set(re.findall(r"(?m)^([\w-]+):", (ROOT / "Makefile").read_text(encoding="utf-8")))
     )
 
@@ -96,8 +101,8 @@ def test_unreleased_changes_have_a_version_of_their_own() -> None:
 
 
 def read_figures(benchmark: str) -> dict[str, float]:
-    stored = json.loads((DOCS / "benchmarks" / f"{benchmark}-sqlite.json").read_text(encoding="utf-8"))
-    return {figure["name"]: figure["value"] for figure in stored["figures"]}
+    report = json.loads((DOCS / "benchmarks" / f"{benchmark}-sqlite.json").read_text(encoding="utf-8"))
+    return {figure["name"]: figure["value"] for figure in report["figures"]}
 
 
 @pytest.mark.parametrize(("readme", "unit"), [("README.md", "s"), ("README.zh-CN.md", "秒")])
@@ -106,6 +111,7 @@ def test_the_headline_figures_are_those_of_the_benchmarks(readme: str, unit: str
     backup = read_figures("backup")
     expected = [f"{pages[f'{name}.anew_ms'] / 1000:.2f}" for name in ("desk", "search", "intake_post")]
     expected += [f"{backup['backup.s']:.0f}", f"{backup['restore.s']:.0f}"]
+
     assert re.findall(rf"([\d.]+) {unit}\b", (ROOT / readme).read_text(encoding="utf-8")) == expected
 
 
@@ -114,17 +120,18 @@ def test_every_link_to_a_heading_finds_it() -> None:
         headings = re.findall(r"(?m)^#+ (.*)", page.read_text(encoding="utf-8"))
         return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
-    found = [
+    heading_links = [
         (page.parent / file if file else page, unquote(anchor))
         for page in prose()
         for file, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", page.read_text(encoding="utf-8"))
     ]
-    assert found
-    assert not [(page.name, anchor) for page, anchor in found if anchor not in list_anchors(page)]
+    assert heading_links
+    assert not [(page.name, anchor) for page, anchor in heading_links if anchor not in list_anchors(page)]
 
 
 def test_every_screenshot_is_shown_with_alt_text_and_all_stay_small() -> None:
     guides = "".join(page.read_text(encoding="utf-8") for page in (DOCS / "guide").glob("*.md"))
     files = list((DOCS / "images" / "guide").iterdir())
+
     assert set(re.findall(r"!\[[^\]]+\]\(\.\./images/guide/([^)]+)\)", guides)) == {file.name for file in files}
     assert 0 < sum(file.stat().st_size for file in files) < 1_200_000

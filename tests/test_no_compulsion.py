@@ -26,23 +26,25 @@ NEEDED = {
 def is_required_upload(node: ast.AST) -> bool:
     if not isinstance(node, ast.Call) or ast.unparse(node.func).rpartition(".")[2] not in UPLOADS:
         return False
-    return not any(word.arg == "required" and ast.unparse(word.value) == "False" for word in node.keywords)
+    return not any(keyword.arg == "required" and ast.unparse(keyword.value) == "False" for keyword in node.keywords)
 
 
 def test_a_form_insists_on_a_file_only_for_a_reason() -> None:
     texts = {path: path.read_text(encoding="utf-8") for path in SOURCE.glob("[ac]*/**/*.py")}
-    found = {
+    files_with_required_uploads = {
         path.relative_to(SOURCE).as_posix()
         for path, text in texts.items()
         if "migrations" not in path.parts
         and any(name in text for name in UPLOADS)
         and any(map(is_required_upload, list_nodes(text)))
     }
-    assert found == set(NEEDED)
+
+    assert files_with_required_uploads == set(NEEDED)
 
 
 def test_no_page_offers_check_ins_or_league_tables_or_reads_the_position() -> None:
     banned = re.compile(r"打卡|积分|排行|在线时长|连续签到|(?<!不)排名|navigator\.geolocation")
     pages = [path for ending in ("py", "html", "js") for path in SOURCE.glob(f"*/**/*.{ending}")]
+
     assert len(pages) > 500
     assert [str(path) for path in pages if banned.search(path.read_text(encoding="utf-8"))] == []

@@ -1,4 +1,4 @@
-"""What only Unix has stays in one module, and that module's locks and folders."""
+"""Unix-only calls stay in one module; tests of that module's locks and folders."""
 
 from __future__ import annotations
 
@@ -40,14 +40,17 @@ def list_unix_uses(source: str) -> set[str]:
             uses |= {(node.module or "").partition(".")[0]} & UNIX_MODULES
         elif isinstance(node, ast.Attribute):
             uses |= {named(node)} & UNIX_NAMES
+
     return uses
 
 
 def test_only_three_modules_use_what_windows_lacks() -> None:
-    users = {path.relative_to(SOURCE).as_posix() for path in modules() if list_unix_uses(path.read_text("utf-8"))}
+    unix_modules = {
+        path.relative_to(SOURCE).as_posix() for path in modules() if list_unix_uses(path.read_text("utf-8"))
+    }
 
     # compiled.py asks for the system first, and Windows never imports the last.
-    assert users == {"operating_system.py", "compiled.py", "operations/serving/gunicorn_server.py"}
+    assert unix_modules == {"operating_system.py", "compiled.py", "operations/serving/gunicorn_server.py"}
 
 
 def test_commands_pages_and_the_demo_load_without_unix_modules() -> None:
@@ -67,16 +70,16 @@ def test_a_lock_admits_one_holder_and_is_free_afterwards(tmp_path: Path) -> None
 def test_windows_waits_for_a_file_that_is_open(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(operating_system, "IS_WINDOWS", True)
     refusals = [PermissionError(), PermissionError()]
-    renamed = []
+    renames = []
 
     def rename() -> None:
         if refusals:
             raise refusals.pop()
-        renamed.append(True)
+        renames.append(True)
 
     operating_system.retry_while_file_is_open(rename)
 
-    assert renamed == [True]
+    assert renames == [True]
 
 
 def test_an_existing_home_is_found_where_it_is(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -41,11 +41,11 @@ def run_and_undo(steps) -> list[tuple[int, str]]:
 def test_a_second_call_writes_the_same_rows_without_running(add_street, calls) -> None:
     streets = []
 
-    built = run_and_undo(lambda: streets.append(add_street("A")))
-    replayed = run_and_undo(lambda: streets.append(add_street("A")))
+    built_places = run_and_undo(lambda: streets.append(add_street("A")))
+    replayed_places = run_and_undo(lambda: streets.append(add_street("A")))
 
     assert calls == ["A"]
-    assert built == replayed == [(streets[1].pk, "A")]
+    assert built_places == replayed_places == [(streets[1].pk, "A")]
     assert streets[0] is not streets[1]
 
 

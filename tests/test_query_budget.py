@@ -9,10 +9,10 @@ pytestmark = pytest.mark.django_db
 
 
 def read_places(times: int) -> int:
-    with no_query_per_row() as sent:
+    with no_query_per_row() as statements:
         for count in range(1, times + 1):
             list(Place.objects.filter(pk__in=range(count)))
-    return len(sent)
+    return len(statements)
 
 
 def test_a_statement_may_be_sent_three_times_but_not_four() -> None:

@@ -40,6 +40,7 @@ def list_changed_names(nodes: Iterable[ast.AST]) -> Iterator[str]:
     for node in nodes:
         if not isinstance(node, ast.Call | ast.Subscript | ast.AugAssign):
             continue
+
         match node:
             case ast.Call(func=ast.Attribute(value=ast.Subscript(), attr="remove")):
                 continue  # as likely a method of an item that is no collection
@@ -49,39 +50,41 @@ def list_changed_names(nodes: Iterable[ast.AST]) -> Iterator[str]:
                 pass
             case _:
                 continue
+
         while isinstance(target, ast.Subscript):
             target = target.value
+
         if isinstance(target, ast.Name | ast.Attribute) and re.fullmatch(r"[\w.]+", name := ast.unparse(target)):
             yield name
 
 
 def map_imports(nodes: Iterable[ast.AST]) -> dict[str, str]:
-    found = {}
+    paths_by_name = {}
     for node in nodes:
         if isinstance(node, ast.ImportFrom):
-            found |= {one.asname or one.name: f"{node.module}.{one.name}" for one in node.names}
+            paths_by_name |= {alias.asname or alias.name: f"{node.module}.{alias.name}" for alias in node.names}
         elif isinstance(node, ast.Import):
-            found |= {one.asname or "mulin": one.name if one.asname else "mulin" for one in node.names}
-    return {name: path for name, path in found.items() if path.partition(".")[0] == "mulin"}
+            paths_by_name |= {alias.asname or "mulin": alias.name if alias.asname else "mulin" for alias in node.names}
+    return {name: path for name, path in paths_by_name.items() if path.partition(".")[0] == "mulin"}
 
 
 def read_module(text: str) -> Module:
     tree = parse_module(text)
-    changed = [name.partition(".") for name in list_changed_names(list_nodes(text))]
-    imports = map_imports(list_nodes(text)) if changed else {}
+    changed_names = [name.partition(".") for name in list_changed_names(list_nodes(text))]
+    imports = map_imports(list_nodes(text)) if changed_names else {}
     variables = {
         ast.unparse(node.target if isinstance(node, ast.AnnAssign) else node.targets[0]): ast.unparse(node.value)
         for node in tree.body
         if isinstance(node, ast.Assign | ast.AnnAssign) and node.value
     }
-    changes = {
+    changes_by_function = {
         node.name: set(list_changed_names(ast.walk(node)))
-        for node in (tree.body if changed and re.search("Registry|def register", text) else ())
+        for node in (tree.body if changed_names and re.search("Registry|def register", text) else ())
         if isinstance(node, ast.FunctionDef)
     }
     return Module(
         registries={
-            name: [function for function, names in changes.items() if name in names]
+            name: [function for function, names in changes_by_function.items() if name in names]
             for name, value in variables.items()
             if re.match(r"(\w+\.)*Registry\b", value)
         },
@@ -89,9 +92,9 @@ def read_module(text: str) -> Module:
             name
             for name, value in variables.items()
             if PLAIN_COLLECTION.match(value)
-            and any(name in names for function, names in changes.items() if function.startswith("register"))
+            and any(name in names for function, names in changes_by_function.items() if function.startswith("register"))
         ],
-        changed_imports={imports[first] + dot + rest for first, dot, rest in changed if first in imports},
+        changed_imports={imports[first] + dot + rest for first, dot, rest in changed_names if first in imports},
     )
 
 
@@ -132,17 +135,20 @@ def read_rows() -> list[list[str]]:
 
 
 def test_the_page_lists_every_registration_point() -> None:
-    listed = [find_object(row[0].strip("`")) for row in read_rows()]
+    listed_functions = [find_object(row[0].strip("`")) for row in read_rows()]
     assert len(list_points()) > 60
-    assert not sorted(path for path in list_points() if resolve_name(path) not in listed), f"add a row to {PAGE.name}"
+    assert not sorted(path for path in list_points() if resolve_name(path) not in listed_functions), (
+        f"add a row to {PAGE.name}"
+    )
 
 
 def test_every_row_of_the_page_names_one_registration_point() -> None:
     rows = read_rows()
     points = [resolve_name(path) for path in list_points()]
-    named = [find_object(row[0].strip("`")) for row in rows]
-    assert not [row[0] for row, function in zip(rows, named, strict=True) if function not in points]
-    assert len(set(named)) == len(rows), "a point has two rows"
+    listed_functions = [find_object(row[0].strip("`")) for row in rows]
+
+    assert not [row[0] for row, function in zip(rows, listed_functions, strict=True) if function not in points]
+    assert len(set(listed_functions)) == len(rows), "a point has two rows"
     assert not [row[0] for row in rows if len(row) != 4 or not all(row)]
 
 
@@ -165,8 +171,12 @@ def test_no_register_function_fills_a_plain_collection() -> None:
 
 
 def test_no_module_changes_a_collection_of_another() -> None:
-    found = {path: changed for path, module in read_modules().items() if (changed := list_changed_collections(module))}
-    assert not found, "give the collection's module a private Registry and a register function"
+    changes_by_module = {
+        path: collections
+        for path, module in read_modules().items()
+        if (collections := list_changed_collections(module))
+    }
+    assert not changes_by_module, "give the collection's module a private Registry and a register function"
 
 
 @pytest.mark.parametrize(

@@ -25,15 +25,17 @@ ON_POSTGRESQL = (
 
 
 def marks(thing: object) -> set[str]:
-    found = getattr(thing, "pytestmark", [])
-    return {mark.name for mark in (found if isinstance(found, list) else [found])}
+    pytestmark = getattr(thing, "pytestmark", [])
+    return {mark.name for mark in (pytestmark if isinstance(pytestmark, list) else [pytestmark])}
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: row.split("|")[1].strip())
 def test_a_safeguard_has_its_test(row: str) -> None:
-    named = re.findall(r"`(tests/[\w/]+)\.py::(\w+)`", row)
-    assert named
-    for path, name in named:
+    named_tests = re.findall(r"`(tests/[\w/]+)\.py::(\w+)`", row)
+
+    assert named_tests
+
+    for path, name in named_tests:
         assert path.startswith(ON_POSTGRESQL)
         module = import_module(path.replace("/", "."))
         assert not (marks(module) | marks(getattr(module, name))) & {"once", "browser", "soak", "postgresql"}

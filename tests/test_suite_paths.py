@@ -11,6 +11,7 @@ from tests.child_processes import ROOT
 def test_every_path_prefix_of_the_plugins_matches_a_file() -> None:
     groups = set(shares.TOGETHER.values())
     prefixes = {*tiers.FULL_PATHS, *shares.TOGETHER, *shares.ALONE, *shares.LONGEST} - groups
+
     assert len(prefixes) > 30
     assert [prefix for prefix in sorted(prefixes) if not any(ROOT.glob(f"{prefix}*"))] == []
 

@@ -27,7 +27,7 @@ def write_files(folder: Path) -> None:
 
 @pytest.mark.full
 @pytest.mark.once
-@pytest.mark.django_db  # makes the tables that `furnish` copies
+@pytest.mark.django_db  # creates the tables that are copied into the home folder
 def test_the_tutorial_builds_an_app_whose_tests_pass(tmp_path: Path) -> None:
     write_files(tmp_path)
     # Empty tables stand in for the demo's data, and spare the tutorial's test run its migrations.
@@ -40,10 +40,10 @@ def test_the_tutorial_builds_an_app_whose_tests_pass(tmp_path: Path) -> None:
     output = {}
     for line in re.findall(r"(?m)^python -m django (.*)", PAGE):
         command = [sys.executable, "-W", "always::DeprecationWarning", "-m", "django", *line.split()]
-        done = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stdout + done.stderr
-        assert "DeprecationWarning" not in done.stderr, done.stderr
-        output[line.split()[0]] = done.stdout + done.stderr
+        process = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
+        assert process.returncode == 0, process.stdout + process.stderr
+        assert "DeprecationWarning" not in process.stderr, process.stderr
+        output[line.split()[0]] = process.stdout + process.stderr
 
     assert "Applying lostfound.0001_initial... OK" in output["migrate"]
     assert "Ran 3 tests" in output["test"]

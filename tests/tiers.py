@@ -81,7 +81,7 @@ ON_REQUEST = {
     "postgresql": "DATABASE_URL",
     "chrome69": "CHROME69",
     "windows": "WINDOWS_ZIP",
-}  # mark: variable
+}  # each mark runs only if its environment variable is set
 
 
 def _is_full(item: pytest.Item) -> bool:
@@ -114,12 +114,13 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.full)
         if item.nodeid.startswith(ONCE_PATHS) or not (item.get_closest_marker("full") or _uses_database(item)):
             item.add_marker(pytest.mark.once)
-    away = {mark for mark, variable in ON_REQUEST.items() if not os.environ.get(variable)}
-    left = [item for item in items if any(mark.name in away for mark in item.iter_markers())]
-    if left:
-        gone = set(left)
-        items[:] = [item for item in items if item not in gone]
-        config.hook.pytest_deselected(items=left)
+
+    disabled_marks = {mark for mark, variable in ON_REQUEST.items() if not os.environ.get(variable)}
+    deselected = [item for item in items if any(mark.name in disabled_marks for mark in item.iter_markers())]
+    if deselected:
+        deselected_set = set(deselected)
+        items[:] = [item for item in items if item not in deselected_set]
+        config.hook.pytest_deselected(items=deselected)
 
 
 @pytest.hookimpl(wrapper=True)

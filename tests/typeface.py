@@ -36,12 +36,13 @@ def _draw_box(width: int) -> object:
 
 
 def _write_font(path: Path) -> None:
-    names = {point: f"u{point:05X}" for first, last in BLOCKS for point in range(first, last + 1)}
+    names = {code_point: f"u{code_point:05X}" for first, last in BLOCKS for code_point in range(first, last + 1)}
     widths = {".notdef": EM} | {
-        name: EM if point > 0x2000 and unicodedata.east_asian_width(chr(point)) in "WFA" else EM // 2
-        for point, name in names.items()
+        name: EM if code_point > 0x2000 and unicodedata.east_asian_width(chr(code_point)) in "WFA" else EM // 2
+        for code_point, name in names.items()
     }
     boxes = {width: _draw_box(width) for width in (EM, EM // 2)}
+
     font = FontBuilder(EM, isTTF=True)
     font.setupGlyphOrder(list(widths))
     font.setupCharacterMap(names)
@@ -51,9 +52,10 @@ def _write_font(path: Path) -> None:
     font.setupNameTable({"familyName": SANS[0], "styleName": "Regular", "psName": "MulinTestBoxes"})
     font.setupOS2(sTypoAscender=ASCENT, sTypoDescender=DESCENT, sCapHeight=730, fsType=0, ulUnicodeRange1=1)
     font.setupPost(keepGlyphNames=False)
-    part = path.with_suffix(f".{os.getpid()}")  # two test processes may write it at once
-    font.save(part)
-    part.replace(path)
+
+    partial_file = path.with_suffix(f".{os.getpid()}")  # two test processes may write it at once
+    font.save(partial_file)
+    partial_file.replace(path)
 
 
 @cache

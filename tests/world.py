@@ -49,7 +49,7 @@ def _group(key: str, kind: str, name: str, place: Place, level: int) -> Group:
 
 @dataclass
 class World:
-    """Names of what was made."""
+    """The places, groups, residents and viewers of the test street."""
 
     street: Place
     gh: Place
@@ -105,18 +105,20 @@ def _person(name: str, door: Place, year: int) -> Person:
 
 @prebuilt
 def build() -> World:
-    """Make it."""
+    """Create the test street."""
     street = _place(PlaceKind.STREET, "BG", "百果街道", None, phone="000-12345678")
     gh = _place(PlaceKind.COMMUNITY, "GH", "桂花新村社区", street)
     yx = _place(PlaceKind.COMMUNITY, "YX", "银杏里社区", street)
     building = _place(PlaceKind.BUILDING, "3", "3 幢", gh)
     door = _place(PlaceKind.DOOR, "201", "3 幢 201", building)
     other_door = _place(PlaceKind.DOOR, "202", "3 幢 202", building)
+
     office = _group("street:office", GroupKind.OFFICE, "街道办事处", street, EscalationLevel.STREET)
     committee = _group("GH:committee", GroupKind.COMMITTEE, "桂花新村居委会", gh, EscalationLevel.COMMUNITY)
     _group("YX:committee", GroupKind.COMMITTEE, "银杏里居委会", yx, EscalationLevel.COMMUNITY)
     property_unit = _group("GH:property", GroupKind.PROPERTY, "桂花新村物业", gh, EscalationLevel.UNIT)
     water = _group("street:water", GroupKind.UNIT, "自来水营业所", street, EscalationLevel.UNIT)
+
     return World(
         street=street,
         gh=gh,
@@ -140,9 +142,9 @@ def build() -> World:
 
 def photo(colour: str = "olive", size: tuple[int, int] = (40, 30)) -> bytes:
     """A small JPEG."""
-    out = io.BytesIO()
-    Image.new("RGB", size, colour).save(out, "JPEG")
-    return out.getvalue()
+    buffer = io.BytesIO()
+    Image.new("RGB", size, colour).save(buffer, "JPEG")
+    return buffer.getvalue()
 
 
 def later(**span: float) -> datetime:

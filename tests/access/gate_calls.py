@@ -62,11 +62,12 @@ def _annotated(annotation: Any, names: dict[str, Any]) -> type | None:
     if isinstance(annotation, str):
         annotation = ast.parse(annotation, mode="eval").body
     if not isinstance(annotation, ast.expr):
-        return next((one for one in getattr(annotation, "__args__", ()) if isinstance(one, type)), None)
+        return next((argument for argument in getattr(annotation, "__args__", ()) if isinstance(argument, type)), None)
     if isinstance(annotation, ast.BinOp | ast.Subscript):
         return _annotated(annotation.left if isinstance(annotation, ast.BinOp) else annotation.slice, names)
-    found = _lookup(annotation, names)
-    return found if isinstance(found, type) else None
+
+    target = _lookup(annotation, names)
+    return target if isinstance(target, type) else None
 
 
 def _attribute(owner: type | None, name: str) -> type | None:
@@ -86,24 +87,27 @@ class _Function:
     def __init__(self, node: ast.FunctionDef, names: dict[str, Any]) -> None:
         self.names = names
         self.known = {arg.arg: _annotated(arg.annotation, names) for arg in [*node.args.args, *node.args.kwonlyargs]}
-        for step in ast.walk(node):
-            if isinstance(step, ast.Assign) and isinstance(step.targets[0], ast.Name):
-                name = step.targets[0].id
-                found = self.infer(step.value)
-                self.known[name] = found if self.known.get(name, found) is found else None
+        for statement in ast.walk(node):
+            if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
+                name = statement.targets[0].id
+                inferred = self.infer(statement.value)
+                self.known[name] = inferred if self.known.get(name, inferred) is inferred else None
 
     def infer(self, node: ast.expr) -> type | None:
         if isinstance(node, ast.Name) and node.id in self.known:
             return self.known[node.id]
+
         if isinstance(node, ast.Call):
             if ast.unparse(node.func) in {"gate.get_visible_or_404", "gate.filter_visible"}:
                 return self.infer(node.args[0])
             return self.infer(node.func)
-        found = _lookup(node, self.names)
-        if isinstance(found, type):
-            return found
-        if inspect.isfunction(found):
-            return _annotated(found.__annotations__.get("return"), inspect.unwrap(found).__globals__)
+
+        target = _lookup(node, self.names)
+        if isinstance(target, type):
+            return target
+        if inspect.isfunction(target):
+            return _annotated(target.__annotations__.get("return"), inspect.unwrap(target).__globals__)
+
         return _attribute(self.infer(node.value), node.attr) if isinstance(node, ast.Attribute) else None
 
 
@@ -113,23 +117,24 @@ def _calls_in(function: ast.FunctionDef, module: str) -> Iterator[GateCall]:
         if isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute):
             signature = SIGNATURES.get(f"{getattr(call.func.value, 'id', '')}.{call.func.attr}")
             if signature and len(call.args) == 3:
-                kind, rows, word = signature
-                found = _Function(function, names).infer(call.args[rows])
-                model = found if found and issubclass(found, Model) else None
-                yield from (GateCall(kind, text, model, module) for text in _strings(call.args[word], names))
+                kind, rows_position, word_position = signature
+                inferred = _Function(function, names).infer(call.args[rows_position])
+                model = inferred if inferred and issubclass(inferred, Model) else None
+                yield from (GateCall(kind, text, model, module) for text in _strings(call.args[word_position], names))
 
 
 def find_gate_calls() -> set[GateCall]:
     """Every call of the gate whose purpose or verb stands in the source."""
-    found: set[GateCall] = set()
+    calls: set[GateCall] = set()
     for path in SOURCE.rglob("*.py"):
         text = path.read_text(encoding="utf-8")
         if any(f"{name}(" in text for name in SIGNATURES):
             module = ".".join(path.relative_to(SOURCE.parent).with_suffix("").parts).removesuffix(".__init__")
             for node in list_nodes(text):
                 if isinstance(node, ast.FunctionDef):
-                    found.update(_calls_in(node, module))
-    return found
+                    calls.update(_calls_in(node, module))
+
+    return calls
 
 
 def find_special_cases(policy: object) -> Iterator[tuple[str, str]]:

@@ -32,7 +32,7 @@ def pages_table(model, roles, **checks):
 
 
 def add_readers_from_elsewhere(town):
-    """Staff of the other community who may read rows here: as the resident, as her helper, and as steward."""
+    """Let staff of the other community read rows here: as the resident, as the resident's helper, and as steward."""
     town.link_resident("other_worker", town.resident)
     town.link_resident("other_secretary", town.people["helper"])
     town.add_role("local_steward", "secretary", town.there)
@@ -118,7 +118,7 @@ def test_pages_of_logins_and_keys(town):
     edit=passes_checks("places:place", "uuid"),
     face=passes_checks("press:face", "code"),
     mandate=passes_checks("governance:grant", "code"),
-    figures=lambda viewer, row: send_request(viewer, f"/desk/procedures/talk/{row.code}/").status_code == 200,
+    figures=lambda viewer, place: send_request(viewer, f"/desk/procedures/talk/{place.code}/").status_code == 200,
 )
 def test_pages_of_a_community(town):
     add_names(town)
@@ -210,7 +210,7 @@ def test_pages_of_a_collectives_books(town):
     for_the_bank=passes_checks("collective:payout", "thread.number", query="save=csv"),
 )
 def test_lists_of_a_payout(town):
-    """A member may read her own portion, but gets no list."""
+    """A member may read their own portion, but gets no list."""
     add_readers_from_elsewhere(town)
     books = make_books(town)
     payout = town.make(Payout, books=books, title="分红", fen=100, shares=100, members=1)
@@ -244,7 +244,9 @@ def test_pages_of_a_public_meeting(town):
     meeting = create_meeting(
         title="停车", kind=Meeting.Kind.COUNCIL, place=town.here, by=town.viewers["secretary"], now=NOW
     )
+
     assert gate.has_permission(town.viewers["other_secretary"], "read", Meeting.objects.get())
+
     return {"here": meeting}
 
 
@@ -256,7 +258,7 @@ def test_pages_of_a_public_meeting(town):
     preview=passes_checks("surveys:preview", "thread.number"),
 )
 def test_pages_of_a_survey(town):
-    """The worker may open the survey's desk; that she runs surveys elsewhere gives her no more."""
+    """The worker may open the survey's desk; running surveys in another community grants nothing more."""
     town.add_role("worker", "secretary", town.there)
     return {"here": town.make(Survey, state="open", thread=town.make(Thread, public=True))}
 

@@ -23,28 +23,33 @@ ROOT = Path(__file__).resolve().parents[2]
 @pytest.fixture(scope="module")
 def asked() -> dict[type[Model], set[Question]]:
     """The questions that the tables put about each model."""
-    found = defaultdict(set)
+    questions_by_model = defaultdict(set)
     for path in ROOT.glob("tests/**/test_policies*.py"):
         module = import_module(".".join(path.relative_to(ROOT).with_suffix("").parts))
         for name, test in vars(module).items():
             if name.startswith("test_") and hasattr(test, "table"):
                 for model in test.table.models:
-                    found[model] |= test.table.expected.keys()
-    return found
+                    questions_by_model[model] |= test.table.expected.keys()
+    return questions_by_model
 
 
 def test_every_policy_has_a_table_for_seeing_and_for_doing(asked):
     kinds = {model._meta.label: {kind for kind, _word in asked[model]} for model in gate.get_registered_policies()}
     assert len(kinds) > 90
-    assert [label for label, found in kinds.items() if not found >= {"visible", "may"}] == []
+    assert [label for label, model_kinds in kinds.items() if not model_kinds >= {"visible", "may"}] == []
 
 
 def test_every_purpose_and_verb_that_a_policy_names_is_in_its_table(asked):
-    named = {
-        (model, case) for model, policy in gate.get_registered_policies().items() for case in find_special_cases(policy)
+    special_cases = {
+        (model, question)
+        for model, policy in gate.get_registered_policies().items()
+        for question in find_special_cases(policy)
     }
-    assert (Visit, ("visible", "confirm")) in named
-    assert sorted((model._meta.label, *case) for model, case in named if case not in asked[model]) == []
+    assert (Visit, ("visible", "confirm")) in special_cases
+    assert (
+        sorted((model._meta.label, *question) for model, question in special_cases if question not in asked[model])
+        == []
+    )
 
 
 def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(asked):
@@ -57,21 +62,23 @@ def test_every_purpose_and_verb_that_the_source_asks_is_in_a_table(asked):
         app = ".".join(module.split(".")[:3]) if module.startswith("mulin.apps.") else "mulin"
         return [model for model in asked if model.__module__.startswith((app, "mulin.core."))]
 
-    lacking = [
+    missing_questions = [
         f"{call.module}: {call.kind} {call.word} of {call.model._meta.label if call.model else 'some model'}"
         for call in calls
         if not any(call[:2] in asked[model] for model in ([call.model] if call.model else candidates(call.module)))
     ]
-    assert sorted(lacking) == []
+    assert sorted(missing_questions) == []
 
 
 def test_a_table_names_who_is_wrongly_let_in_or_kept_out(db):
     town = Town()
     rows = {"card": town.make(Card, person=town.resident)}
-    wrong = Table((Card,), parse_table("visible: read | may: read\n card  worker secretary unit"), {})
-    assert list(wrong.find_faults(town.viewers, rows)) == [
+    wrong_table = Table((Card,), parse_table("visible: read | may: read\n card  worker secretary unit"), {})
+
+    assert list(wrong_table.find_faults(town.viewers, rows)) == [
         "visible read, card: let in ['office'], kept out ['unit']",
         "may read, card: let in ['office'], kept out ['unit']",
     ]
+
     with pytest.raises(AssertionError, match="no line for"):
-        list(wrong.find_faults(town.viewers, {**rows, "second card": town.make(Card)}))
+        list(wrong_table.find_faults(town.viewers, {**rows, "second card": town.make(Card)}))

@@ -67,7 +67,9 @@ def read_expected() -> dict[str, str]:
         for audience, names in table[namespace].items()
         for name in names.split()
     ]
+
     assert len(lines) == len(dict(lines)), "a name has two lines"
+
     return dict(lines)
 
 
@@ -90,28 +92,31 @@ def describe(view: View) -> str:
 def test_every_address_declares_the_audience_of_its_line():
     declared = {(name, describe(view)) for name, view in find_views(get_resolver())}
     expected = set(read_expected().items())
+
     assert not declared - expected, "these addresses need a line in pages.ini, or declare another audience"
     assert not expected - declared, "these lines of pages.ini have no such address"
 
 
 def test_every_view_admits_its_audience_and_turns_away_the_others(db):
-    """Who is not signed in is sent to the door; everybody else, and every form, gets 404."""
+    """A visitor who is not signed in is sent to the sign-in page; everybody else, and every form, gets 404."""
     viewers = Town().viewers
     expected = read_expected()
     requests = {"GET": RequestFactory().get("/"), "POST": RequestFactory().post("/")}
     for name, view in find_views(get_resolver()):
-        admitted = parse_roles(AUDIENCES[expected.get(name, describe(view))])
-        assert {role for role, viewer in viewers.items() if view.admission.admits(viewer)} == admitted, name
+        admitted_roles = parse_roles(AUDIENCES[expected.get(name, describe(view))])
+
+        assert {role for role, viewer in viewers.items() if view.admission.admits(viewer)} == admitted_roles, name
+
         for method in requests.keys() & view.admission.methods:
-            for role in ROLES.keys() - admitted:
+            for role in ROLES.keys() - admitted_roles:
                 request = requests[method]
                 request.viewer = viewers[role]
                 try:
-                    answer = view(request).headers["Location"]
+                    location = view(request).headers["Location"]
                 except Http404:
-                    answer = "404"
-                to_door = method == "GET" and role in {"passer_by", "slip_holder"}
-                assert answer == ("/in/?next=/" if to_door else "404"), (name, method, role)
+                    location = "404"
+                goes_to_sign_in = method == "GET" and role in {"passer_by", "slip_holder"}
+                assert location == ("/in/?next=/" if goes_to_sign_in else "404"), (name, method, role)
 
 
 def test_a_link_is_offered_only_to_whom_its_page_admits(db):

@@ -80,6 +80,7 @@ class Town:
         self._add_staff()
         self.viewers = {role: build_login_viewer(login, today=TODAY) for role, login in self.logins.items()}
         self.viewers |= {"passer_by": ANONYMOUS, "slip_holder": Viewer(slips=frozenset({SLIP})), "system": SYSTEM}
+
         assert self.viewers.keys() == ROLES.keys()
 
     @property
@@ -90,27 +91,27 @@ class Town:
         """How rows name the login of a role."""
         return f"login:{self.logins[role].uuid}"
 
-    def make(self, model: type[Row], /, **given: Any) -> Row:
+    def make(self, model: type[Row], /, **fields: Any) -> Row:
         """Store a row. What it needs beyond the given fields is filled in, and lies in the resident's community."""
         for field in model._meta.concrete_fields:
             if field.name == "place_path":
-                given.setdefault("place_path", self._path_of(given))
-            elif field.name not in given and not (field.null or field.has_default() or field.auto_created):
-                given[field.name] = self._fill(field)
-        return model._default_manager.create(**given)
+                fields.setdefault("place_path", self._path_of(fields))
+            elif field.name not in fields and not (field.null or field.has_default() or field.auto_created):
+                fields[field.name] = self._fill(field)
+        return model._default_manager.create(**fields)
 
-    def _path_of(self, given: dict[str, Any]) -> str:
-        if isinstance(given.get("place"), Place):
-            return given["place"].path
-        return given["person"].place_path if given.get("person") else self.here.path
+    def _path_of(self, fields: dict[str, Any]) -> str:
+        if isinstance(fields.get("place"), Place):
+            return fields["place"].path
+        return fields["person"].place_path if fields.get("person") else self.here.path
 
     def _fill(self, field: models.Field) -> Any:
         if field.related_model:
             return self.here if field.related_model is Place else self.make(field.related_model)
         if isinstance(field, models.CharField | models.TextField):
             return f"n{next(self._serial)}" if field.unique else ""
-        plain = {"DateTimeField": NOW, "DateField": TODAY, "UUIDField": uuid4(), "BooleanField": False}
-        return {**plain, "BinaryField": b""}.get(field.get_internal_type(), next(self._serial))
+        fixed_values = {"DateTimeField": NOW, "DateField": TODAY, "UUIDField": uuid4(), "BooleanField": False}
+        return {**fixed_values, "BinaryField": b""}.get(field.get_internal_type(), next(self._serial))
 
     def add_place(self, kind: str, code: str, parent: Place | None) -> Place:
         return Place.objects.create(kind=kind, code=code, path=f"{parent.path if parent else ''}{code}/", parent=parent)
@@ -133,8 +134,8 @@ class Town:
             more = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW - 9 * HOUR, "next_due": TODAY, **more}
         if state == "ended":
             more.setdefault("ended_at", NOW - HOUR)
-        row = Helper.objects.filter(person=helper).first() or self.make(Helper, person=helper, capacity=3)
-        return self.make(Pair, helper=row, person=person, state=state, **more)
+        helper_record = Helper.objects.filter(person=helper).first() or self.make(Helper, person=helper, capacity=3)
+        return self.make(Pair, helper=helper_record, person=person, state=state, **more)
 
     def add_role(self, role: str, granted: str, place: Place) -> None:
         """Give one of the staff a further role."""
@@ -142,7 +143,7 @@ class Town:
         self.viewers[role] = build_login_viewer(self.logins[role], today=TODAY)
 
     def link_resident(self, role: str, person: Person) -> None:
-        """Say who one of the staff is at home."""
+        """Link a staff member's login to their record as a resident."""
         self.logins[role].resident = person
         self.logins[role].save()
         self.viewers[role] = build_login_viewer(self.logins[role], today=TODAY)
@@ -182,6 +183,6 @@ class Town:
             ("steward", "steward", self.street, {}),
             ("local_steward", "steward", self.here, {}),
         ]
-        for role, granted, place, dates in grants:
+        for role, granted_role, place, dates in grants:
             login = self.logins.get(role) or self._add_login(role, "staff", place=place, resident=self.people.get(role))
-            RoleGrant.objects.create(login=login, role=granted, place=place, **{"starts_on": LONG_AGO, **dates})
+            RoleGrant.objects.create(login=login, role=granted_role, place=place, **{"starts_on": LONG_AGO, **dates})

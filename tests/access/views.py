@@ -54,4 +54,5 @@ def send_request(
     with transaction.atomic():
         response = match.func(request, **match.kwargs)
         transaction.set_rollback(not keep)
+
     return response

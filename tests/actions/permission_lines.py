@@ -105,16 +105,20 @@ class Line:
         verbs in the wrong place, so a check that ignores the place lets her in too.
         """
         misses = {}
-        for lacking in product(*(way.verbs for way in self.ways if way.is_open_to(name, viewer))):
-            names = {verb.name for verb in lacking}
-            others = [grant for grant in EVERY_VERB if grant.verb not in names]
-            misplaced = [
-                Grant(lacked, path)
-                for lacked, path in product(names, (HERE, ELSEWHERE))
-                if all(path in TOO_NARROW[verb.where] for verb in lacking if verb.name == lacked)
+        for lacking_verbs in product(*(way.verbs for way in self.ways if way.is_open_to(name, viewer))):
+            lacking_names = {verb.name for verb in lacking_verbs}
+            other_grants = [grant for grant in EVERY_VERB if grant.verb not in lacking_names]
+            misplaced_grants = [
+                Grant(verb_name, path)
+                for verb_name, path in product(lacking_names, (HERE, ELSEWHERE))
+                if all(path in TOO_NARROW[verb.where] for verb in lacking_verbs if verb.name == verb_name)
             ]
-            said = ", ".join(sorted({f"{verb.name} {verb.where or 'here'}" for verb in lacking}))
-            misses[f"every verb but {said}" if said else "every verb"] = (*others, *misplaced)
+            description = ", ".join(sorted({f"{verb.name} {verb.where or 'here'}" for verb in lacking_verbs}))
+            misses[f"every verb but {description}" if description else "every verb"] = (
+                *other_grants,
+                *misplaced_grants,
+            )
+
         return misses
 
 
@@ -130,4 +134,5 @@ def _parse_way(text: str) -> Way:
         else:
             assert not party, f"nobody is both {party} and {term}"
             party = term
+
     return Way(party, tuple(verbs))

@@ -38,7 +38,7 @@ def name_of(action: Action) -> str:
 
 
 def resident(person: Person) -> Viewer:
-    """The person, signed in with her card."""
+    """Return the viewer of a person who is signed in with a card."""
     return Viewer(ref=f"login:{person.uuid}", name=person.name, person=str(person.uuid))
 
 
@@ -82,7 +82,7 @@ class Scene:
         return add_person(name=name, place=place or self.world.gh, birth_year=birth_year, **more, **self.system)
 
     def party(self, name: str, who: Person | Viewer) -> Viewer:
-        """From now on she tries every call too, and is refused unless the line names her."""
+        """Add a party who from now on tries every call too, and is refused unless the line names them."""
         self._parties[name] = resident(who) if isinstance(who, Person) else who
         return self._parties[name]
 
@@ -123,14 +123,14 @@ class Scene:
                 own_args, own_kwargs = deepcopy((args, kwargs))  # actions change the rows they are given
                 try:
                     accepted = bool(succeeded(action(*own_args, by=viewer, **own_kwargs)))
-                    why = ""
+                    reason = ""
                 except (Http404, Refusal) as refusal:
                     accepted = False
-                    why = f" ({refusal!r})"
+                    reason = f" ({refusal!r})"
                 transaction.set_rollback(True)
             if accepted != expected:
                 outcome = "accepted" if accepted else "refused"
-                self.faults.append(f'{name_of(action)} {outcome} {label}{why}, but its line is "{line.text}"')
+                self.faults.append(f'{name_of(action)} {outcome} {label}{reason}, but its line is "{line.text}"')
 
         if not any(line.allows(name, by) for name in ("", *(n for n, one in self._parties.items() if one == by))):
             self.faults.append(f'{name_of(action)} is played by {by.name}, but its line is "{line.text}"')
@@ -148,6 +148,7 @@ class Scene:
             if name in line.parties:
                 for label, grants in line.near_misses(name, viewer).items():
                     yield f"{name} with {label}", replace(viewer, grants=grants), False
+
         for label, grants in line.near_misses("", self._staff).items():
             yield f"staff with {label}", replace(self._staff, grants=grants), False
 
@@ -173,7 +174,9 @@ def who_may(table: Mapping[Action, str]) -> Callable[[Callable[[Scene], None]], 
             except Exception as error:
                 error.add_note("\n".join(scene.faults))
                 raise
+
             faults = scene.faults + scene.unplayed()
+
             assert not faults, "\n".join(faults)
 
         test.table = table  # type: ignore[attr-defined]

@@ -34,28 +34,29 @@ def is_action(function: ast.FunctionDef) -> bool:
 
 @cache
 def actions_in_source() -> set[str]:
-    found = set()
+    action_names = set()
     for path in (ROOT / "src/mulin").rglob("*.py"):
         text = path.read_text(encoding="utf-8")
         module = module_name(path, ROOT / "src")
         if "Viewer" in text and not module.startswith(ONLY_RUN_BY_THE_OPERATOR):
             functions = (node for node in parse_module(text).body if isinstance(node, ast.FunctionDef))
-            found |= {f"{module}.{function.name}" for function in functions if is_action(function)}
-    return found
+            action_names |= {f"{module}.{function.name}" for function in functions if is_action(function)}
+    return action_names
 
 
 @cache
 def lines() -> list[tuple[Action, str | Open | Step]]:
-    found = []
+    permission_lines = []
     for path in (ROOT / "tests").rglob("test_action_permissions.py"):
         module = vars(import_module(module_name(path, ROOT)))
         tables = [test.table for name, test in module.items() if name.startswith("test_")]
-        found += [line for table in (*tables, module.get("UNCHECKED", {})) for line in table.items()]
-    return found
+        permission_lines += [line for table in (*tables, module.get("UNCHECKED", {})) for line in table.items()]
+    return permission_lines
 
 
 def test_every_action_has_a_line() -> None:
     missing = sorted(actions_in_source() - {name_of(action) for action, _line in lines()})
+
     assert not missing, (
         "Give each of these a line in the test_action_permissions.py of its package "
         "(see tests/actions/permission_lines.py): "
@@ -65,8 +66,8 @@ def test_every_action_has_a_line() -> None:
 
 
 def test_no_action_has_two_lines() -> None:
-    counted = Counter(name_of(action) for action, _line in lines())
-    assert [name for name, count in counted.items() if count > 1] == []
+    line_counts = Counter(name_of(action) for action, _line in lines())
+    assert [name for name, count in line_counts.items() if count > 1] == []
 
 
 def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
@@ -80,7 +81,7 @@ def test_the_source_is_searched_for_all_kinds_of_actions() -> None:
 
 
 def test_the_caller_of_a_step_calls_it() -> None:
-    wrong = []
+    faults = []
     for action, line in lines():
         if isinstance(line, Step):
             caller = inspect.unwrap(line.caller)
@@ -90,5 +91,6 @@ def test_the_caller_of_a_step_calls_it() -> None:
                 if isinstance(node, ast.Attribute | ast.Name)
             }
             if action.__name__ not in names:
-                wrong.append(f"{name_of(caller)} does not call {name_of(action)}")
-    assert wrong == []
+                faults.append(f"{name_of(caller)} does not call {name_of(action)}")
+
+    assert faults == []

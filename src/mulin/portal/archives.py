@@ -69,152 +69,168 @@ def _describe_archive_disposal_state(row: Appraisal) -> str:
     return _("已销毁") if row.ended_at else _("已批准，今晚销毁")
 
 
-def _get_archive_class_title(row: Appraisal) -> str:
-    kept = retention.find_retention_category(row.kind)
-    return str(kept.title) if kept else row.kind
+def _get_archive_class_title(appraisal: Appraisal) -> str:
+    category = retention.find_retention_category(appraisal.kind)
+    return str(category.title) if category else appraisal.kind
 
 
 @declare_page_access(verb=archive_disposal.VERB)
 def list_archive_classes(request: Request) -> HttpResponse:
     """List the classes of archives with their retention periods, or the disposal lists."""
-    rows = [
+    archive_periods = [
         period for period in retention.list_retention_periods(on=to_local_date(timezone.now())) if period.kept.archive
     ]
     listing = Listing(
         title=TITLE,
         subtitle=_("到期档案须经一人鉴定、另一人批准后才会销毁。销毁清单永久保存。"),
-        rows=rows,
+        rows=archive_periods,
         views=[ListTab(_("各类档案")), ListTab(_("销毁清单"), "?view=lists")],
         columns=build_retention_columns("archives-class"),
         export=Export(NOBODY),
     )
+
     if request.GET.get("view") == "lists":
         columns = [
             Column(
                 gettext_lazy("类别"),
-                lambda row: Cell(_get_archive_class_title(row), reverse("archives-list", args=[row.uuid])),
+                lambda appraisal: Cell(
+                    _get_archive_class_title(appraisal), reverse("archives-list", args=[appraisal.uuid])
+                ),
             ),
-            Column(gettext_lazy("日期"), lambda row: to_local_date(row.until), sort="until"),
+            Column(gettext_lazy("日期"), lambda appraisal: to_local_date(appraisal.until), sort="until"),
             Column(gettext_lazy("件数"), "size", sort="size", numeric=True),
             Column(gettext_lazy("状态"), _describe_archive_disposal_state),
         ]
         listing = replace(listing, rows=Appraisal.objects.defer("listed").order_by("-pk"), columns=columns)
+
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.ARCHIVES})
 
 
 @declare_page_access(verb=archive_disposal.VERB, post=True)
 def show_archive_class(request: Request, name: str) -> HttpResponse:
     """Show the expired records of one archive class, and propose their disposal for a colleague's approval."""
-    kept = retention.find_retention_category(name)
+    category = retention.find_retention_category(name)
     now = timezone.now()
-    if kept is None or not kept.archive:
+    if category is None or not category.archive:
         raise Http404
-    due = retention.list_expired_rows(kept, now=now)
-    count = retention.count_expired_rows(due)
+
+    expired_records = retention.list_expired_rows(category, now=now)
+    expired_count = retention.count_expired_rows(expired_records)
 
     def propose_archive_disposal(form: DisposalReasonForm) -> str:
-        row = archive_disposal.create_disposal_list(
-            kept=kept, reason=form.cleaned_data["reason"], by=request.viewer, now=now
+        appraisal = archive_disposal.create_disposal_list(
+            kept=category, reason=form.cleaned_data["reason"], by=request.viewer, now=now
         )
-        return reverse("archives-list", args=[row.uuid])
+        return reverse("archives-list", args=[appraisal.uuid])
 
     record = Record(
-        title=kept.title,
+        title=category.title,
         url=request.path,
         parent=Link(TITLE, reverse("archives")),
         template="portal/archives_class.html",
         facts="records/kept_facts.html",
         default_post="ask",
         context=lambda: {
-            "kept": kept,
-            "period": retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now))),
-            "count": count,
-            "first": sorted({archive_disposal.get_disposal_list_label(row) for row in due[:MAX_PREVIEW_ROWS]}),
+            "kept": category,
+            "period": retention.RetentionPeriod(category, retention.find_retention_rule(name, on=to_local_date(now))),
+            "count": expired_count,
+            "first": sorted(
+                {archive_disposal.get_disposal_list_label(expired) for expired in expired_records[:MAX_PREVIEW_ROWS]}
+            ),
         },
     )
-    rest = (
+    limit_note = (
         _("每份清单最多 %(most)s 件，其余请另行提请。") % {"most": archive_disposal.MOST}
-        if count > archive_disposal.MOST
+        if expired_count > archive_disposal.MOST
         else ""
     )
+
     action = Action(
         _("提请销毁"),
         propose_archive_disposal,
         DisposalReasonForm,
-        offered=count > 0,
-        note=_("须经另一位同事批准后才会销毁。") + rest,
+        offered=expired_count > 0,
+        note=_("须经另一位同事批准后才会销毁。") + limit_note,
         success=_("已提请销毁，待另一位同事审批。"),
     )
     return serve_record(request, record, {"ask": action}, next_step="ask")
 
 
-def _build_archive_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
-    who = get_public_actor_names([row.asked_by, row.decided_by])
-    items = [
+def _build_archive_disposal_timeline(appraisal: Appraisal) -> list[TimelineItem]:
+    actor_names = get_public_actor_names([appraisal.asked_by, appraisal.decided_by])
+    timeline = [
         TimelineItem(
-            row.until, pgettext("history", "提请销毁"), who.get(row.asked_by, ""), row.reason, icon="clipboard-list"
+            appraisal.until,
+            pgettext("history", "提请销毁"),
+            actor_names.get(appraisal.asked_by, ""),
+            appraisal.reason,
+            icon="clipboard-list",
         )
     ]
-    if row.agreed is not None:
-        items.append(
+    if appraisal.agreed is not None:
+        timeline.append(
             TimelineItem(
-                row.decided_at,
-                pgettext("history", "批准销毁") if row.agreed else pgettext("history", "退回"),
-                who.get(row.decided_by, ""),
+                appraisal.decided_at,
+                pgettext("history", "批准销毁") if appraisal.agreed else pgettext("history", "退回"),
+                actor_names.get(appraisal.decided_by, ""),
             )
         )
-    if row.agreed and row.ended_at:
-        gone = ngettext("已销毁 %(n)s 件。", "已销毁 %(n)s 件。", row.gone) % {"n": row.gone}
-        items.append(TimelineItem(row.ended_at, gone, icon="trash-2"))
-    return items[::-1]
+
+    if appraisal.agreed and appraisal.ended_at:
+        destroyed_text = ngettext("已销毁 %(n)s 件。", "已销毁 %(n)s 件。", appraisal.gone) % {"n": appraisal.gone}
+        timeline.append(TimelineItem(appraisal.ended_at, destroyed_text, icon="trash-2"))
+
+    return timeline[::-1]
 
 
 @declare_page_access(verb=archive_disposal.VERB, post=True)
 def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     """Show one archive disposal list; anybody but its author may approve or reject it."""
-    row = get_object_or_404(Appraisal, uuid=uuid)
+    appraisal = get_object_or_404(Appraisal, uuid=uuid)
     by = request.viewer
     now = timezone.now()
-    listed = archive_disposal.list_disposal_labels(row)
-    own = row.asked_by == by.ref
-    hers_to_decide = row.agreed is None and not own
+    labels = archive_disposal.list_disposal_labels(appraisal)
+    is_author = appraisal.asked_by == by.ref
+    may_decide = appraisal.agreed is None and not is_author
+
     actions = {
         "agree": Action(
             _("批准销毁"),
-            lambda _form: archive_disposal.decide_disposal_list(row=row, agreed=True, by=by, now=now),
-            offered=hers_to_decide,
+            lambda _form: archive_disposal.decide_disposal_list(row=appraisal, agreed=True, by=by, now=now),
+            offered=may_decide,
             note=_("批准后，清单所列档案将于今晚销毁，无法恢复。"),
             success=_("已批准，将于今晚销毁。"),
         ),
         "refuse": Action(
             _("退回清单"),
-            lambda _form: archive_disposal.decide_disposal_list(row=row, agreed=False, by=by, now=now),
-            offered=hers_to_decide,
+            lambda _form: archive_disposal.decide_disposal_list(row=appraisal, agreed=False, by=by, now=now),
+            offered=may_decide,
             note=_("清单所列档案全部保留，日后可重新提请。"),
             success=_("已退回，档案全部保留。"),
         ),
         "spare": Action(
             _("移出清单"),
             lambda form: archive_disposal.remove_from_disposal_list(
-                row=row, names=form.cleaned_data["names"], by=by, now=now
+                row=appraisal, names=form.cleaned_data["names"], by=by, now=now
             ),
-            partial(KeepArchivesForm, listed=listed),
-            offered=archive_disposal.can_edit_disposal_list(row),
+            partial(KeepArchivesForm, listed=labels),
+            offered=archive_disposal.can_edit_disposal_list(appraisal),
         ),
     }
+
     record = Record(
-        title=_("销毁清单：%(kind)s") % {"kind": _get_archive_class_title(row)},
+        title=_("销毁清单：%(kind)s") % {"kind": _get_archive_class_title(appraisal)},
         url=request.path,
         parent=Link(TITLE, f"{reverse('archives')}?view=lists"),
         template="portal/archives_list.html",
         facts="portal/archives_listed.html",
         default_post=next((name for name in ("spare", "agree") if name in request.POST), "refuse"),
         context=lambda: {
-            "row": row,
-            "listed": listed,
-            "own": own,
-            "state": _describe_archive_disposal_state(row),
-            "history": _build_archive_disposal_timeline(row),
+            "row": appraisal,
+            "listed": labels,
+            "own": is_author,
+            "state": _describe_archive_disposal_state(appraisal),
+            "history": _build_archive_disposal_timeline(appraisal),
         },
     )
     return serve_record(request, record, actions, next_step="agree")

@@ -36,22 +36,23 @@ def compute_bar_segments(values: Sequence[int], most: int) -> list[BarSegment]:
         if value < 0:
             raise ValueError("a bar cannot show less than nothing")
         edges.append(edges[-1] + value)
+
     # Round the edges, not the widths, so that rounding errors do not add up.
-    scaled = [edge * WIDTH // most if most else 0 for edge in edges]
+    scaled_edges = [edge * WIDTH // most if most else 0 for edge in edges]
     return [
         BarSegment(left, right - left, series, value)
-        for series, ((left, right), value) in enumerate(zip(pairwise(scaled), values, strict=True), start=1)
+        for series, ((left, right), value) in enumerate(zip(pairwise(scaled_edges), values, strict=True), start=1)
     ]
 
 
 def render_bar_chart(caption: Text, rows: Sequence[tuple[Text, int]], *, unit: Text = "") -> SafeString:
     """Render a bar with its figure for each row, the longest filling the width."""
-    most = max((value for _, value in rows), default=0)
+    largest_value = max((value for _, value in rows), default=0)
     return render_to_string(
         "charts/bars.html",
         {
             "caption": caption,
-            "rows": [(label, compute_bar_segments([value], most)[0]) for label, value in rows],
+            "rows": [(label, compute_bar_segments([value], largest_value)[0]) for label, value in rows],
             "unit": unit,
         },
     )
@@ -63,6 +64,6 @@ def render_stacked_bar_chart(
     """Render a bar of up to four segments for each row; the table's head is the legend."""
     if len(series) > SERIES:
         raise ValueError(f"{len(series)} parts in one bar: at most {SERIES} can be told apart")
-    most = max((sum(values) for _, values in rows), default=0)
-    drawn = [(label, compute_bar_segments(values, most), sum(values)) for label, values in rows]
-    return render_to_string("charts/stacked.html", {"caption": caption, "series": series, "rows": drawn, "unit": unit})
+    largest_total = max((sum(values) for _, values in rows), default=0)
+    bars = [(label, compute_bar_segments(values, largest_total), sum(values)) for label, values in rows]
+    return render_to_string("charts/stacked.html", {"caption": caption, "series": series, "rows": bars, "unit": unit})

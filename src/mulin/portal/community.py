@@ -82,11 +82,13 @@ class PhoneContact:
 
 
 def _list_organisations_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
-    held = Q(offices__starts_on__lte=today) & (Q(offices__ends_on=None) | Q(offices__ends_on__gte=today))
-    rows = Group.objects.filter(place_path=path, ended_on=None, kind__in=CONTACT_GROUP_KINDS).exclude(phone="")
-    rows = rows.annotate(held=FilteredRelation("offices", condition=held)).order_by("kind", "pk", "held__pk")
-    office = ("held__title", "held__holder_name", "held__person__left_on", "held__person__merged_into")
-    return rows.values_list("pk", "name", "name_en", "phone", "hours", *office)
+    is_current_office = Q(offices__starts_on__lte=today) & (Q(offices__ends_on=None) | Q(offices__ends_on__gte=today))
+    groups = Group.objects.filter(place_path=path, ended_on=None, kind__in=CONTACT_GROUP_KINDS).exclude(phone="")
+    groups = groups.annotate(held=FilteredRelation("offices", condition=is_current_office)).order_by(
+        "kind", "pk", "held__pk"
+    )
+    office_fields = ("held__title", "held__holder_name", "held__person__left_on", "held__person__merged_into")
+    return groups.values_list("pk", "name", "name_en", "phone", "hours", *office_fields)
 
 
 def _list_place_contacts(path: str) -> QuerySet[Contact]:
@@ -107,11 +109,13 @@ def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
         found.setdefault(phone, PhoneContact(choose_localized_name(name, english), phone, hours, [])).people.extend(
             people
         )
+
     for one in _list_place_contacts(path):
         if one.phone in found:
             found[one.phone].people.append((one.name, str(one.get_role_display())))
         else:
             found[one.phone] = PhoneContact(one.name, one.phone, one.hours, [("", str(one.get_role_display()))])
+
     return list(found.values())
 
 
@@ -120,27 +124,31 @@ def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
 
 
 def _list_public_matters_in_progress(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
-    rows = list_visible_matters(ANONYMOUS, MatterFilters(state="running", place_path=within), now=now)
-    return slice_by_primary_keys(rows, 0, MAX_RUNNING_MATTERS).values_list(*ROW_FIELDS)
+    matters = list_visible_matters(ANONYMOUS, MatterFilters(state="running", place_path=within), now=now)
+    return slice_by_primary_keys(matters, 0, MAX_RUNNING_MATTERS).values_list(*ROW_FIELDS)
 
 
 def _list_recent_public_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
-    rows = Thread.objects.filter(
+    threads = Thread.objects.filter(
         public=True, kind__in=NEWS_THREAD_KINDS, place_path__below=within, changed_at__gte=since
     )
-    return rows.order_by("-changed_at")[:MAX_SECTION_ROWS]
+    return threads.order_by("-changed_at")[:MAX_SECTION_ROWS]
 
 
 def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
     """List the latest published articles for a place's residents."""
-    rows = list_published_articles(within, now, above=True).select_related(None).select_related("thread")
-    return rows.only("kind", "title", "title_en", "publish_at", "thread__number")[:MAX_SECTION_ROWS]
+    articles = list_published_articles(within, now, above=True).select_related(None).select_related("thread")
+    return articles.only("kind", "title", "title_en", "publish_at", "thread__number")[:MAX_SECTION_ROWS]
 
 
 def _query_latest_newspaper_issue(*, within: str) -> QuerySet[Issue]:
-    here = Q(place_path__below=within) | Q(place_path=within.partition("/")[0] + "/")
-    rows = Issue.objects.filter(here, state=Issue.State.PRINTED).select_related("place").order_by("-day", "-pk")
-    return rows.only("name", "number", "day", "place__code")[:1]
+    in_place_or_subdistrict = Q(place_path__below=within) | Q(place_path=within.partition("/")[0] + "/")
+    issues = (
+        Issue.objects.filter(in_place_or_subdistrict, state=Issue.State.PRINTED)
+        .select_related("place")
+        .order_by("-day", "-pk")
+    )
+    return issues.only("name", "number", "day", "place__code")[:1]
 
 
 def list_latest_printed_newspaper(within: str) -> list[Issue]:
@@ -186,18 +194,21 @@ def _render_common_home_page_sections(place: CommunitySummary | None, now: datet
 def build_home_context(request: Request, place: CommunitySummary | None, *, own_page: bool) -> dict[str, Any]:
     """Build the context shared by the sub-district's and a community's home page; `place` is the community."""
     now = timezone.now()
-    whole = find_subdistrict()
-    path = place.path if place else whole.path if whole else ""
+    subdistrict = find_subdistrict()
+    path = place.path if place else subdistrict.path if subdistrict else ""
     photo = find_home_photo(path)
-    pictured = place or whole
-    if photo is None and place and whole and not own_page:  # a resident's first page is still the sub-district's
-        photo = find_home_photo(whole.path)
-        pictured = whole
+    photo_place = place or subdistrict
+    if photo is None and place and subdistrict and not own_page:  # a resident's first page is still the sub-district's
+        photo = find_home_photo(subdistrict.path)
+        photo_place = subdistrict
+
     own_phone = get_community_phone(place.path) if place else ""
     return ({"phone": own_phone} if own_phone else {}) | {
         "place": place,
         "photo": photo,
-        "photo_editor": pictured.code if pictured and request.viewer.can("press.publish", pictured.path) else "",
+        "photo_editor": photo_place.code
+        if photo_place and request.viewer.can("press.publish", photo_place.path)
+        else "",
         "desks": list_public_phone_contacts(path, to_local_date(now)) if place else [],
         "walks": get_cached_rows("walks", lambda: [has_walking_network()])[0],
         "shared_parts": get_cached_fragment(
@@ -221,9 +232,9 @@ def show_community_home(request: Request, code: str) -> HttpResponse:
         "estates": get_cached_rows(f"estates.{place.path}", lambda: list(_list_compounds_and_hamlets(place.path))),
         "holders": list_elected_officers(place.path, to_local_date(now)),
         "news": [
-            (row, get_thread_link(row), describe_thread_kind(row))
-            for row in _list_recent_public_news_threads(now - MAX_NEWS_AGE, within=place.path)
-            if get_thread_link(row)
+            (thread, get_thread_link(thread), describe_thread_kind(thread))
+            for thread in _list_recent_public_news_threads(now - MAX_NEWS_AGE, within=place.path)
+            if get_thread_link(thread)
         ],
     }
     return render(request, "portal/community.html", context)

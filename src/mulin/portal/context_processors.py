@@ -79,7 +79,8 @@ TABS = (
     _NavEntry("voice:matters", _("大家的事"), "list-checks", pgettext_lazy("bar", "大家的事")),
 )
 SEARCH = _NavEntry("search", _("搜索"))
-# Drawn bars are kept by their links without the titles, so these two must differ in something else.
+# Rendered bars are cached by their links, ignoring the titles, so these two must differ in something else.
+# Rendered bars are cached by their links, ignoring the titles, so these two must differ in something else.
 SIGN_IN_ENTRY = _NavEntry("access:door", _("登录"))
 MY_ACCOUNT_ENTRY = _NavEntry("access:door", _("我的账号"), "user-round")
 FOOTER = (
@@ -100,25 +101,27 @@ FOOTER = (
 
 def get_site_contact() -> SiteContact:
     """Return the sub-district's name and telephone, cached for a minute."""
-    known: SiteContact | None = shared_cache.get(DUTY_KEY)
-    if known is not None:
-        return known
-    rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("pk")
-    places = list(rows.only("kind", "code", "name", "name_en", "phone"))
-    street = next((one for one in places if one.kind == Kind.STREET), None)
+    cached_contact: SiteContact | None = shared_cache.get(DUTY_KEY)
+    if cached_contact is not None:
+        return cached_contact
+
+    all_places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("pk")
+    places = list(all_places.only("kind", "code", "name", "name_en", "phone"))
+    street = next((place for place in places if place.kind == Kind.STREET), None)
     if street is None:
         return SiteContact()
-    own = tuple((one.code, one.phone) for one in places if one.phone and one.kind != Kind.STREET)
-    found = SiteContact(street.name, street.name_en, choose_duty_phone(street), own)
-    shared_cache.set(DUTY_KEY, found, DUTY_SECONDS)
-    shared_cache.set(LAST_DUTY_KEY, found, None)
-    return found
+
+    own_phones = tuple((place.code, place.phone) for place in places if place.phone and place.kind != Kind.STREET)
+    contact = SiteContact(street.name, street.name_en, choose_duty_phone(street), own_phones)
+    shared_cache.set(DUTY_KEY, contact, DUTY_SECONDS)
+    shared_cache.set(LAST_DUTY_KEY, contact, None)
+    return contact
 
 
 def get_last_known_site_contact() -> SiteContact:
     """Return the last cached name and telephone of the sub-district, without using the database."""
-    known: SiteContact | None = shared_cache.get(LAST_DUTY_KEY)
-    return known or SiteContact()
+    cached_contact: SiteContact | None = shared_cache.get(LAST_DUTY_KEY)
+    return cached_contact or SiteContact()
 
 
 def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
@@ -133,20 +136,20 @@ def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
 
 
 @lru_cache(NAV_CACHE_SIZE)
-def _render_nav_bar(template: str, found: tuple[NavLink | MenuSection, ...], phone: str, _language: str) -> SafeString:
+def _render_nav_bar(template: str, links: tuple[NavLink | MenuSection, ...], phone: str, _language: str) -> SafeString:
     """Render a bar of links, cached for all visitors with the same links and current page."""
-    return render_to_string(template, {"links": found, "phone": phone})
+    return render_to_string(template, {"links": links, "phone": phone})
 
 
 def _get_workplace_name(viewer: Viewer) -> str:
     """Return a worker's workplace name: the place of the first role granted for one, else the sub-district."""
     path = next((grant.path for grant in viewer.grants if grant.path), "")
-    known: SiteContact | None = shared_cache.get(f"{DUTY_KEY}.{path}")
-    if known is None:
+    workplace: SiteContact | None = shared_cache.get(f"{DUTY_KEY}.{path}")
+    if workplace is None:
         place = Place.objects.filter(path=path).only("name", "name_en").first() if path else None
-        known = SiteContact(place.name, place.name_en) if place else get_site_contact()
-        shared_cache.set(f"{DUTY_KEY}.{path}", known, DUTY_SECONDS)
-    return known.title()
+        workplace = SiteContact(place.name, place.name_en) if place else get_site_contact()
+        shared_cache.set(f"{DUTY_KEY}.{path}", workplace, DUTY_SECONDS)
+    return workplace.title()
 
 
 def _list_footer_navigation_entries(viewer: Viewer) -> list[_NavEntry]:
@@ -157,20 +160,25 @@ def _list_footer_navigation_entries(viewer: Viewer) -> list[_NavEntry]:
 def _get_disabled_feature_title(request: HttpRequest, viewer: Viewer) -> Text:
     """Return the title of the page's feature if it is switched off for the URL's community or the viewer."""
     match = request.resolver_match
-    owner = find_owning_feature(match.view_name) if match else None
+    feature = find_owning_feature(match.view_name) if match else None
     return (
-        owner.title
-        if owner and not owner.always and not get_feature_switches().is_url_enabled(request.path, viewer)
+        feature.title
+        if feature and not feature.always and not get_feature_switches().is_url_enabled(request.path, viewer)
         else ""
     )
 
 
 def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact) -> str:
     """Return the telephone of the page's community, else of the visitor's own, else the sub-district's."""
-    named = request.resolver_match.kwargs if request.resolver_match else {}
-    asked = named.get("code") or named.get("number") or request.GET.get("community") or request.GET.get("place", "")
+    url_kwargs = request.resolver_match.kwargs if request.resolver_match else {}
+    place_reference = (
+        url_kwargs.get("code")
+        or url_kwargs.get("number")
+        or request.GET.get("community")
+        or request.GET.get("place", "")
+    )
     # A place code, a path and a register number all yield the community's code this way.
-    code = (str(asked) or viewer.home).strip("/").rpartition("/")[2].partition("-")[0]
+    code = (str(place_reference) or viewer.home).strip("/").rpartition("/")[2].partition("-")[0]
     return dict(street.own_phones).get(code, street.phone)
 
 

@@ -40,8 +40,9 @@ TRIVIAL_VALUE = re.compile(
 Facts = dict[str, object]
 
 DISK_FULL_ERRNOS = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
-PG_NO_ROOM = "53100"  # disk_full, by the standard's own number
-PG_GROWS = {"mdextend", "mdzeroextend"}  # where PostgreSQL makes a table longer; a quota has no number of its own there
+PG_NO_ROOM = "53100"  # the SQLSTATE of disk_full
+# The PostgreSQL functions that extend a table; a full quota has no SQLSTATE of its own.
+PG_GROWS = {"mdextend", "mdzeroextend"}
 
 
 def list_submitted_texts(request: HttpRequest) -> list[str]:
@@ -85,16 +86,17 @@ def build_form_resubmit_context(request: HttpRequest) -> Facts:
 
     There is no button if the CSRF check fails: another site's form would pass for the visitor's own.
     """
-    guard = _SilentCsrfCheck(handle_server_error)
-    guard.process_request(request)
-    if request.method != "POST" or guard.process_view(request, handle_server_error, (), {}) is not None:
+    csrf_check = _SilentCsrfCheck(handle_server_error)
+    csrf_check.process_request(request)
+    if request.method != "POST" or csrf_check.process_view(request, handle_server_error, (), {}) is not None:
         return _build_submitted_text_context(request)
+
     fields = _list_submitted_fields(request)
-    dropped = {name for name in request.POST if SECRET_NAMES.search(name)} - {"csrfmiddlewaretoken"}
+    secret_names = {name for name in request.POST if SECRET_NAMES.search(name)} - {"csrfmiddlewaretoken"}
     return {
         "fields": fields,
         "typed": _filter_form_values_worth_showing(fields),
-        "left_out": any(request.POST[name] for name in dropped),
+        "left_out": any(request.POST[name] for name in secret_names),
         "once": bool(request.POST.get("key")),
         "csrf_token": get_token(request),
     }
@@ -103,15 +105,16 @@ def build_form_resubmit_context(request: HttpRequest) -> Facts:
 def _build_resubmit_context_with_files(request: HttpRequest) -> Facts:
     """Build the context for resubmitting a form, with the photos and recording that the page can carry."""
     restore_uploads_from_hidden_fields(request)  # the fault may have come before the middleware did it
-    facts = build_form_resubmit_context(request)
-    if not isinstance(fields := facts.get("fields"), list):
-        return facts
-    packed = encode_uploads_for_resubmission(request)
-    return facts | {
-        "fields": fields + packed.hidden,
-        "recording_kept": RECORDING in packed.kept,
-        "files_kept": bool(packed.kept - {RECORDING}),
-        "to_choose": packed.to_choose,
+    context = build_form_resubmit_context(request)
+    if not isinstance(fields := context.get("fields"), list):
+        return context
+
+    uploads = encode_uploads_for_resubmission(request)
+    return context | {
+        "fields": fields + uploads.hidden,
+        "recording_kept": RECORDING in uploads.kept,
+        "files_kept": bool(uploads.kept - {RECORDING}),
+        "to_choose": uploads.to_choose,
     }
 
 
@@ -124,9 +127,9 @@ def handle_bad_request(request: HttpRequest, exception: Exception) -> HttpRespon
     return _render_error_page_without_database(request, "errors/400.html", 400)
 
 
-def render_too_large_page(request: HttpRequest, **kept: object) -> HttpResponse:
+def render_too_large_page(request: HttpRequest, **context: object) -> HttpResponse:
     """Return the 413 page, with the form's fields if they could be read."""
-    response = render(request, "errors/413.html", kept, status=413)
+    response = render(request, "errors/413.html", context, status=413)
     response["Cache-Control"] = "private, no-store"
     return response
 
@@ -139,9 +142,9 @@ def handle_csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
 
 def _get_safe_referer(request: HttpRequest) -> str:
     """Return the referring URL if it is on this site, else the request's own path."""
-    before = request.headers.get("Referer", "")
-    ours = url_has_allowed_host_and_scheme(before, {request.get_host()}, require_https=request.is_secure())
-    return before if ours else request.path
+    referer = request.headers.get("Referer", "")
+    is_on_site = url_has_allowed_host_and_scheme(referer, {request.get_host()}, require_https=request.is_secure())
+    return referer if is_on_site else request.path
 
 
 def handle_forbidden(request: HttpRequest, exception: Exception) -> HttpResponse:  # noqa: ARG001
@@ -158,15 +161,16 @@ def handle_not_found(request: HttpRequest, exception: Exception) -> HttpResponse
 
 def _render_signed_out_page(request: HttpRequest) -> HttpResponse:
     """Return the page for a session that expired mid-form; draft.js restores the input from the browser tab."""
-    before = urlsplit(_get_safe_referer(request))
+    referer = urlsplit(_get_safe_referer(request))
     fields = _list_submitted_fields(request)
-    back = f"{before.path}?{before.query}" if before.query else before.path
+    next_url = f"{referer.path}?{referer.query}" if referer.query else referer.path
     context = {
         "typed": _filter_form_values_worth_showing(fields),
-        "door": f"{settings.LOGIN_URL}?{urlencode({'next': back})}",
+        "door": f"{settings.LOGIN_URL}?{urlencode({'next': next_url})}",
         "unsent": json.dumps({"action": request.path, "values": fields}),
         "files": bool(request.FILES),
     }
+
     response = render(request, "errors/signed_out.html", context, status=404)
     response["Cache-Control"] = "private, no-store"
     return response
@@ -179,6 +183,7 @@ def handle_server_error(request: HttpRequest) -> HttpResponse:
         return _render_error_page_without_database(
             request, "errors/507.html", 507, **_build_error_context_or_empty(_build_submitted_text_context, request)
         )
+
     if fault is not None and is_transient_error(fault):
         with override(
             get_visitor_language(request)
@@ -189,8 +194,10 @@ def handle_server_error(request: HttpRequest) -> HttpResponse:
                 503,
                 **_build_error_context_or_empty(_build_resubmit_context_with_files, request),
             )
+
         response["Retry-After"] = "60"
         return response
+
     return _render_error_page_without_database(
         request, "errors/500.html", 500, **_build_error_context_or_empty(_build_submitted_text_context, request)
     )
@@ -209,16 +216,16 @@ def _get_postgres_error_origin_function(fault: BaseException) -> str:
     return str(getattr(getattr(fault, "diag", None), "source_function", None) or "")
 
 
-def _build_error_context_or_empty(read: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:
+def _build_error_context_or_empty(build_context: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:
     """Build an error page's context from the request, or return nothing if the request cannot be read."""
     try:
-        return read(request)
+        return build_context(request)
     except Exception:  # noqa: BLE001 - one page for a fault must not become a second fault
         return {}
 
 
 def _render_error_page_without_database(
-    request: HttpRequest, template: str, status: int, **more: object
+    request: HttpRequest, template: str, status: int, **extra_context: object
 ) -> HttpResponse:
     street = get_last_known_site_contact()
     context = {
@@ -231,7 +238,7 @@ def _render_error_page_without_database(
         "filings": list_website_licence_numbers(),
         "number": getattr(request, "number", ""),
         "address": request.get_full_path(),
-        **more,
+        **extra_context,
     }
     # Rendered without the request, so that no context processor runs and queries the database.
     response = HttpResponse(render_to_string(template, context), status=status)

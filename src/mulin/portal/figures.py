@@ -23,8 +23,8 @@ LAST_YEAR = 2100
 def _parse_day_or_404(text: str) -> date:
     try:
         day = date.fromisoformat(text)
-    except ValueError as wrong:
-        raise Http404 from wrong
+    except ValueError as error:
+        raise Http404 from error
     if not FIRST_YEAR <= day.year < LAST_YEAR:
         raise Http404
     return day
@@ -33,25 +33,27 @@ def _parse_day_or_404(text: str) -> date:
 @declare_page_access(everybody=True)
 def show_cited_statistic(request: Request, key: str) -> HttpResponse:
     """Show one statistic for a place and date range, with the counted threads that the visitor may see."""
-    found = figures.find_quotable_figure(key)
+    figure = figures.find_quotable_figure(key)
     path = clean_public_place_path(request.GET.get("place", ""))
     place = Place.objects.filter(path=path).first()
-    if found is None or place is None:
+    if figure is None or place is None:
         raise Http404
+
     since = _parse_day_or_404(request.GET.get("since", ""))
     until = _parse_day_or_404(request.GET.get("until", ""))
-    rows = None
-    if found.rows is not None:
-        threads = gate.filter_visible(found.rows(path, since, until), request.viewer, "list")
-        rows = Paginator(threads.order_by("-opened_at", "-pk"), PAGE_SIZE).get_page(request.GET.get("page"))
+    page = None
+    if figure.rows is not None:
+        threads = gate.filter_visible(figure.rows(path, since, until), request.viewer, "list")
+        page = Paginator(threads.order_by("-opened_at", "-pk"), PAGE_SIZE).get_page(request.GET.get("page"))
+
     context = {
-        "figure": found,
-        "number": found.ask(path, since, until),
-        "caveats": found.count_caveats(path, since, until),
+        "figure": figure,
+        "number": figure.ask(path, since, until),
+        "caveats": figure.count_caveats(path, since, until),
         "place": place,
         "since": since,
         "until": until,
-        "page": rows,
-        "rows": [(row, get_thread_link(row)) for row in rows or ()],
+        "page": page,
+        "rows": [(thread, get_thread_link(thread)) for thread in page or ()],
     }
     return render(request, "portal/figure.html", context)

@@ -25,5 +25,5 @@ PLAIN_ERROR_MESSAGES: dict[type[forms.Field], dict[str, Any]] = {
 
 def install_plain_error_messages() -> None:
     """Replace the default error messages of Django's form fields; a form's own messages are kept."""
-    for field, words in PLAIN_ERROR_MESSAGES.items():
-        field.default_error_messages = {**field.default_error_messages, **words}
+    for field_class, plain_messages in PLAIN_ERROR_MESSAGES.items():
+        field_class.default_error_messages = {**field_class.default_error_messages, **plain_messages}

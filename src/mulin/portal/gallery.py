@@ -124,9 +124,9 @@ def _build_ui_component_samples(request: Request) -> dict[str, Any]:
 
 
 def _build_record_page_ui_samples() -> dict[str, Any]:
-    more = [Link(_("补充情况"), "#g-record", "pencil-line"), Link(_("取消"), "#g-record", "x")]
+    other_links = [Link(_("补充情况"), "#g-record", "pencil-line"), Link(_("取消"), "#g-record", "x")]
     return {
-        "action_menu": ActionMenu(Link(_("办结"), "#g-record", "check"), {"": more}),
+        "action_menu": ActionMenu(Link(_("办结"), "#g-record", "check"), {"": other_links}),
         "clocks": [build_due_cell(date(2026, 11, day), NOW.date()) for day in (22, 27)],
         "history": [
             TimelineItem(NOW, _("维修队今天上门"), _("桂花物业"), icon="hourglass", tone="gold"),
@@ -146,20 +146,22 @@ def _build_record_page_ui_samples() -> dict[str, Any]:
 @declare_page_access(everybody=True, post=True)
 def show_component_gallery(request: Request) -> HttpResponse:
     """Show every UI component; `?density=desk` shows them in the staff layout."""
-    wrong = SampleForm({"words": gettext("楼道灯坏了三天")}, prefix="wrong")
-    wrong.full_clean()
+    invalid_form = SampleForm({"words": gettext("楼道灯坏了三天")}, prefix="wrong")
+    invalid_form.full_clean()
+
     form = SampleForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
         messages.success(request, gettext("已收到，谢谢您。"), extra_tags=f"draft-{DRAFT}")
         return HttpResponseRedirect(request.get_full_path())
-    desk = request.GET.get("density") == "desk"
+
+    is_desk = request.GET.get("density") == "desk"
     context = {
         **_build_ui_component_samples(request),
         **_build_record_page_ui_samples(),
-        "layout": "desk.html" if desk else "base.html",
-        "desk": desk,
+        "layout": "desk.html" if is_desk else "base.html",
+        "desk": is_desk,
         "form": form,
-        "wrong": wrong,
+        "wrong": invalid_form,
         "draft": DRAFT,
     }
     return render(request, "gallery.html", context, status=get_form_status_code(request))

@@ -46,21 +46,22 @@ class GroupPostDraft:
     def text(self) -> str:
         """Return the message to paste; the link has its own line, so that WeChat ends it in the right place."""
         post = self.post
-        pair = _("%(label)s：%(value)s")
+        line_format = _("%(label)s：%(value)s")
         lines = [
             _("【%(community)s · %(kind)s】") % {"community": self.community, "kind": post.kind},
             post.title,
             post.text,
             *(
-                pair % {"label": label, "value": f"\n{value}" if "\n" in value else value}
+                line_format % {"label": label, "value": f"\n{value}" if "\n" in value else value}
                 for label, value in post.facts
             ),
-            pair % {"label": _("电话"), "value": self.phone},
+            line_format % {"label": _("电话"), "value": self.phone},
         ]
         if self.link:
-            lines += [(pair % {"label": post.call, "value": ""}).strip(), self.link]
+            lines += [(line_format % {"label": post.call, "value": ""}).strip(), self.link]
         else:
-            lines.append(pair % {"label": _("编号"), "value": self.thread.number})
+            lines.append(line_format % {"label": _("编号"), "value": self.thread.number})
+
         return "\n".join(line for line in lines if line)
 
     @property
@@ -71,7 +72,7 @@ class GroupPostDraft:
     def build_picture(self) -> typeset.PhonePicture:
         """Return the content of the post's picture, dated because it may be forwarded after things change."""
         post = self.post
-        made = to_local_time(self.now)
+        made_at = to_local_time(self.now)
         return typeset.PhonePicture(
             community=self.community,
             kind=Truncator(post.kind).chars(24),
@@ -83,7 +84,7 @@ class GroupPostDraft:
             foot=[
                 _("%(label)s：%(value)s") % {"label": _("电话"), "value": self.phone},
                 self.thread.number,
-                _("%(when)s 制图") % {"when": f"{format_short_date(made.date())} {made:%H:%M}"},
+                _("%(when)s 制图") % {"when": f"{format_short_date(made_at.date())} {made_at:%H:%M}"},
             ],
         )
 
@@ -108,12 +109,18 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
     )
     if not posts:
         raise Http404
+
     posts = group_posts.add_group_only_posts(posts, thread, request.viewer, now)
-    home = find_community_of_path(thread.place_path)
+    community = find_community_of_path(thread.place_path)
     link = to_public_url(request.build_absolute_uri(path))
     return [
         GroupPostDraft(
-            post, thread, home.title if home else _("睦邻"), choose_duty_phone(home, find_subdistrict()), link, now
+            post,
+            thread,
+            community.title if community else _("睦邻"),
+            choose_duty_phone(community, find_subdistrict()),
+            link,
+            now,
         )
         for post in posts
     ]
@@ -135,15 +142,18 @@ def serve_wechat_post_picture(request: Request, number: str, name: str) -> HttpR
     draft = next((draft for draft in _list_wechat_post_drafts(request, number) if draft.post.name == name), None)
     if draft is None:
         raise Http404
+
     try:
         (picture,) = typeset.pictures(
             "phone_picture", draft.build_picture(), ppi=PPI, look=find_print_theme(draft.thread.place_path)
         )
     except typeset.NoFont as reason:
         return build_pdf_unavailable_response(reason)
+
     response = HttpResponse(picture, content_type="image/png")
     discloses = NOBODY
     if draft.post.people:
         discloses = Disclosure(draft.post.people, "name", gettext_noop("制作发回群里的图片"))
-        add_never_cache_headers(response)  # a passer-by gets another picture at this address
+        add_never_cache_headers(response)  # an anonymous visitor gets a different picture at this URL
+
     return mark_as_download(response, f"{number}-{name}.png", discloses=discloses, inline=True)

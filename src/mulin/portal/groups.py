@@ -123,11 +123,11 @@ class NewGroupForm(GroupForm):
         )
 
     def clean(self) -> dict[str, Any]:
-        """Make the key from the place and the name if none was typed, so that a second press finds it taken."""
-        data = self.cleaned_data
-        if not data.get("key") and data.get("place") and data.get("name"):
-            data["key"] = f"{data['place'].code}:{data['name']}"[: actions.LONGEST_KEY]
-        return data
+        """Derive a missing key from the place and name, so that a double submission fails as a duplicate."""
+        cleaned_data = self.cleaned_data
+        if not cleaned_data.get("key") and cleaned_data.get("place") and cleaned_data.get("name"):
+            cleaned_data["key"] = f"{cleaned_data['place'].code}:{cleaned_data['name']}"[: actions.LONGEST_KEY]
+        return cleaned_data
 
 
 @declare_page_access(verb="people.read")
@@ -150,11 +150,11 @@ def list_organisations(request: Request) -> HttpResponse:
             ChoiceFilter("answers", _("派单"), [(True, _("可派单")), (False, _("不可派单"))]),
         ],
         columns=[
-            Column(_("名称"), lambda row: Cell(row.title, href=reverse("group", args=[row.uuid])), sort="name"),
-            Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
+            Column(_("名称"), lambda group: Cell(group.title, href=reverse("group", args=[group.uuid])), sort="name"),
+            Column(_("类别"), lambda group: group.get_kind_display(), sort="kind"),
             Column(_("所在"), "place__title", sort="place_path"),
-            Column(_("承办层级"), lambda row: row.get_level_display() if row.answers else ""),
-            Column(_("电话"), lambda row: Cell(row.phone, href=_build_tel_url(row.phone), note=row.hours)),
+            Column(_("承办层级"), lambda group: group.get_level_display() if group.answers else ""),
+            Column(_("电话"), lambda group: Cell(group.phone, href=_build_tel_url(group.phone), note=group.hours)),
         ],
         links=[Link(pgettext("button", "导入"), reverse("imports:units"), "upload")] if may_add else [],
         primary=Link(_("新增单位"), reverse("group-new"), "plus") if may_add else "",
@@ -190,27 +190,28 @@ def build_organisation_page_header(row: Group) -> ActionSubject:
     )
 
 
-def _list_organisation_action_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
+def _list_organisation_action_links(group: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
     links = []
-    if row.answers and row.ended_on is None and viewer.can("card.issue", row.place_path):
-        links.append(Link(_("生成登录链接"), reverse("access:unit_link", args=[row.uuid]), "link"))
-    if row.ended_on is None and viewer.can("access.manage", row.place_path):
+    if group.answers and group.ended_on is None and viewer.can("card.issue", group.place_path):
+        links.append(Link(_("生成登录链接"), reverse("access:unit_link", args=[group.uuid]), "link"))
+    if group.ended_on is None and viewer.can("access.manage", group.place_path):
         links.append(Link(_("新增单位账号"), reverse("access:new_unit"), "plus"))
     if may_edit:
-        links.append(Link(_("任职管理"), reverse("offices", args=[row.uuid]), "users-round"))
-        links.append(Link(_("撤销单位"), reverse("group-end", args=[row.uuid]), "trash-2"))
+        links.append(Link(_("任职管理"), reverse("offices", args=[group.uuid]), "users-round"))
+        links.append(Link(_("撤销单位"), reverse("group-end", args=[group.uuid]), "trash-2"))
+
     return links
 
 
 def _build_matter_row_with_deadline(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, object]:
-    name = "voice:matter_desk" if viewer.can("voice.read", matter.place_path) else "voice:thread"
+    url_name = "voice:matter_desk" if viewer.can("voice.read", matter.place_path) else "voice:thread"
     # A clock that ends at midnight belongs to the day before.
-    due = build_due_cell(matter.due_at and to_local_date(matter.due_at - timedelta(seconds=1)), to_local_date(now))
+    due_cell = build_due_cell(matter.due_at and to_local_date(matter.due_at - timedelta(seconds=1)), to_local_date(now))
     return {
         "title": matter.title,
         "number": matter.thread.number,
-        "url": reverse(name, args=[matter.thread.number]),
-        "due": due,
+        "url": reverse(url_name, args=[matter.thread.number]),
+        "due": due_cell,
     }
 
 
@@ -218,60 +219,63 @@ def _build_matter_row_with_deadline(matter: Matter, viewer: Viewer, now: datetim
 def show_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show an organisation with its open matters, and handle editing it."""
     viewer = request.viewer
-    row = _get_organisation_or_404(request, group)
+    organisation = _get_organisation_or_404(request, group)
     now = timezone.now()
-    may_edit = gate.has_permission(viewer, "edit", row) and row.ended_on is None
-    running = list_visible_matters(viewer, MatterFilters(state="running", holder=str(row.uuid)), now=now)
-    if file := export_matters_if_requested(request, f"{row.name}在办事项", running):
-        return file
+    may_edit = gate.has_permission(viewer, "edit", organisation) and organisation.ended_on is None
+
+    open_matters = list_visible_matters(viewer, MatterFilters(state="running", holder=str(organisation.uuid)), now=now)
+    if export_response := export_matters_if_requested(request, f"{organisation.name}在办事项", open_matters):
+        return export_response
 
     today = to_local_date(now)
-    sees_members = queries.may_see_member_list(viewer, row)
-    keeps_log = may_write_up_for_group(viewer, row)
-    if sees_members and (paper := serve_member_papers(request, row, today)):
-        return paper
+    sees_members = queries.may_see_member_list(viewer, organisation)
+    may_write_up = may_write_up_for_group(viewer, organisation)
+    if sees_members and (paper_response := serve_member_papers(request, organisation, today)):
+        return paper_response
 
     def build_organisation_page_context() -> dict[str, object]:
-        shown = Paginator(running, PAGE_SIZE).get_page(request.GET.get("page"))
-        sign_ins = gate.filter_visible(Login.objects.filter(group=row, kind=Login.Kind.UNIT), viewer, "list")
+        page = Paginator(open_matters, PAGE_SIZE).get_page(request.GET.get("page"))
+        logins = gate.filter_visible(Login.objects.filter(group=organisation, kind=Login.Kind.UNIT), viewer, "list")
         return {
-            **(build_member_panel_context(request, row, today) if sees_members else {}),
-            **(build_group_work_context(request, row, today) if keeps_log else {}),
-            "group": row,
-            "is_branch": row.kind == GroupKind.BRANCH,
-            "members_come_first": sees_members and (row.kind == GroupKind.BRANCH or not row.answers),
-            "page": shown,
-            "matters": [_build_matter_row_with_deadline(matter, viewer, now) for matter in shown],
-            "late": running.filter(due_at__lte=now).count(),
-            "officers": queries.list_office_holders(row, to_local_date(now))[:MAX_ACCOUNTS_SHOWN],
-            "may_manage": viewer.can("access.manage", row.place_path),
-            "sign_ins": sign_ins.order_by("-is_active", "display_name")[:MAX_ACCOUNTS_SHOWN],
+            **(build_member_panel_context(request, organisation, today) if sees_members else {}),
+            **(build_group_work_context(request, organisation, today) if may_write_up else {}),
+            "group": organisation,
+            "is_branch": organisation.kind == GroupKind.BRANCH,
+            "members_come_first": sees_members and (organisation.kind == GroupKind.BRANCH or not organisation.answers),
+            "page": page,
+            "matters": [_build_matter_row_with_deadline(matter, viewer, now) for matter in page],
+            "late": open_matters.filter(due_at__lte=now).count(),
+            "officers": queries.list_office_holders(organisation, to_local_date(now))[:MAX_ACCOUNTS_SHOWN],
+            "may_manage": viewer.can("access.manage", organisation.place_path),
+            "sign_ins": logins.order_by("-is_active", "display_name")[:MAX_ACCOUNTS_SHOWN],
         }
 
-    initial = {name: getattr(row, name) for name in ("name", "name_en", "phone", "hours", "answers")}
+    initial = {name: getattr(organisation, name) for name in ("name", "name_en", "phone", "hours", "answers")}
     edit = Action(
         _("编辑单位"),
-        lambda form: actions.update_group(group=row, by=viewer, now=now, **form.cleaned_data),
-        partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(row)}),
+        lambda form: actions.update_group(group=organisation, by=viewer, now=now, **form.cleaned_data),
+        partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(organisation)}),
         note=_("名称、电话和接听时间将对外公开。"),
         button=_("保存"),
         icon="pencil-line",
         edits=True,
     )
-    subject = {**vars(build_organisation_page_header(row)), "context": build_organisation_page_context}
-    record = Record(**subject, template="portal/group.html", default_post="edit", dated=row)
-    works = row.answers and viewer.can_somewhere("voice.read")
-    every = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": row.uuid}), "layout-list")
-    links = _list_organisation_action_links(row, viewer, may_edit=may_edit)
-    links += list_member_paper_links(row) if sees_members else []
 
-    next_step: str | Link = every if works else "edit"
-    if keeps_log and row.ended_on is None:
-        write_up = build_write_up_link(row)
-        links += [write_up, build_year_log_link(request, row, today)]
-        next_step = write_up if row.kind == GroupKind.BRANCH or not works else next_step
+    subject = {**vars(build_organisation_page_header(organisation)), "context": build_organisation_page_context}
+    record = Record(**subject, template="portal/group.html", default_post="edit", dated=organisation)
 
-    page_actions = build_member_actions(request, row, build_organisation_page_header(row))
+    shows_matters = organisation.answers and viewer.can_somewhere("voice.read")
+    all_matters_link = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": organisation.uuid}), "layout-list")
+    links = _list_organisation_action_links(organisation, viewer, may_edit=may_edit)
+    links += list_member_paper_links(organisation) if sees_members else []
+
+    next_step: str | Link = all_matters_link if shows_matters else "edit"
+    if may_write_up and organisation.ended_on is None:
+        write_up_link = build_write_up_link(organisation)
+        links += [write_up_link, build_year_log_link(request, organisation, today)]
+        next_step = write_up_link if organisation.kind == GroupKind.BRANCH or not shows_matters else next_step
+
+    page_actions = build_member_actions(request, organisation, build_organisation_page_header(organisation))
     page_actions |= {"edit": edit} if may_edit else {}
     return serve_record(request, record, page_actions, next_step=next_step, links=links)
 
@@ -281,8 +285,8 @@ def add_organisation(request: Request) -> HttpResponse:
     """Show and handle the form that registers an organisation."""
 
     def save_new_organisation(form: NewGroupForm) -> str:
-        given = {name: value for name, value in form.cleaned_data.items() if name != "based_on"}
-        return reverse("group", args=[actions.create_group(by=request.viewer, now=timezone.now(), **given).uuid])
+        values = {name: value for name, value in form.cleaned_data.items() if name != "based_on"}
+        return reverse("group", args=[actions.create_group(by=request.viewer, now=timezone.now(), **values).uuid])
 
     action = Action(
         _("新增单位"),
@@ -297,15 +301,18 @@ def add_organisation(request: Request) -> HttpResponse:
 def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show and handle the form that dissolves an organisation, after which nothing can be assigned to it."""
     viewer = request.viewer
-    row = _get_organisation_or_404(request, group)
-    gate.require_permission(viewer, "edit", row)
-    if filed := Association.objects.select_related("thread").filter(group=row).first():
+    organisation = _get_organisation_or_404(request, group)
+    gate.require_permission(viewer, "edit", organisation)
+    if association := Association.objects.select_related("thread").filter(group=organisation).first():
         messages.warning(request, _("该组织是社团，请在社团页面办理解散。"))
-        return redirect("culture:association", filed.number)
+        return redirect("culture:association", association.number)
+
     action = Action(
         _("撤销单位"),
-        lambda _form: actions.dissolve_group(group=row, by=viewer, now=timezone.now()),
+        lambda _form: actions.dissolve_group(group=organisation, by=viewer, now=timezone.now()),
         note=_("即日起不能再向该单位派单。在办事项不会自动转派，请先手动转派。"),
         success=_("已撤销，不能再向该单位派单。"),
     )
-    return serve_action(request, build_organisation_page_header(row), add_dependency_check(request, action, row))
+    return serve_action(
+        request, build_organisation_page_header(organisation), add_dependency_check(request, action, organisation)
+    )

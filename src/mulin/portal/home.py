@@ -17,15 +17,15 @@ from mulin.portal.page_cache import cache_public_page
 @declare_page_access(everybody=True)
 @cache_public_page
 def show_home_page(request: Request) -> HttpResponse:
-    """Show the sub-district's home page; signed-in residents also get their own cases and community news."""
+    """Show the sub-district's home page; signed-in residents also get their own matters and community news."""
     viewer = request.viewer
-    mine = voices.list_recent_person_voices(viewer.person) if viewer.person else []
-    hers = next((one for one in list_cached_communities() if one.path == viewer.home), None)
-    context = build_home_context(request, hers, own_page=False) | {
-        "mine": mine,
+    own_voices = voices.list_recent_person_voices(viewer.person) if viewer.person else []
+    own_community = next((community for community in list_cached_communities() if community.path == viewer.home), None)
+    context = build_home_context(request, own_community, own_page=False) | {
+        "mine": own_voices,
         "mediations": list_own_open_mediations(viewer) if viewer.person else [],
-        "to_judge": [voice for voice in mine if voice.to_judge][:1],  # type: ignore[attr-defined]
+        "to_judge": [voice for voice in own_voices if voice.to_judge][:1],  # type: ignore[attr-defined]
         "stop_to_answer": find_stop_to_answer(viewer) if viewer.person else None,
-        "homes": [] if hers else list_cached_communities(),
+        "homes": [] if own_community else list_cached_communities(),
     }
     return render(request, "portal/home.html", context)

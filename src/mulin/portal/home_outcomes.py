@@ -41,26 +41,32 @@ def _list_public_photos() -> QuerySet[Attachment]:
 
 def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachment]) -> SuccessStory:
     """Build a solved matter's story with its first "before" and last "after" photo; never "before" alone."""
-    own = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
-    after = next((photo for photo in reversed(own) if photo.role == "after"), None)
-    before = next((photo for photo in own if photo.role == "before"), None) if after else None
+    own_photos = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
+    after = next((photo for photo in reversed(own_photos) if photo.role == "after"), None)
+    before = next((photo for photo in own_photos if photo.role == "before"), None) if after else None
     days = (to_local_date(matter.closed_at or matter.opened_at) - to_local_date(matter.opened_at)).days
     return SuccessStory(matter, max(1, days), quote, before, after)
 
 
 def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
     """List a place's latest solved matters, preferring those with a quote and before-and-after photos."""
-    solved = Matter.objects.filter(
+    solved_matters = Matter.objects.filter(
         phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE, place_path__below=within
     )
-    quoted = Exists(_list_voices_with_public_text().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True))
-    paired = Exists(_list_public_photos().filter(thread=OuterRef("thread"), role="before"))
-    ranked = gate.filter_visible(solved, ANONYMOUS, "list").alias(quoted=quoted, paired=paired)
-    matters = list(
-        ranked.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[:STORIES]
+    has_quote = Exists(
+        _list_voices_with_public_text().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True)
     )
+    has_before_photo = Exists(_list_public_photos().filter(thread=OuterRef("thread"), role="before"))
+    ranked_matters = gate.filter_visible(solved_matters, ANONYMOUS, "list").alias(
+        quoted=has_quote, paired=has_before_photo
+    )
+    matters = list(
+        ranked_matters.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[:STORIES]
+    )
+
     voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
-    quotes = dict(voices.order_by("-pk").values_list("links__matter", "words__text"))  # the first speaker's stays
+    # The earliest voice comes last, so its text wins.
+    quotes = dict(voices.order_by("-pk").values_list("links__matter", "words__text"))
     photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
     return [_build_solved_matter_story(matter, quotes.get(matter.pk, ""), photos) for matter in matters]
 
@@ -71,13 +77,14 @@ def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]
     A "not solved" counts from the moment it is said, although the matter then goes on, and until it is solved.
     """
     since = now - RECENT
-    refused = Exists(Evaluation.objects.filter(matter=OuterRef("pk"), solved=False, at__gte=since))
+    rated_unsolved = Exists(Evaluation.objects.filter(matter=OuterRef("pk"), solved=False, at__gte=since))
     reopenings = Entry.objects.filter(thread=OuterRef("thread"), verb="reopened", at__gte=since)
     reopened = Exists(exclude_undone_verdicts(reopenings))
-    unsolved = ~Q(outcome=Outcome.SOLVED) & (Q(outcome=Outcome.EXPLAINED) | Q(refused) | Q(reopened))
-    still_open = [phase for phase in Phase if phase not in {Phase.CLOSED, Phase.MERGED}]
-    rows = Matter.objects.filter(Q(phase=Phase.CLOSED, closed_at__gte=since) | Q(phase__in=still_open))
-    return rows.filter(place_path__below=within).aggregate(
+    unsolved = ~Q(outcome=Outcome.SOLVED) & (Q(outcome=Outcome.EXPLAINED) | Q(rated_unsolved) | Q(reopened))
+
+    open_phases = [phase for phase in Phase if phase not in {Phase.CLOSED, Phase.MERGED}]
+    matters = Matter.objects.filter(Q(phase=Phase.CLOSED, closed_at__gte=since) | Q(phase__in=open_phases))
+    return matters.filter(place_path__below=within).aggregate(
         solved=Count("pk", filter=Q(outcome=Outcome.SOLVED)),
         unsolved=Count("pk", filter=unsolved),
         unjudged=Count("pk", filter=Q(outcome=Outcome.UNJUDGED) & ~unsolved),

@@ -107,8 +107,8 @@ class IndicatorText:
     @property
     def silent(self) -> str:
         """Return a sentence on how many people gave no answer, or ""."""
-        n = self.count[self.place].silent if self.count and not self.withheld else 0
-        return str(self.one.silent) % {"n": n} if n else ""
+        silent_count = self.count[self.place].silent if self.count and not self.withheld else 0
+        return str(self.one.silent) % {"n": silent_count} if silent_count else ""
 
     @property
     def brief(self) -> str:
@@ -118,23 +118,25 @@ class IndicatorText:
     @property
     def caveats(self) -> list[IndicatorText]:
         """List the other indicators that must be read beside this one and have something to report."""
-        others = (
-            IndicatorText(self.book, one, self.place)
-            for one in indicator_definitions.list_caveat_indicators(self.one, self.book.month)
+        caveat_texts = (
+            IndicatorText(self.book, indicator, self.place)
+            for indicator in indicator_definitions.list_caveat_indicators(self.one, self.book.month)
         )
-        return [told for told in others if told.cell or told.silent]
+        return [text for text in caveat_texts if text.cell or text.silent]
 
     @property
     def days(self) -> str:
         """Return a sentence on the period that the count covers."""
         if self.count is None:
             return ""
+
         first, last = map(
             _format_full_date if self.one.shape is Aggregation.ASKED else format_year_month,
             (self.count.first, self.count.last),
         )
         if first == last:
             return _("统计月份为 %(month)s。") % {"month": last}
+
         return _("统计期间为 %(first)s至 %(last)s。") % {"first": first, "last": last}
 
     @property
@@ -157,28 +159,37 @@ class IndicatorText:
     @cached_property
     def before(self) -> str:
         """Describe last year's figure and whether the difference is significant."""
-        now = self.count
-        then = self.book.find_previous_count(self.one, self.count)
-        if then is None or not then[self.place].n or self.place in self.book.compute_suppressed_places(self.one, then):
+        current = self.count
+        previous = self.book.find_previous_count(self.one, self.count)
+        if (
+            previous is None
+            or not previous[self.place].n
+            or self.place in self.book.compute_suppressed_places(self.one, previous)
+        ):
             return ""
-        if then.version != self.one.version:
+        if previous.version != self.one.version:
             return _("统计方法已调整，不与往期比较。")
-        facts = {"when": format_year_month(then.month), "n": format_indicator_value(self.one, then[self.place])}
-        said = [_("%(when)s为 %(n)s。") % facts]
-        if now and self.cell and self.book.has_boundary_changed(self.place, now, then):
-            said.append(_("此后辖区范围或人口变化较大，两期数据不可比。"))
+
+        placeholders = {
+            "when": format_year_month(previous.month),
+            "n": format_indicator_value(self.one, previous[self.place]),
+        }
+        sentences = [_("%(when)s为 %(n)s。") % placeholders]
+        if current and self.cell and self.book.has_boundary_changed(self.place, current, previous):
+            sentences.append(_("此后辖区范围或人口变化较大，两期数据不可比。"))
         elif self.cell and self.one.chance:
             verdicts = (_("差异不明显。"), _("本期明显上升。"), _("本期明显下降。"))
-            said.append(verdicts[self.cell.compare_significantly(then[self.place])])
-        return join_sentences(said)
+            sentences.append(verdicts[self.cell.compare_significantly(previous[self.place])])
+
+        return join_sentences(sentences)
 
     @property
     def written(self) -> str:
         """Describe how many answers were entered by staff, and how many arrived in bursts."""
         cell = self.cell or IndicatorCell()
-        noted = _("%(n)s%% 的回答由工作人员代填。") % {"n": Rate(cell.noted, cell.n).percent}
-        rushed = _("有 %(n)s 份在一小时内集中提交，且来自同一工作人员或同一社区。") % {"n": cell.rushed}
-        return join_sentences([noted if cell.noted else "", rushed if cell.rushed else ""])
+        staff_entry_note = _("%(n)s%% 的回答由工作人员代填。") % {"n": Rate(cell.noted, cell.n).percent}
+        burst_note = _("有 %(n)s 份在一小时内集中提交，且来自同一工作人员或同一社区。") % {"n": cell.rushed}
+        return join_sentences([staff_entry_note if cell.noted else "", burst_note if cell.rushed else ""])
 
     @cached_property
     def cautions(self) -> str:
@@ -200,6 +211,7 @@ class IndicatorText:
                 "noted": noted.percent,
                 "own": own.percent,
             }
+
         again = count.again
         if (
             again
@@ -231,7 +243,7 @@ class IndicatorSection:
     @property
     def caveats(self) -> str:
         """Return the sentences that must be printed with the section's lead indicator."""
-        return join_sentences([told.brief for told in self.lead.caveats])
+        return join_sentences([caveat.brief for caveat in self.lead.caveats])
 
 
 def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:

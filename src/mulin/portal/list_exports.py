@@ -35,7 +35,7 @@ from mulin.core.worklog.files import list_temporary_files, store_temporary_file
 from mulin.core.worklog.models import TemporaryFile
 
 SHEET = "sheet"
-PEOPLE = "people"  # a second file says whom the first names, for the access log
+PEOPLE = "people"  # a second file lists the people named in the first, for the access log
 CONTENT_TYPE = FILE_FORMATS["xlsx"][0]
 
 
@@ -48,10 +48,10 @@ def _build_list_request(facts: Mapping[str, Any], viewer: Viewer) -> ListRequest
 
 
 def _report_progress(table: Iterable[Sequence[object]], size: int, work: JobRun) -> Iterator[Sequence[object]]:
-    for done, row in enumerate(table):
-        if done % list_export.EXPORT_BATCH == 0 or done == size:
-            with work.step(done=done, size=size):
-                work.report_counters(rows=done)
+    for rows_done, row in enumerate(table):
+        if rows_done % list_export.EXPORT_BATCH == 0 or rows_done == size:
+            with work.step(done=rows_done, size=size):
+                work.report_counters(rows=rows_done)
         yield row
 
 
@@ -59,26 +59,26 @@ def _run_export_job(work: JobRun) -> None:
     """Write the whole file and store it at the end, so that a killed job simply begins again."""
     viewer = get_job_viewer(work)
     with translation.override("zh-hans"):
-        asked = _build_list_request(work.facts, viewer)
-        export = asked.listing.export
-        if export is None or not asked.form.is_valid():
+        list_request = _build_list_request(work.facts, viewer)
+        export = list_request.listing.export
+        if export is None or not list_request.form.is_valid():
             raise Refusal(_("有筛选条件已失效，请清除后重新选择。"))
 
-        rows = list_export.select_export_rows(asked, export)
+        rows = list_export.select_export_rows(list_request, export)
         disclosure = list_export.get_export_disclosure(export, rows)
         people = [str(uuid) for uuid in disclosure.people if uuid]
         with work.keep_lease_alive():
-            table = list(list_export.build_export_table(asked, export, rows))
+            table = list(list_export.build_export_table(list_request, export, rows))
         content = build_xlsx(_report_progress(table, len(table) - 1, work))
-        about = {"title": str(asked.listing.title), "people": people, "field": disclosure.field}
+        metadata = {"title": str(list_request.listing.title), "people": people, "field": disclosure.field}
 
-    about["purpose"] = disclosure.purpose
+    metadata["purpose"] = disclosure.purpose
     with work.keep_lease_alive():
-        for role, data in ((PEOPLE, json.dumps(about).encode()), (SHEET, content)):
+        for role, file_content in ((PEOPLE, json.dumps(metadata).encode()), (SHEET, content)):
             file = TemporaryFile(
                 owner=viewer.ref, token=str(work.job.uuid), role=role, content_type=CONTENT_TYPE, stored_at=work.now()
             )
-            store_temporary_file(file, data)
+            store_temporary_file(file, file_content)
 
 
 def _read_job_file(job: Job, role: str, viewer: Viewer) -> bytes | None:
@@ -96,18 +96,18 @@ def download_list_export(request: Request, job: UUID) -> HttpResponse:
     """Download the spreadsheet that a job of the viewer has made."""
     viewer = request.viewer
     own_jobs = Job.objects.filter(kind=list_export.JOB, asked_by=viewer.ref)
-    row = gate.get_visible_or_404(own_jobs, viewer, "read", uuid=job)
-    content = _read_job_file(row, SHEET, viewer)
-    about = json.loads(_read_job_file(row, PEOPLE, viewer) or "{}")
+    export_job = gate.get_visible_or_404(own_jobs, viewer, "read", uuid=job)
+    content = _read_job_file(export_job, SHEET, viewer)
+    metadata = json.loads(_read_job_file(export_job, PEOPLE, viewer) or "{}")
 
-    # Somebody who was erased since, or whom the viewer may no longer see, must not leave in an older file.
-    if not content or not about or not _are_all_readable(about["people"], viewer):
+    # An older file must not disclose somebody who has since been erased, or whom the viewer may no longer see.
+    if not content or not metadata or not _are_all_readable(metadata["people"], viewer):
         messages.warning(request, _("文件已过期，请重新导出。"))
         return redirect("desk")
 
-    disclosure = Disclosure(map(UUID, about["people"]), about["field"], about["purpose"])
-    name = f"{about['title']}-{to_local_date(timezone.now())}.xlsx"
-    return mark_as_download(HttpResponse(content, content_type=CONTENT_TYPE), name, discloses=disclosure)
+    disclosure = Disclosure(map(UUID, metadata["people"]), metadata["field"], metadata["purpose"])
+    file_name = f"{metadata['title']}-{to_local_date(timezone.now())}.xlsx"
+    return mark_as_download(HttpResponse(content, content_type=CONTENT_TYPE), file_name, discloses=disclosure)
 
 
 def register_export_job() -> None:

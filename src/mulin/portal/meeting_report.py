@@ -72,15 +72,15 @@ class MeetingStatistics:
         """List each figure as its key, label and value."""
         return [
             ("held", HELD, self.held),
-            *((name, PEOPLE[name][0], n) for name, n in self.people.items()),
+            *((name, PEOPLE[name][0], count) for name, count in self.people.items()),
             *((name, MATTERS[name], len(numbers)) for name, numbers in self.matters.items()),
         ]
 
     def add_statistics(self, other: MeetingStatistics) -> None:
         """Add another place's figures to these."""
         self.held += other.held
-        for name, n in other.people.items():
-            self.people[name] += n
+        for name, count in other.people.items():
+            self.people[name] += count
         for name, numbers in other.matters.items():
             self.matters[name] |= numbers
 
@@ -95,67 +95,74 @@ class PlaceRow(NamedTuple):
 def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
     """List the meetings held in a year in the places where the viewer manages meetings."""
     first, last = (start_of_day(date(each, 1, 1)) for each in (year, year + 1))
-    rows = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=first, starts_at__lt=last)
-    rows = rows.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
-    return gate.filter_visible(rows, viewer, "desk")
+    meetings = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=first, starts_at__lt=last)
+    meetings = meetings.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
+    return gate.filter_visible(meetings, viewer, "desk")
 
 
 def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
     """Yield the place and register number of everything the meetings discussed, and whether it was decided."""
-    items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
-    for path, kind, number, said, postponed in items.values_list(
+    agenda_items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
+    for path, kind, number, said, postponed in agenda_items.values_list(
         "meeting__place_path", "meeting__kind", "about", "disposition", "postponed"
     ):
         yield path, number, bool(said) and not postponed and kind not in CONSULTATIVE_KINDS
-    remarked = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
-    noted = Q(number__in=list_report_numbers(meetings.values("thread")))
-    for path, number, onward in Thread.objects.filter(remarked | noted).values_list(
+
+    in_remarks = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
+    in_reports = Q(number__in=list_report_numbers(meetings.values("thread")))
+    for path, number, onward in Thread.objects.filter(in_remarks | in_reports).values_list(
         "place_path", "number", "continues_in"
     ):
         yield get_community_path(path), onward or number, False
-    resolved = ResolvedMatter.objects.filter(resolution__meeting__in=meetings)
-    resolved = resolved.exclude(resolution__state=Resolution.State.REVOKED)
-    for path, number in resolved.values_list("resolution__place_path", "number"):
+
+    resolved_matters = ResolvedMatter.objects.filter(resolution__meeting__in=meetings)
+    resolved_matters = resolved_matters.exclude(resolution__state=Resolution.State.REVOKED)
+    for path, number in resolved_matters.values_list("resolution__place_path", "number"):
         yield path, number, True
 
 
 def _list_outcomes_of_discussed_matters(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
     """Yield (place, statistic, matter number) for each meeting statistic that a discussed matter counts in."""
-    taken = list(_list_discussed_register_numbers(meetings))
-    rows = Matter.objects.filter(thread__number__in={number for _path, number, _decided in taken})
-    stands = {
+    discussed = list(_list_discussed_register_numbers(meetings))
+    matters = Matter.objects.filter(thread__number__in={number for _path, number, _decided in discussed})
+    states_by_number = {
         number: (phase, outcome)
-        for number, phase, outcome in rows.values_list("thread__number", "phase", "outcome")
+        for number, phase, outcome in matters.values_list("thread__number", "phase", "outcome")
         if phase != Phase.MERGED
     }
-    for path, number, decided in taken:
-        if number not in stands:  # a voice that waits, or went into no matter
+
+    for path, number, decided in discussed:
+        if number not in states_by_number:  # a voice that is still waiting, or that became no matter
             continue
-        phase, outcome = stands[number]
-        over = phase == Phase.DONE or (phase == Phase.CLOSED and outcome != Outcome.EXPLAINED)
-        is_so = {"raised": True, "decided": decided, "delivered": over, "solved": outcome == Outcome.SOLVED}
-        yield from ((path, name, number) for name, holds in is_so.items() if holds)
+
+        phase, outcome = states_by_number[number]
+        is_delivered = phase == Phase.DONE or (phase == Phase.CLOSED and outcome != Outcome.EXPLAINED)
+        counts_in = {"raised": True, "decided": decided, "delivered": is_delivered, "solved": outcome == Outcome.SOLVED}
+        yield from ((path, name, number) for name, applies in counts_in.items() if applies)
 
 
 def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, MeetingStatistics]:
     """Compute the meeting figures by place path, in seven queries however many meetings there are."""
-    found: dict[str, MeetingStatistics] = defaultdict(MeetingStatistics)
+    statistics: dict[str, MeetingStatistics] = defaultdict(MeetingStatistics)
     totals = meetings.order_by().values_list("place_path").annotate(n=Count("pk"), unnamed_sum=Sum("unnamed"))
-    for path, n, unnamed in totals:
-        found[path].held = n
-        found[path].people[UNNAMED] += unnamed
-    seats = Attendance.objects.filter(meeting__in=meetings).order_by()
-    for path, capacity, n in seats.values_list("meeting__place_path", "capacity").annotate(n=Count("pk")):
+    for path, count, unnamed in totals:
+        statistics[path].held = count
+        statistics[path].people[UNNAMED] += unnamed
+
+    attendances = Attendance.objects.filter(meeting__in=meetings).order_by()
+    for path, capacity, count in attendances.values_list("meeting__place_path", "capacity").annotate(n=Count("pk")):
         name = next(name for name, (_title, capacities) in PEOPLE.items() if capacity in capacities)
-        found[path].people[name] += n
+        statistics[path].people[name] += count
+
     for path, name, number in _list_outcomes_of_discussed_matters(meetings):
-        found[path].matters[name].add(number)
-    return found
+        statistics[path].matters[name].add(number)
+
+    return statistics
 
 
 def _get_requested_year(request: Request, today: date) -> int:
-    asked = request.GET.get("year", "")
-    year = int(asked) if asked.isascii() and asked.isdecimal() and len(asked) == 4 else today.year
+    text = request.GET.get("year", "")
+    year = int(text) if text.isascii() and text.isdecimal() and len(text) == 4 else today.year
     return min(max(year, FIRST_YEAR), today.year + 1)
 
 
@@ -186,37 +193,43 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
     viewer = request.viewer
     today = to_local_date(timezone.now())
     year = _get_requested_year(request, today)
-    found = compute_meeting_statistics(list_meetings_held(viewer, year))
-    whole = MeetingStatistics()
+    statistics_by_path = compute_meeting_statistics(list_meetings_held(viewer, year))
+
+    total = MeetingStatistics()
     rows = []
     for place in _list_viewer_places(viewer):
-        if place.path in found or place.kind != Kind.STREET:
-            one = found.get(place.path, MeetingStatistics())
-            whole.add_statistics(one)
-            rows.append(PlaceRow(place, one.cells()))
+        if place.path in statistics_by_path or place.kind != Kind.STREET:
+            place_statistics = statistics_by_path.get(place.path, MeetingStatistics())
+            total.add_statistics(place_statistics)
+            rows.append(PlaceRow(place, place_statistics.cells()))
+
     listing = Listing(
         title=_("%(year)s年会议统计") % {"year": year},
         parent=Link(listing_of_meetings.TITLE, reverse("meetings:desk")),
         rows=rows,
         columns=[
             Column(_("社区"), lambda row: row.place.title),
-            *(_build_meeting_statistic_column(position, year) for position in range(len(whole.cells()))),
+            *(_build_meeting_statistic_column(position, year) for position in range(len(total.cells()))),
         ],
         export=Export(NOBODY),
-        links=[Link(str(other), f"?year={other}", icon) for other, icon in _list_previous_and_next_year(year, today)],
+        links=[
+            Link(str(other_year), f"?year={other_year}", icon)
+            for other_year, icon in _list_previous_and_next_year(year, today)
+        ],
     )
-    figures = {name: (title, n, _build_statistic_drilldown_url(name, year)) for name, title, n in whole.cells()}
-    lesser = [figures.pop("power"), figures.pop("others")]
-    return serve_list(request, listing, "portal/talks.html", {"figures": figures.values(), "lesser": lesser})
+
+    figures = {name: (title, value, _build_statistic_drilldown_url(name, year)) for name, title, value in total.cells()}
+    minor_figures = [figures.pop("power"), figures.pop("others")]
+    return serve_list(request, listing, "portal/talks.html", {"figures": figures.values(), "lesser": minor_figures})
 
 
 def _list_previous_and_next_year(year: int, today: date) -> list[tuple[int, str]]:
     years = ((year - 1, "chevron-left"), (year + 1, "chevron-right"))
-    return [(other, icon) for other, icon in years if FIRST_YEAR <= other <= today.year]
+    return [(other_year, icon) for other_year, icon in years if FIRST_YEAR <= other_year <= today.year]
 
 
-def _build_matter_link_cell(row: Matter) -> Cell:
-    return Cell(row.title, href=reverse("voice:thread", args=[row.thread.number]), note=row.thread.number)
+def _build_matter_link_cell(matter: Matter) -> Cell:
+    return Cell(matter.title, href=reverse("voice:thread", args=[matter.thread.number]), note=matter.thread.number)
 
 
 @declare_page_access(verb="meeting.call")
@@ -226,41 +239,47 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
     today = to_local_date(timezone.now())
     year = _get_requested_year(request, today)
     places = _list_viewer_places(viewer)
-    place = next((one for one in places if one.path == request.GET.get("place")), None)
+    place = next((candidate for candidate in places if candidate.path == request.GET.get("place")), None)
     # the street's own meetings stand at the street, not all that lie below it
     meetings = (
         list_meetings_held(viewer, year).filter(place_path=place.path) if place else list_meetings_held(viewer, year)
     )
-    listing = partial(
+    build_listing = partial(
         Listing,
         subtitle=place.title if place else "",
         parent=Link(_("%(year)s年会议统计") % {"year": year}, f"{reverse('talks')}?year={year}"),
         filters=[SearchFilter(_("名称或编号"), ["title", "thread__number"])],
     )
+
     if what == "held" or what in PEOPLE:
         title = HELD
         columns = list(listing_of_meetings.COLUMNS)
         if what in PEOPLE:
-            counts = Count("attendance", filter=Q(attendance__capacity__in=PEOPLE[what][1]))
+            attendance_count = Count("attendance", filter=Q(attendance__capacity__in=PEOPLE[what][1]))
             unnamed = F("unnamed") if what == UNNAMED else 0
             title = PEOPLE[what][0]
-            meetings = meetings.annotate(n=counts + unnamed).filter(n__gt=0)
+            meetings = meetings.annotate(n=attendance_count + unnamed).filter(n__gt=0)
             columns.append(Column(_("人次"), "n", sort="n", numeric=True))
+
         rows = meetings.select_related("thread", "place").order_by("-starts_at", "-pk")
-        return serve_list(request, listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT))
+        return serve_list(
+            request, build_listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT)
+        )
+
     if what not in MATTERS:
         raise Http404
+
     numbers = {number for _path, name, number in _list_outcomes_of_discussed_matters(meetings) if name == what}
     matters = gate.filter_visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
     return serve_list(
         request,
-        listing(
+        build_listing(
             title=MATTERS[what],
             rows=matters.select_related("thread", "holder").order_by("-opened_at", "-pk"),
             columns=[
                 Column(pgettext_lazy("kind", "事项"), _build_matter_link_cell, sort="title"),
-                Column(_("承办单位"), lambda row: row.holder.title, sort="holder__name"),
-                Column(_("受理日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
+                Column(_("承办单位"), lambda matter: matter.holder.title, sort="holder__name"),
+                Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
             ],
             export=Export(
                 NOBODY,

@@ -42,22 +42,24 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     first = start_of_day(date(year, 1, 1))
     last = end_of_day(date(year, 12, 31))
     since, until = (today, today) if year == today.year else (date(year, 1, 1), date(year, 12, 31))
-    held = Q(person=person, starts_on__lte=until) & (Q(ends_on=None) | Q(ends_on__gte=since))
+    held_in_period = Q(person=person, starts_on__lte=until) & (Q(ends_on=None) | Q(ends_on__gte=since))
+
     pairs = Pair.objects.filter(helper__person=person)
     if year == today.year:
         pairs = pairs.filter(state=Pair.State.ACTIVE)
     else:
         pairs = pairs.filter(Q(ended_at=None) | Q(ended_at__gte=first), began_at__lt=last)
+
     visits = Visit.objects.filter(state=Visit.State.CONFIRMED, ended_at__gte=first, ended_at__lt=last)
     loans = Loan.objects.filter(person=person, out_at__gte=first, out_at__lt=last).select_related("item")
     helps = Help.objects.filter(helper=person, state=Help.State.CREDITED, began__gte=first, began__lt=last)
-    service = helps.order_by("service").values_list("service").annotate(times=Count("pk"), all=Sum("minutes"))
-    came = Attendance.objects.filter(person=person, meeting__starts_at__gte=first, meeting__starts_at__lt=last)
-    came = came.select_related("meeting__thread").order_by("-meeting__starts_at")
-    taken = attendance.list_attended_activities(person, first, last)
+    service_totals = helps.order_by("service").values_list("service").annotate(times=Count("pk"), all=Sum("minutes"))
+    attendances = Attendance.objects.filter(person=person, meeting__starts_at__gte=first, meeting__starts_at__lt=last)
+    attendances = attendances.select_related("meeting__thread").order_by("-meeting__starts_at")
+    attended_activities = attendance.list_attended_activities(person, first, last)
     return {
-        "courses": [one for one in taken if one.activity.traits.learning],
-        "activities": [one for one in taken if not one.activity.traits.learning],
+        "courses": [attended for attended in attended_activities if attended.activity.traits.learning],
+        "activities": [attended for attended in attended_activities if not attended.activity.traits.learning],
         "year": year,
         "ended": year < today.year,
         "visits_made": visits.filter(pair__helper__person=person).count(),
@@ -66,48 +68,48 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
         "proofs": Proof.objects.filter(person=person, last_on__year=year)
         .select_related("thread")
         .order_by("-issued_at", "-pk"),
-        "duties": Office.objects.filter(held).select_related("group").order_by("starts_on", "pk"),
-        "groups": Membership.objects.filter(held).select_related("group").order_by("starts_on", "pk"),
+        "duties": Office.objects.filter(held_in_period).select_related("group").order_by("starts_on", "pk"),
+        "groups": Membership.objects.filter(held_in_period).select_related("group").order_by("starts_on", "pk"),
         "helper": Helper.objects.filter(person=person, left_at=None).first() if year == today.year else None,
         "homes": pairs.values("person").distinct().count(),
-        "service": [(Service(code).label, times, minutes) for code, times, minutes in service],
-        "party": came.filter(meeting__kind=Meeting.Kind.PARTY),
-        "meetings": came.exclude(meeting__kind=Meeting.Kind.PARTY),
+        "service": [(Service(code).label, times, minutes) for code, times, minutes in service_totals],
+        "party": attendances.filter(meeting__kind=Meeting.Kind.PARTY),
+        "meetings": attendances.exclude(meeting__kind=Meeting.Kind.PARTY),
     }
 
 
-def _format_attended_activities(rows: list[attendance.AttendedActivity]) -> list[tuple[str, str]]:
-    said = [ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", one.times) for one in rows]
+def _format_attended_activities(attended_activities: list[attendance.AttendedActivity]) -> list[tuple[str, str]]:
+    said = [ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", one.times) for one in attended_activities]
     return [
         (text % {"what": one.activity.title, "times": one.times}, format_minutes(one.minutes))
-        for text, one in zip(said, rows, strict=True)
+        for text, one in zip(said, attended_activities, strict=True)
     ]
 
 
-def _list_visits_made_and_received(found: dict[str, Any]) -> list[tuple[str, str]]:
-    counts = ((_("我走访他人"), found["visits_made"]), (_("上门看望我"), found["visits_had"]))
-    return [(words, ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}) for words, n in counts if n]
+def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, str]]:
+    counts = ((_("我走访他人"), summary["visits_made"]), (_("上门看望我"), summary["visits_had"]))
+    return [(label, ngettext("%(n)d 次", "%(n)d 次", count) % {"n": count}) for label, count in counts if count]
 
 
 def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) -> HttpResponse:
     """Render a person's yearly summary as a large-print PDF."""
-    found = build_resident_yearly_summary(
+    summary = build_resident_yearly_summary(
         person, to_local_date(now), parse_year(request.GET.get("year", ""), to_local_date(now))
     )
-    helper = found["helper"]
-    homes = found["homes"]
+    helper = summary["helper"]
+    homes = summary["homes"]
     parts: list[tuple[str, list[tuple[str, str]]]] = [
         (
             _("我的组织和职务"),
-            [(f"{row.group.title} {row.title}", format_print_date(row.starts_on)) for row in found["duties"]]
-            + [(row.group.title, format_print_date(row.starts_on)) for row in found["groups"]]
+            [(f"{row.group.title} {row.title}", format_print_date(row.starts_on)) for row in summary["duties"]]
+            + [(row.group.title, format_print_date(row.starts_on)) for row in summary["groups"]]
             + ([(_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", homes) % {"n": homes})] if homes else []),
         ),
         (
             _("我的学习"),
             ([(_("帮扶培训，有效期至"), format_print_date(helper.trained_until))] if helper else [])
-            + _format_attended_activities(found["courses"])
-            + [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["party"]],
+            + _format_attended_activities(summary["courses"])
+            + [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in summary["party"]],
         ),
         (
             _("我的志愿服务"),
@@ -116,14 +118,14 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
                     ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times) % {"what": name, "times": times},
                     format_minutes(minutes),
                 )
-                for name, times, minutes in found["service"]
+                for name, times, minutes in summary["service"]
             ],
         ),
-        (_("走访"), _list_visits_made_and_received(found)),
-        (_("我参加的活动"), _format_attended_activities(found["activities"])),
+        (_("走访"), _list_visits_made_and_received(summary)),
+        (_("我参加的活动"), _format_attended_activities(summary["activities"])),
         (
             _("我参加的会议"),
-            [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["meetings"]],
+            [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in summary["meetings"]],
         ),
     ]
     blocks: list[Any] = [typeset.Paragraph(_("%(name)s。本记录不评分、不排名。") % {"name": person.name})]
@@ -131,12 +133,13 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
         if lines:
             steps = [typeset.Step(text, when, "line") for text, when in lines]
             blocks += [typeset.Heading(title), typeset.Steps(steps)]
-    title = _("我的 %(year)s 年") % {"year": found["year"]}
-    piece = typeset.LargePrint(
+
+    title = _("我的 %(year)s 年") % {"year": summary["year"]}
+    document = typeset.LargePrint(
         title=title, blocks=blocks, printed=to_local_date(now), **build_letterhead(person.place_path)
     )
     discloses = Disclosure([person.uuid], "hours", gettext_noop("打印给本人"))
-    return render_pdf_response("large_print", piece, file="year", place_path=person.place_path, discloses=discloses)
+    return render_pdf_response("large_print", document, file="year", place_path=person.place_path, discloses=discloses)
 
 
 @declare_page_access(signed_in=True)
@@ -145,12 +148,12 @@ def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
     person = get_signed_in_resident(request.viewer)
     today = to_local_date(timezone.now())
-    found = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
+    summary = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
     # A duplicate that was merged into her record may be older than the record that was kept.
-    merged = Person.records.filter(merged_into=person).values_list("added_at", flat=True)
-    first = min(to_local_date(min([person.added_at, *merged])).year, today.year - 1, found["year"])
-    context = {"years": range(today.year, first - 1, -1), "visits": _list_visits_made_and_received(found)}
-    return render(request, "portal/my_year.html", found | context)
+    duplicates_added_at = Person.records.filter(merged_into=person).values_list("added_at", flat=True)
+    first = min(to_local_date(min([person.added_at, *duplicates_added_at])).year, today.year - 1, summary["year"])
+    context = {"years": range(today.year, first - 1, -1), "visits": _list_visits_made_and_received(summary)}
+    return render(request, "portal/my_year.html", summary | context)
 
 
 @declare_page_access(signed_in=True)

@@ -120,31 +120,35 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     The first group and the current page's group are expanded; on the to-do page (待办), so is 诉求办理.
     """
-    shown = _list_visible_menu_entries(viewer)
-    in_sidebar = _find_current_menu_entry((entry for entry in shown if entry.group in HEADINGS), path)
-    in_bar = _find_current_menu_entry((entry for entry in shown if entry.group == MenuGroup.BOTTOM_BAR), path)
+    entries = _list_visible_menu_entries(viewer)
+    current_in_sidebar = _find_current_menu_entry((entry for entry in entries if entry.group in HEADINGS), path)
+    current_in_bar = _find_current_menu_entry((entry for entry in entries if entry.group == MenuGroup.BOTTOM_BAR), path)
 
     def collect_menu_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
         return tuple(
-            MenuItem(one, reverse_url_or_empty(one.url_name) + one.query, one.url_name == current)
-            for one in shown
-            if one.group == group
+            MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query, entry.url_name == current)
+            for entry in entries
+            if entry.group == group
         )
 
     sections: list[MenuSection] = []
     for group, (title, icon) in HEADINGS.items():
-        if items := collect_menu_items(group, in_sidebar):
+        if items := collect_menu_items(group, current_in_sidebar):
             is_open = not sections or any(item.here for item in items)
-            sections.append(MenuSection(group, title, icon, items, is_open or (group, in_sidebar) == OPEN_ON_TODO))
+            sections.append(
+                MenuSection(group, title, icon, items, is_open or (group, current_in_sidebar) == OPEN_ON_TODO)
+            )
     return StaffMenu(
-        tuple(sections), collect_menu_items(MenuGroup.TOP_BAR, ""), collect_menu_items(MenuGroup.BOTTOM_BAR, in_bar)
+        tuple(sections),
+        collect_menu_items(MenuGroup.TOP_BAR, ""),
+        collect_menu_items(MenuGroup.BOTTOM_BAR, current_in_bar),
     )
 
 
 def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:
     """List the everyday actions that the viewer may take, for the side of the to-do page (待办)."""
-    shown = (entry for entry in _list_visible_menu_entries(viewer) if entry.group == MenuGroup.SHORTCUTS)
-    return [MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query) for entry in shown]
+    shortcuts = (entry for entry in _list_visible_menu_entries(viewer) if entry.group == MenuGroup.SHORTCUTS)
+    return [MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query) for entry in shortcuts]
 
 
 def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[str]) -> dict[str, int]:
@@ -159,6 +163,7 @@ def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[s
             counting.append(max(claims, key=lambda claim: claim[0])[1])
         for key in {name for entry in counting for name in (entry.url_name, f"group:{entry.group}")}:
             counts[key] += number
+
     return dict(counts)
 
 

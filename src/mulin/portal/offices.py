@@ -85,34 +85,36 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
     """List an organisation's office holders, latest term first, and handle recording a new one."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Group.objects.select_related("place"), viewer, "read", uuid=group)
+    organisation = gate.get_visible_or_404(Group.objects.select_related("place"), viewer, "read", uuid=group)
     today = to_local_date(now)
-    gate.require_permission(viewer, "edit", row)
+    gate.require_permission(viewer, "edit", organisation)
 
     def record_term_of_office(form: OfficeForm) -> None:
-        data = form.cleaned_data
-        person = None if data["outsider"] else resolve_person_field(form, "who", viewer)
-        term = {name: data[name] for name in ("title", "starts_on", "ends_on")}
-        given = actions.appoint_unless_terms_overlap(
-            group=row, person=person, holder_name=data["who"], by=viewer, now=now, **term
+        cleaned_data = form.cleaned_data
+        person = None if cleaned_data["outsider"] else resolve_person_field(form, "who", viewer)
+        term = {name: cleaned_data[name] for name in ("title", "starts_on", "ends_on")}
+        new_office = actions.appoint_unless_terms_overlap(
+            group=organisation, person=person, holder_name=cleaned_data["who"], by=viewer, now=now, **term
         )
         messages.success(
-            request, _("已登记：%(name)s，%(title)s。") % {"name": given.holder_name, "title": given.title}
+            request, _("已登记：%(name)s，%(title)s。") % {"name": new_office.holder_name, "title": new_office.title}
         )
 
     action = Action(
         _("登记任职"),
         record_term_of_office,
         partial(OfficeForm, initial={"starts_on": today}),
-        offered=row.ended_on is None,
+        offered=organisation.ended_on is None,
         note=_("登记任职不会开通账号或权限，如有需要请在“账号与权限”中设置。"),
         success="",
         icon="plus",
     )
     listing = Listing(
         title=gettext_lazy("任职管理"),
-        parent=Link(row.title, reverse("group", args=[group])),
-        rows=gate.filter_visible(row.offices.all(), viewer, "list").order_by(F("ends_on").desc(nulls_first=True), "pk"),
+        parent=Link(organisation.title, reverse("group", args=[group])),
+        rows=gate.filter_visible(organisation.offices.all(), viewer, "list").order_by(
+            F("ends_on").desc(nulls_first=True), "pk"
+        ),
         filters=[SearchFilter(_("姓名或职务"), ["holder_name", "title"])],
         columns=[
             Column(gettext_lazy("姓名"), "holder_name", sort="holder_name"),
@@ -138,24 +140,28 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     """End a term of office early, or with `mistaken` delete one that was entered by mistake."""
     viewer = request.viewer
     now = timezone.now()
-    row = gate.get_visible_or_404(Office.objects.select_related("group"), viewer, "read", uuid=office)
-    gate.require_permission(viewer, "edit", row)
-    mistaken = "mistaken" in request.POST or "mistaken" in request.GET
+    term = gate.get_visible_or_404(Office.objects.select_related("group"), viewer, "read", uuid=office)
+    gate.require_permission(viewer, "edit", term)
+
+    is_mistaken = "mistaken" in request.POST or "mistaken" in request.GET
     subject = ActionSubject(
         title=_("任职管理"),
-        url=reverse("offices", args=[row.group.uuid]),
-        parent=Link(row.group.title, reverse("group", args=[row.group.uuid])),
+        url=reverse("offices", args=[term.group.uuid]),
+        parent=Link(term.group.title, reverse("group", args=[term.group.uuid])),
         facts="portal/office_facts.html",
-        context=lambda: {"office": row, "removable": row.starts_on >= to_local_date(now) and not mistaken},
+        context=lambda: {"office": term, "removable": term.starts_on >= to_local_date(now) and not is_mistaken},
     )
-    if get_requested_action(request) == CORRECT_DAY and (correction := build_date_correction_action(row, viewer)):
+
+    if get_requested_action(request) == CORRECT_DAY and (correction := build_date_correction_action(term, viewer)):
         return serve_action(request, subject, correction, CORRECT_DAY)
-    if mistaken:
-        action = Action(_("删除任职"), lambda _form: actions.delete_mistaken_office(office=row, by=viewer, now=now))
+
+    if is_mistaken:
+        action = Action(_("删除任职"), lambda _form: actions.delete_mistaken_office(office=term, by=viewer, now=now))
     else:
         action = Action(
             _("结束任期"),
-            lambda form: actions.end_office_term(office=row, on=form.cleaned_data["on"], by=viewer, now=now),
+            lambda form: actions.end_office_term(office=term, on=form.cleaned_data["on"], by=viewer, now=now),
             partial(EndOfficeForm, initial={"on": to_local_date(now)}),
         )
-    return serve_action(request, subject, add_dependency_check(request, action, row))
+
+    return serve_action(request, subject, add_dependency_check(request, action, term))

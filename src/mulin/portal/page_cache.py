@@ -33,8 +33,8 @@ ANONYMOUS_COOKIES = {
 
 def get_cached_rows(key: str, ask: Callable[[], list[Row]]) -> list[Row]:
     """Return rarely changing rows from the cache, querying at most once a minute."""
-    found: list[Row] = cache.get_or_set(f"mulin.kept.{key}", ask, SECONDS) or []
-    return found
+    rows: list[Row] = cache.get_or_set(f"mulin.kept.{key}", ask, SECONDS) or []
+    return rows
 
 
 def cache_public_page(view: View) -> View:
@@ -44,20 +44,22 @@ def cache_public_page(view: View) -> View:
     def cached_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         if request.GET or request.COOKIES.keys() - ANONYMOUS_COOKIES:
             return view(request, *args, **kwargs)
-        state = get_latest_register_hash()
-        address = request.build_absolute_uri(request.path)
+
+        register_hash = get_latest_register_hash()
+        url = request.build_absolute_uri(request.path)
         language = get_visitor_language(request)
         size = get_text_size(request)
         # The key holds the register's head, so any new entry makes every cached page obsolete.
-        key = f"mulin.page.{state}.{get_feature_switches().seq}.{language}.{size}.{address}"
-        known: tuple[str, bytes] | None = cache.get(key)
-        if known is None:
-            with pin_latest_register_hash(state):
+        key = f"mulin.page.{register_hash}.{get_feature_switches().seq}.{language}.{size}.{url}"
+        cached_page: tuple[str, bytes] | None = cache.get(key)
+        if cached_page is None:
+            with pin_latest_register_hash(register_hash):
                 response = view(request, *args, **kwargs)
             set_response_etag(response)
             cache.set(key, (response.headers["ETag"], response.content), fragment_cache.SECONDS)
             return response
-        etag, page = known
+
+        etag, page = cached_page
         return get_conditional_response(request, etag=etag) or HttpResponse(page, headers={"ETag": etag})
 
     return cached_view

@@ -62,9 +62,11 @@ def allow_public_caching(response: HttpResponse, seconds: int) -> HttpResponse:
 
 
 def _set_cookie_and_redirect(request: HttpRequest, cookie: str, value: str) -> HttpResponse:
-    there = request.GET.get("next", "")
-    safe = url_has_allowed_host_and_scheme(there, allowed_hosts={request.get_host()}, require_https=request.is_secure())
-    response = HttpResponseRedirect(there if safe else "/")
+    next_url = request.GET.get("next", "")
+    is_safe = url_has_allowed_host_and_scheme(
+        next_url, allowed_hosts={request.get_host()}, require_https=request.is_secure()
+    )
+    response = HttpResponseRedirect(next_url if is_safe else "/")
     response.set_cookie(
         cookie, value, max_age=COOKIE_MAX_AGE, secure=settings.SESSION_COOKIE_SECURE, httponly=True, samesite="Lax"
     )

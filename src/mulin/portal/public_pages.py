@@ -11,7 +11,7 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.models import Thread
 
-VOICE = "voice"  # its page says only where it stands, so it is there for every number
+VOICE = "voice"  # a voice's page shows only its status, so it exists for every number
 PAGES: dict[str, tuple[str, str | Promise]] = {
     VOICE: ("voice:thread", _("居民反映")),
     "matter": ("voice:thread", pgettext_lazy("kind", "事项")),

@@ -46,9 +46,9 @@ class CheckCodeForm(forms.Form):
     def clean_code(self) -> str:
         """Require all twelve characters, so that an incomplete code is not reported as unknown."""
         code: str = self.cleaned_data["code"]
-        signs = len(normalize_typed_code(code))
-        if signs != CODE_LENGTH:
-            raise forms.ValidationError(_("校验码应为 12 位，您输入了 %(n)s 位。"), params={"n": signs})
+        length = len(normalize_typed_code(code))
+        if length != CODE_LENGTH:
+            raise forms.ValidationError(_("校验码应为 12 位，您输入了 %(n)s 位。"), params={"n": length})
         return code
 
 
@@ -64,20 +64,20 @@ def show_public_register(request: Request) -> HttpResponse:
         return get_thread_link(thread)
 
     def render_register_entries() -> SafeString:
-        shown = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
-        rows = list(shown)
-        lines = parse_entry_rows(rows)
-        told = get_public_actor_names({line.actor for line in lines})
+        page = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
+        entries = list(page)
+        lines = parse_entry_rows(entries)
+        actor_names = get_public_actor_names({line.actor for line in lines})
         table = [
             (
-                row,
-                link_thread(row.thread),
-                told.get(line.actor) or get_resident_label(line, row.thread.kind),
-                describe_entry(row.thread.kind, line)[0],
+                entry,
+                link_thread(entry.thread),
+                actor_names.get(line.actor) or get_resident_label(line, entry.thread.kind),
+                describe_entry(entry.thread.kind, line)[0],
             )
-            for row, line in zip(rows, lines, strict=True)
+            for entry, line in zip(entries, lines, strict=True)
         ]
-        return render_to_string("portal/register_lines.html", {"request": request, "page": shown, "table": table})
+        return render_to_string("portal/register_lines.html", {"request": request, "page": page, "table": table})
 
     context = {
         "lines": get_cached_fragment(f"register.{is_staff}?{request.GET.urlencode()}", render_register_entries),
@@ -91,39 +91,44 @@ def show_public_register(request: Request) -> HttpResponse:
 def verify_printed_daily_check_code(request: Request) -> HttpResponse:
     """Verify the daily check code printed on a notice against the public register as it is now."""
     form = CheckCodeForm(request.GET or None)
-    found = None
+    verification = None
     if request.GET and form.is_valid():
         day = find_day_by_checksum(form.cleaned_data["code"])
         if day is None:
             form.add_error("code", _("未查到该校验码，请核对后重试。如确认无误，请保存好纸质原件，并告知其他居民。"))
         else:
-            found = queries.verify_day_checksum_in_register(day)
+            verification = queries.verify_day_checksum_in_register(day)
+
     status = 422 if form.is_bound and form.errors else 200
-    return render(request, "portal/register_check.html", {"form": form, "found": found}, status=status)
+    return render(request, "portal/register_check.html", {"form": form, "found": verification}, status=status)
 
 
 @declare_page_access(everybody=True)
 def list_daily_register_check_codes(request: Request) -> HttpResponse:
     """List the register's daily check codes, newest first."""
-    shown = Paginator(Day.objects.order_by("-date"), DAYS_PER_PAGE).get_page(request.GET.get("page"))
-    return render(request, "portal/register_days.html", {"page": shown})
+    page = Paginator(Day.objects.order_by("-date"), DAYS_PER_PAGE).get_page(request.GET.get("page"))
+    return render(request, "portal/register_days.html", {"page": page})
 
 
 @declare_page_access(everybody=True)
 def serve_thread_attachment(request: Request, uuid: str) -> HttpResponse:
     """Return a thread's photo or PDF to a viewer who may see it."""
     viewer = request.viewer
-    row = gate.get_visible_or_404(Attachment.objects.select_related("thread"), viewer, "read", uuid=uuid)
-    data = storage.read_file(row.path)
-    if data is None:
+    attachment = gate.get_visible_or_404(Attachment.objects.select_related("thread"), viewer, "read", uuid=uuid)
+    content = storage.read_file(attachment.path)
+    if content is None:
         raise Http404
-    response = HttpResponse(data, content_type=row.content_type)
-    if row.content_type != "image/jpeg":
-        speaker = iter_column_uuids(Voice.objects.filter(thread=row.thread_id), "speaker__uuid")
+
+    response = HttpResponse(content, content_type=attachment.content_type)
+    if attachment.content_type != "image/jpeg":
+        speaker_uuids = iter_column_uuids(Voice.objects.filter(thread=attachment.thread_id), "speaker__uuid")
         discloses = (
-            Disclosure(speaker, "words", gettext_noop("下载交来的文件")) if row.role in RESIDENT_PHOTO_ROLES else NOBODY
+            Disclosure(speaker_uuids, "words", gettext_noop("下载交来的文件"))
+            if attachment.role in RESIDENT_PHOTO_ROLES
+            else NOBODY
         )
-        mark_as_download(response, f"{row.uuid}.pdf", discloses=discloses)
-    public = row.audience == Attachment.PUBLIC and row.thread.public
-    response["Cache-Control"] = "private, max-age=86400" if public else "private, no-store"  # it may be taken back
+        mark_as_download(response, f"{attachment.uuid}.pdf", discloses=discloses)
+
+    is_public = attachment.audience == Attachment.PUBLIC and attachment.thread.public
+    response["Cache-Control"] = "private, max-age=86400" if is_public else "private, no-store"  # it may be withdrawn
     return response

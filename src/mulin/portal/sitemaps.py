@@ -83,8 +83,8 @@ def _list_indexable_threads(within: str = "") -> QuerySet[Thread]:
 @declare_page_access(everybody=True, program=True)
 def serve_robots_txt(request: Request) -> HttpResponse:
     """Return robots.txt; a demo, whose people are made up, disallows everything."""
-    facts = {"demo": settings.MULIN_MODE == "demo", "sitemap": request.build_absolute_uri(reverse("sitemap"))}
-    return allow_public_caching(render(request, "portal/robots.txt", facts, content_type="text/plain"), A_DAY)
+    context = {"demo": settings.MULIN_MODE == "demo", "sitemap": request.build_absolute_uri(reverse("sitemap"))}
+    return allow_public_caching(render(request, "portal/robots.txt", context, content_type="text/plain"), A_DAY)
 
 
 @declare_page_access(everybody=True, program=True)
@@ -97,7 +97,8 @@ def serve_sitemap(request: Request) -> HttpResponse:
     pages += [
         (get_thread_link(thread), thread.changed_at) for thread in _list_indexable_threads()[:MAX_SITEMAP_THREADS]
     ]
-    urls = [(request.build_absolute_uri(path), changed) for path, changed in pages if path]
+
+    urls = [(request.build_absolute_uri(path), changed_at) for path, changed_at in pages if path]
     return allow_public_caching(
         render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml"), AN_HOUR
     )
@@ -106,33 +107,42 @@ def serve_sitemap(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True, program=True)
 def serve_news_feed(request: Request) -> HttpResponse:
     """Return the Atom feed of recent public threads, for the sub-district or one community."""
-    asked = request.GET.get("place", "")
-    home = next((place for place in list_communities() if place.path == asked), None) if asked else find_subdistrict()
-    if asked and home is None:
+    requested_path = request.GET.get("place", "")
+    home = (
+        next((place for place in list_communities() if place.path == requested_path), None)
+        if requested_path
+        else find_subdistrict()
+    )
+    if requested_path and home is None:
         raise Http404
-    rows = list(
-        _list_indexable_threads(asked).only(
+
+    threads = list(
+        _list_indexable_threads(requested_path).only(
             "number", "kind", "title", "public", "place_path", "opened_at", "changed_at"
         )[:MAX_FEED_ENTRIES]
     )
-    rows = [row for row in rows if get_thread_link(row)]
+    threads = [thread for thread in threads if get_thread_link(thread)]
     name = home.title if home else _("睦邻")
-    here = request.build_absolute_uri(reverse("news")) + (f"?place={quote(asked, safe='')}" if asked else "")
-    front = reverse("community", args=[home.code]) if asked and home else reverse("home")
-    made = Atom1Feed(
+    feed_url = request.build_absolute_uri(reverse("news")) + (
+        f"?place={quote(requested_path, safe='')}" if requested_path else ""
+    )
+    home_url = reverse("community", args=[home.code]) if requested_path and home else reverse("home")
+    feed = Atom1Feed(
         title=_("%(place)s：最新动态") % {"place": name},
-        link=request.build_absolute_uri(front),
+        link=request.build_absolute_uri(home_url),
         description="",
-        feed_url=here,
+        feed_url=feed_url,
         author_name=name,
         language=request.LANGUAGE_CODE,
     )
-    for row in rows:
-        facts: dict[str, Any] = {"pubdate": row.opened_at, "updateddate": row.changed_at}
-        link = request.build_absolute_uri(get_thread_link(row))
-        title = _("%(kind)s：%(title)s") % {"kind": describe_thread_kind(row), "title": row.title}
-        made.add_item(title=title, link=link, description="", unique_id=link, **facts)
-    answer = HttpResponse(made.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
-    if rows:
-        answer.headers["Last-Modified"] = http_date(rows[0].changed_at.timestamp())
-    return allow_public_caching(answer, AN_HOUR)
+    for thread in threads:
+        dates: dict[str, Any] = {"pubdate": thread.opened_at, "updateddate": thread.changed_at}
+        link = request.build_absolute_uri(get_thread_link(thread))
+        title = _("%(kind)s：%(title)s") % {"kind": describe_thread_kind(thread), "title": thread.title}
+        feed.add_item(title=title, link=link, description="", unique_id=link, **dates)
+
+    response = HttpResponse(feed.writeString("utf-8"), content_type="application/atom+xml; charset=utf-8")
+    if threads:
+        response.headers["Last-Modified"] = http_date(threads[0].changed_at.timestamp())
+
+    return allow_public_caching(response, AN_HOUR)

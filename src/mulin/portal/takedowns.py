@@ -39,8 +39,12 @@ class TakedownRow:
 
 
 def _list_takedown_rows(threads: list[Thread], viewer: Viewer) -> list[TakedownRow]:
-    rows = gate.filter_visible(Takedown.objects.filter(affected_threads__in=threads), viewer, "read").distinct()
-    takedowns = list(rows.select_related("thread", "office", "words").prefetch_related("photos").order_by("-pk"))
+    visible_takedowns = gate.filter_visible(
+        Takedown.objects.filter(affected_threads__in=threads), viewer, "read"
+    ).distinct()
+    takedowns = list(
+        visible_takedowns.select_related("thread", "office", "words").prefetch_related("photos").order_by("-pk")
+    )
     names = get_public_actor_names(takedown.by for takedown in takedowns)
     return [
         TakedownRow(takedown, names.get(takedown.by, ""), gate.has_permission(viewer, "restore", takedown))
@@ -67,12 +71,12 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
         raise Http404
 
     if request.method == "POST":
-        requested = get_requested_action(request)
-        if requested == "reviewed":
+        action_name = get_requested_action(request)
+        if action_name == "reviewed":
             actions.finish_text_review(number=number, by=viewer, now=timezone.now())
             messages.success(request, _("已标记为核查完毕。"))
             return redirect("desk")
-        if requested == "restore":
+        if action_name == "restore":
             _restore(request)
             return redirect(request.path)
         # After the first press the ticked texts are gone, so the form of a second one would not be valid.
@@ -98,7 +102,9 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
         hide,
         form=partial(
             TakedownForm,
-            public_texts=texts.list_public_texts(texts.load_thread_texts(own_threads), {own.pk for own in own_threads}),
+            public_texts=texts.list_public_texts(
+                texts.load_thread_texts(own_threads), {own_thread.pk for own_thread in own_threads}
+            ),
             public_photos=list(texts.list_public_photos(own_threads)),
             grounds=grounds,
         ),
@@ -137,14 +143,14 @@ def edit_directory_texts(request: Request) -> HttpResponse:
         return redirect(request.path)
 
     def hide(form: DirectoryTakedownForm) -> str:
-        typed = form.cleaned_data
+        cleaned_data = form.cleaned_data
         actions.take_down_from_directories(
-            place=typed["place"],
-            ground=typed["ground"],
-            words=typed["words"],
+            place=cleaned_data["place"],
+            ground=cleaned_data["ground"],
+            words=cleaned_data["words"],
             by=viewer,
             now=timezone.now(),
-            key=typed["key"],
+            key=cleaned_data["key"],
         )
         return request.path
 

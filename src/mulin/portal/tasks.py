@@ -72,27 +72,30 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
 def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
     """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee."""
     viewer = request.viewer
-    data = request.POST
-    taking = "leave" not in data
-    view = data.get("view", "")
-    tokens = [data.get("take" if taking else "leave", "")]
-    if "pile" in data:
+    post = request.POST
+    taking = "leave" not in post
+    view = post.get("view", "")
+    tokens = [post.get("take" if taking else "leave", "")]
+    if "pile" in post:
         pile = (
             item
             for item in filter_tasks_by_named_preset(list_task_items(viewer, now), view)
-            if item.task.kind.name == data["pile"]
+            if item.task.kind.name == post["pile"]
         )
         tokens = [item.token for item in pile if item.is_unclaimed and item.hand.head]
+
     with refusal_as_message(request):
-        count = claim_or_release_tasks(tokens=tokens, taking=taking, by=viewer, now=now)
+        task_count = claim_or_release_tasks(tokens=tokens, taking=taking, by=viewer, now=now)
         messages.success(
             request,
-            ngettext("已认领 %(n)s 项。", "已认领 %(n)s 项。", count) % {"n": count}
+            ngettext("已认领 %(n)s 项。", "已认领 %(n)s 项。", task_count) % {"n": task_count}
             if taking
             else _("已取消认领，同事可接手。"),
         )
-    if data.get("back") == "today":
+
+    if post.get("back") == "today":
         return redirect(reverse("desk", query={"view": view} if view in TASK_VIEW_FILTERS else None))
+
     return redirect(request.get_full_path())
 
 
@@ -119,14 +122,14 @@ def _build_assignee_cell(item: TaskItem) -> Cell:
 
 
 def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
-    names = {item.task.kind.name for item in items} | set(request.GET.getlist("kind"))
+    kind_names = {item.task.kind.name for item in items} | set(request.GET.getlist("kind"))
     views = {"mine": _("我的"), "late": _("逾期"), "today": _("今天到期"), "week": _("7 天内到期")}
     filters: list[Filter] = [
         SearchFilter(_("内容、单位或编号"), ["label", "task__text", "task__whom", "task__key"]),
         ChoiceFilter(
             "kind",
             _("类别"),
-            [(kind.name, kind.title) for kind in tasks.list_task_types() if kind.name in names],
+            [(kind.name, kind.title) for kind in tasks.list_task_types() if kind.name in kind_names],
             "task__kind__name",
         ),
         ChoiceFilter(
@@ -143,6 +146,7 @@ def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Fi
                 "place", _("社区"), [(one.path, one.title) for one in list_cached_communities()], "community_path"
             )
         )
+
     return filters
 
 
@@ -158,7 +162,7 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
         return redirect(reverse("tasks", query={"view": "mine"}))
 
     items = list_task_items(viewer, now)
-    staff = bool(viewer.grants)
+    is_staff = bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
     def add_details_to_shown_tasks(shown: list[TaskItem]) -> list[TaskItem]:
@@ -172,19 +176,19 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
         url = build_assignment_url(item, viewer)
         return Cell(_("指派"), href=url, style="button") if url else Cell()
 
-    bulk = {
+    bulk_actions = {
         "take": BulkAction(_("认领"), partial(_build_bulk_claim_action, viewer, now, taking=True)),
         "leave": BulkAction(_("取消认领"), partial(_build_bulk_claim_action, viewer, now, taking=False)),
     }
     if viewer.can_somewhere(ASSIGN):
-        bulk["assign"] = BulkAction(_("指派"), partial(build_assignment_action, request, now))
+        bulk_actions["assign"] = BulkAction(_("指派"), partial(build_assignment_action, request, now))
 
-    tabs = {"?view=mine": _("我的")} if staff else {}
+    tabs = {"?view=mine": _("我的")} if is_staff else {}
     tabs |= {"?": get_all_tasks_tab_label(viewer), "?view=late": _("逾期")}
     listing = Listing(
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
-        links=[Link(_("请假代岗"), reverse("access:away"))] if staff else [],
+        links=[Link(_("请假代岗"), reverse("access:away"))] if is_staff else [],
         rows=items,
         prepare=add_details_to_shown_tasks,
         views=[
@@ -198,11 +202,11 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
             Column(_("社区"), "community", sort="community_path", shown=works_in_several_communities(viewer)),
             grids.build_column(),
             Column(_("时限"), "deadline", sort="task__due"),
-            Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=staff),
-            Column(_("操作"), build_assign_cell, shown="assign" in bulk),
+            Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=is_staff),
+            Column(_("操作"), build_assign_cell, shown="assign" in bulk_actions),
         ],
-        key="token" if staff else "",
-        bulk=bulk,
+        key="token" if is_staff else "",
+        bulk=bulk_actions,
         urgent=lambda item: item.task.kind.urgent,
         export=None,  # each app exports its own rows, under its own rules of disclosure
         empty=_("暂无待办"),

@@ -31,7 +31,8 @@ class PackedUploads:
 
     hidden: list[tuple[str, str]] = field(default_factory=list)
     kept: set[str] = field(default_factory=set)
-    to_choose: dict[str, bool] = field(default_factory=dict)  # too large to carry: whether it held several files
+    # Files too large to carry, and whether the field held several.
+    to_choose: dict[str, bool] = field(default_factory=dict)
 
 
 def is_encoded_upload_field(name: str) -> bool:
@@ -42,22 +43,26 @@ def is_encoded_upload_field(name: str) -> bool:
 def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     """Encode uploads as hidden form fields while they fit one request: smallest first, each field all or none."""
     packed = PackedUploads(kept={RECORDING} if request.POST.get(KEPT_RECORDING) else set())
-    typed = sum(len(str(value).encode()) for _name, values in request.POST.lists() for value in values)
-    room = settings.DATA_UPLOAD_MAX_MEMORY_SIZE - SPARE - typed
+    text_bytes = sum(len(str(value).encode()) for _name, values in request.POST.lists() for value in values)
+    free_bytes = settings.DATA_UPLOAD_MAX_MEMORY_SIZE - SPARE - text_bytes
     uploads = {name: request.FILES.getlist(name) for name in request.FILES}
     for name in sorted(uploads, key=lambda name: _estimate_base64_upload_size(uploads[name])):
         files = uploads[name]
         values = []
-        if _estimate_base64_upload_size(files) <= room:
+        if _estimate_base64_upload_size(files) <= free_bytes:
             with suppress(OSError, ValueError):  # the view has closed or moved it
                 values = [_encode_upload_as_base64(name, file) for file in files]
+
         if values:
-            room -= _estimate_base64_upload_size(files)
+            free_bytes -= _estimate_base64_upload_size(files)
             packed.kept.add(name)
-            packed.hidden += [(f"{PREFIX}{at}", value) for at, value in enumerate(values, len(packed.hidden))]
+            packed.hidden += [
+                (f"{PREFIX}{position}", value) for position, value in enumerate(values, len(packed.hidden))
+            ]
         else:
             packed.kept.discard(name)
             packed.to_choose[name] = len(files) > 1
+
     return packed
 
 
@@ -68,8 +73,8 @@ def _estimate_base64_upload_size(files: list[UploadedFile]) -> int:
 
 def _encode_upload_as_base64(name: str, file: UploadedFile) -> str:
     file.seek(0)
-    about = (quote(part or "", safe="") for part in (name, file.name, file.content_type))
-    return ":".join([*about, base64.urlsafe_b64encode(file.read()).decode()])
+    header_parts = (quote(part or "", safe="") for part in (name, file.name, file.content_type))
+    return ":".join([*header_parts, base64.urlsafe_b64encode(file.read()).decode()])
 
 
 def restore_uploads_from_hidden_fields(request: HttpRequest) -> None:
@@ -79,16 +84,20 @@ def restore_uploads_from_hidden_fields(request: HttpRequest) -> None:
         return
     if len(names) > settings.DATA_UPLOAD_MAX_NUMBER_FILES:
         raise BadRequest
-    rest = request.POST.copy()
+
+    post = request.POST.copy()
     for name in names:
         try:
-            field_name, file_name, content_type, data = str(rest[name]).split(":")
-            file = SimpleUploadedFile(unquote(file_name), base64.urlsafe_b64decode(data), unquote(content_type))
-        except ValueError as damaged:
-            raise BadRequest from damaged
+            field_name, file_name, content_type, encoded_content = str(post[name]).split(":")
+            file = SimpleUploadedFile(
+                unquote(file_name), base64.urlsafe_b64decode(encoded_content), unquote(content_type)
+            )
+        except ValueError as error:
+            raise BadRequest from error
         request.FILES.appendlist(unquote(field_name), file)
-        del rest[name]
-    request.POST = rest  # type: ignore[assignment]
+        del post[name]
+
+    request.POST = post  # type: ignore[assignment]
 
 
 class UnsentFilesMiddleware(MiddlewareMixin):

@@ -15,7 +15,7 @@ from mulin.portal import errors
 
 FORM_BYTES = 4 * attachments.BYTES  # three of the largest photos, with room for the text
 FIELD_BYTES = 2**16  # room for the text beside one large file
-READ_BYTES = 10 * FORM_BYTES  # a video chosen by mistake is still read past, to reach the fields behind it
+READ_BYTES = 10 * FORM_BYTES  # a video chosen by mistake is still read to its end, to reach the fields after it
 
 
 class DiscardingUploadHandler(FileUploadHandler):
@@ -33,8 +33,8 @@ class DiscardingUploadHandler(FileUploadHandler):
         self.fields.append(self.field_name)
 
 
-def _refuse_oversized_file(request: HttpRequest, length: int, most: int, refuse: View) -> HttpResponse | None:
-    if length <= most + FIELD_BYTES:
+def _refuse_oversized_file(request: HttpRequest, length: int, max_bytes: int, refuse: View) -> HttpResponse | None:
+    if length <= max_bytes + FIELD_BYTES:
         return None
     if length <= READ_BYTES:  # a browser shows an answer only once it has sent everything
         while request.read(FIELD_BYTES):
@@ -54,13 +54,14 @@ class UploadLimitMiddleware(MiddlewareMixin):
             return _refuse_oversized_file(request, int(length), *view.large_file)
         if int(length) > READ_BYTES:
             raise RequestDataTooBig
-        discard = DiscardingUploadHandler()
-        request.upload_handlers = [discard]
-        kept = errors.build_form_resubmit_context(request)
+
+        handler = DiscardingUploadHandler()
+        request.upload_handlers = [handler]
+        resubmit_context = errors.build_form_resubmit_context(request)
         return errors.render_too_large_page(
             request,
-            **kept,
-            files={name: discard.fields.count(name) > 1 for name in discard.fields},
+            **resubmit_context,
+            files={name: handler.fields.count(name) > 1 for name in handler.fields},
             each=attachments.MEGABYTES,
             together=FORM_BYTES // 2**20,
         )

@@ -40,6 +40,7 @@ def add_bench_parser(commands: Any) -> None:
     parser.add_argument("--markdown", type=Path, metavar="FILE", help="write them into the page docs/benchmarks.md")
     for name in ("data", "train", "test", "topics", "pbf", "pmed"):
         parser.add_argument(f"--{name}", type=Path)
+
     parser.set_defaults(run=_run_bench)
 
 

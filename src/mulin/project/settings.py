@@ -214,7 +214,7 @@ AUTH_PASSWORD_VALIDATORS = [
 ]
 LOGIN_URL = "/in/"
 OTP_TOTP_ISSUER = "Mulin"
-MULIN_LANDING = {"staff": "/desk/", "unit": "/desk/"}  # where somebody lands who signed in
+MULIN_LANDING = {"staff": "/desk/", "unit": "/desk/"}  # where each kind of login lands after signing in
 SESSION_COOKIE_AGE = 14 * 24 * 3600
 SESSION_COOKIE_HTTPONLY = True
 SESSION_COOKIE_SAMESITE = "Lax"

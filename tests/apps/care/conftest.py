@@ -1,4 +1,4 @@
-"""One neighbour with her helper."""
+"""Fixtures for the care tests: one resident and the resident's helper."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ def pair_both(s: Scene) -> Pair:
 
 
 def arrange(s: Scene, pair: Pair) -> Visit:
-    """A visit that begins now."""
+    """Plan a visit, and move the clock to its start."""
     visit = visits.plan_visit(pair=pair, starts_at=s.now + timedelta(days=1), minutes=60, service="company", **s.system)
     s.wait(days=1)
     return visit
@@ -91,15 +91,16 @@ def test_listing_households_and_helpers(s: Scene) -> None:
     li = s.world.li
     s.party("household", wang)
     s.party("helper", li)
-    needed = AssessmentInput(["company"], 2, 7, s.today + timedelta(days=90))
+    assessment = AssessmentInput(["company"], 2, 7, s.today + timedelta(days=90))
     offer = HelperOffer("party", date(2099, 1, 1))
-    do(assessments.record_assessment, person=wang, said=needed, wording=YES)
-    do(assessments.record_assessments, listed=[(wang, needed)])
+
+    do(assessments.record_assessment, person=wang, said=assessment, wording=YES)
+    do(assessments.record_assessments, listed=[(wang, assessment)])
     do(assessments.lock_people_for_care, [wang])
     helper = do(assessments.enlist_helper, person=li, said=offer)
-    (spare,) = do(assessments.enlist_helpers, listed=[(s.person("赵义工"), offer)])
-    do(import_undo.restore_imported_row, row=spare, values={"capacity": 2})
-    do(import_undo.delete_imported_rows, rows=[spare])
+    (spare_helper,) = do(assessments.enlist_helpers, listed=[(s.person("赵义工"), offer)])
+    do(import_undo.restore_imported_row, row=spare_helper, values={"capacity": 2})
+    do(import_undo.delete_imported_rows, rows=[spare_helper])
     do(pair_ending.ban_pairing, helper=helper, person=wang, side="home", reason="吵过架")
     do(pair_ending.ban_pairing_between_people, one=li, other=s.person("钱阿婆"), side="home", reason="吵过架")
     do(pair_ending.record_help_not_needed, person=wang)
@@ -149,7 +150,7 @@ def test_pairing_and_parting(s: Scene) -> None:
 def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
     list_both(s)
     login = Login.objects.get(username=s.worker.name)
-    for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where she works by the time the job runs
+    for place, proposals in ((s.world.yx, 0), (s.world.gh, 1)):  # where the worker works by the time the job runs
         pairing_job.enqueue_pairing_job(path=s.world.gh.path, by=s.worker, now=s.now)
         grant_role(login, role="worker", place=place, **s.system)
         while run_next_job(lambda: s.now):
@@ -217,14 +218,15 @@ def test_the_week_on_paper_and_absences(s: Scene) -> None:
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
     do(follow_ups.record_follow_up_result, row=FollowUp.objects.get(), result="spoke")
 
-    other = helps(person(s.world, "赵义工"), s.worker)
-    do(wrong_person.reassign_visit, visit=visit, helper=other.person, person=s.world.wang)
-    far = person(s.world, "银杏里的阿婆", community="YX")
-    needs(far, s.clerk)
+    other_helper = helps(person(s.world, "赵义工"), s.worker)
+    do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=s.world.wang)
+    distant_person = person(s.world, "银杏里的阿婆", community="YX")
+    needs(distant_person, s.clerk)
     two_places = {"allowed": "care.work and care.work elsewhere", "by": s.clerk}
-    do(wrong_person.reassign_visit, visit=visit, helper=other.person, person=far, **two_places)
+    do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=distant_person, **two_places)
+
     do(absence.record_helper_absence, helper=pair.helper, first_on=s.today, last_on=s.today + timedelta(days=9))
-    do(absence.propose_stand_in, pair=pair, helper=other)
+    do(absence.propose_stand_in, pair=pair, helper=other_helper)
     do(absence.cancel_helper_absence, helper=pair.helper)
 
 
@@ -243,14 +245,22 @@ def test_contacts_and_emergencies(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     s.party("household", wang)
-    who = {"role": Contact.Role.values[0], "name": "小周", "phone": "000-1234", "photo": photo(), "agreed": True}
-    contact = do(contacts.appoint_contact, place=s.world.gh, **who)
+
+    contact_details = {
+        "role": Contact.Role.values[0],
+        "name": "小周",
+        "phone": "000-1234",
+        "photo": photo(),
+        "agreed": True,
+    }
+    contact = do(contacts.appoint_contact, place=s.world.gh, **contact_details)
     do(contacts.mark_contact_request_answered, asked=do(contacts.create_contact_request, contact=contact, person=wang))
     do(contacts.delete_contact_photo, contact=contact)
     do(contacts.end_contact_appointment, contact=contact)
-    opened = do(emergency.open_emergency_access, person=wang, reason=Emergency.Reason.values[0])
+
+    emergency_access = do(emergency.open_emergency_access, person=wang, reason=Emergency.Reason.values[0])
     s.party("opener", s.worker)
-    do(emergency.review_emergency_access, emergency=opened, by=s.secretary)
+    do(emergency.review_emergency_access, emergency=emergency_access, by=s.secretary)
 
 
 @who_may(
@@ -265,12 +275,12 @@ def test_contacts_and_emergencies(s: Scene) -> None:
 def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     pair = pair_both(s)
-    again = do(
+    next_follow_up = do(
         follow_up_outcomes.report_resident_missing,
         row=follow_ups.create_follow_up("nobody", pair, s.now),
         escalate=False,
     )
-    do(follow_up_outcomes.report_resident_in_hospital, row=again, until=s.today + timedelta(days=7))
+    do(follow_up_outcomes.report_resident_in_hospital, row=next_follow_up, until=s.today + timedelta(days=7))
     do(follow_up_outcomes.pause_visits, person=pair.person, until=s.today + timedelta(days=14))
     do(follow_up_outcomes.resume_visits, person=pair.person)
     do(follow_up_outcomes.report_resident_death, row=follow_ups.create_follow_up("nobody", pair, s.now), on=s.today)

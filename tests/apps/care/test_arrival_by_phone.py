@@ -1,4 +1,4 @@
-"""Only a worker of the place writes down that a helper has arrived; the helper herself needs the code at the door."""
+"""Only a worker of the place records a helper's arrival by phone; the helper needs the code at the door."""
 
 from contextlib import suppress
 
@@ -14,7 +14,7 @@ from tests.access.town import HOUR, NOW, Town
 def test_only_staff_of_the_place_record_an_arrival():
     town = Town()
     pair = town.pairs["helper"]
-    recorded = set()
+    recording_roles = set()
     for role, viewer in town.viewers.items():
         visit = town.make(Visit, pair=pair, state="planned", planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
         with suppress(Http404):
@@ -22,8 +22,12 @@ def test_only_staff_of_the_place_record_an_arrival():
                 dispatch_pair_button(pair=pair, data=QueryDict(f"do=begin&visit={visit.uuid}"), by=viewer, now=NOW)
                 == "已登记到达。"
             )
-            recorded.add(role)
+            recording_roles.add(role)
+
         visit.refresh_from_db()
-        assert (visit.state, visit.how) == (("begun", "phone") if role in recorded else ("planned", ""))
+
+        assert (visit.state, visit.how) == (("begun", "phone") if role in recording_roles else ("planned", ""))
+
         visit.delete()
-    assert recorded == {"worker", "secretary", "office"}
+
+    assert recording_roles == {"worker", "secretary", "office"}

@@ -1,4 +1,4 @@
-"""Visits, due days and absences, on both sides of each figure. The pair began on 2 March 2026, with weekly visits."""
+"""The limits of visits, due days and absences, from both sides. The pair began on 2 March 2026, with weekly visits."""
 
 from __future__ import annotations
 
@@ -40,27 +40,35 @@ def due_days(world: World, kind: str, now: str) -> list[str]:
 
 
 def is_listed(world: World, which: str, *days: str) -> list[bool]:
-    return [pairs.select_pairs_for_staff_list(world.worker, which, day(on)).exists() for on in days]
+    return [pairs.select_pairs_for_staff_list(world.worker, which, day(day_text)).exists() for day_text in days]
 
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
     starts = ("2026-03-02 12:00", "2026-03-02 12:01", "2026-06-02 12:01", "2026-06-02 12:00")
-    assert ["今后三个月内" in refusal_of(plan, world, pair, at) for at in starts] == [True, False, True, False]
+    assert ["今后三个月内" in refusal_of(plan, world, pair, start) for start in starts] == [True, False, True, False]
+
     lengths = {9: "2026-03-03 09:00", 10: "2026-03-04 09:00", 480: "2026-03-05 09:00", 481: "2026-03-06 09:00"}
-    assert [minutes for minutes, at in lengths.items() if not refusal_of(plan, world, pair, at, minutes)] == [10, 480]
+    assert [minutes for minutes, start in lengths.items() if not refusal_of(plan, world, pair, start, minutes)] == [
+        10,
+        480,
+    ]
     assert Visit.objects.count() == 4
 
 
 def test_a_visit_begins_on_its_day_ends_within_twelve_hours_and_sets_the_next_due_day(world: World, pair: Pair) -> None:
     visit = plan(world, pair, "2026-03-04 19:00")
+
     for now in ("2026-03-03 23:59", "2026-03-05 00:00"):
         assert refusal_of(begin, world, visit, now) == "这次走访不在今天。"
+
     begin(world, visit, "2026-03-04 19:00")
     assert "不能早于到达时间" in refusal_of(end, world, visit, "2026-03-04 18:59")
     assert "已超过签退时间" in refusal_of(end, world, visit, "2026-03-05 07:01")
     assert next_due() == "2026-03-09"
+
     end(world, visit, "2026-03-05 07:00")
     assert (next_due(), due_days(world, "care.confirm", "2026-03-05 08:00")) == ("2026-03-12", ["2026-03-08"])
+
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=world.colleague, now=moment("2026-03-06 07:00"))
     assert next_due() == "2026-03-06"
 
@@ -82,19 +90,20 @@ def test_a_helper_is_rung_an_hour_after_the_agreed_length_and_the_visit_lapses_a
     world: World, pair: Pair
 ) -> None:
     begin(world, plan(world, pair, "2026-03-04 09:00", 90), "2026-03-04 09:10")
-    for now, rung, state in (
+    for now, follow_up_count, state in (
         ("11:40", 0, "begun"),
         ("11:41", 1, "begun"),
         ("21:10", 1, "begun"),
         ("21:11", 1, "cancelled"),
     ):
         visits.cancel_lapsed_visits(now=moment(f"2026-03-04 {now}"))
-        found = FollowUp.objects.filter(kind=FollowUp.Kind.LEFT_OPEN).count()
-        assert (found, Visit.objects.get().state) == (rung, state), now
+        actual_count = FollowUp.objects.filter(kind=FollowUp.Kind.LEFT_OPEN).count()
+        assert (actual_count, Visit.objects.get().state) == (follow_up_count, state), now
 
 
 def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World, pair: Pair) -> None:
     plan(world, pair, "2026-03-04 06:00")
+
     assert [due_days(world, "care.slip", now) for now in ("2026-03-04 06:59", "2026-03-04 07:00")] == [
         [],
         ["2026-03-10"],
@@ -134,23 +143,29 @@ def test_assessment_and_training_are_listed_30_days_and_a_task_14_days_before_th
     world: World, pair: Pair
 ) -> None:
     Pair.objects.update(next_due=day("2026-12-01"))
+
     assert is_listed(world, "soon", "2026-07-01", "2026-07-02") == [False, True]
     assert [due_days(world, "care.assess", now) for now in ("2026-07-17 23:59", "2026-07-18")] == [[], ["2026-08-01"]]
+
     Helper.objects.update(trained_until=day("2026-06-01"))
     assert is_listed(world, "soon", "2026-05-01", "2026-05-02") == [False, True]
     assert [due_days(world, "care.training", now) for now in ("2026-05-17 23:59", "2026-05-18")] == [[], ["2026-06-01"]]
 
 
 def test_a_new_assessment_brings_the_next_visit_forward_but_never_puts_it_off(world: World, pair: Pair) -> None:
-    for every, due in ((30, "2026-03-09"), (3, "2026-03-05")):
-        needs(world.wang, world.worker, every=every)
+    for interval_days, due in ((30, "2026-03-09"), (3, "2026-03-05")):
+        needs(world.wang, world.worker, every=interval_days)
         assert next_due() == due
 
 
 def test_a_helper_is_to_be_found_within_a_week_and_the_riskiest_household_is_first(world: World) -> None:
     needs(world.wang, world.worker, risk=2)
     needs(world.li, world.worker, risk=3)
-    assert [row.person for row in pairs.select_unpaired_assessments(world.worker)] == [world.li, world.wang]
+
+    assert [assessment.person for assessment in pairs.select_unpaired_assessments(world.worker)] == [
+        world.li,
+        world.wang,
+    ]
     assert due_days(world, "care.alone", "2026-03-03") == ["2026-03-09"] * 2
 
 
@@ -164,10 +179,10 @@ def test_a_helpers_new_first_day_keeps_the_last_day_that_a_worker_entered(
 ) -> None:
     time_machine.move_to(NOON, tick=True)
     go_away(world, "2026-03-05", "2026-03-10")
-    stale = Page(by_card(pair.helper.person), "/help/away/")
+    stale_page = Page(by_card(pair.helper.person), "/help/away/")
     go_away(world, "2026-03-05", "2026-03-20")
 
-    stale.submit(first_on="2026-03-06")
+    stale_page.submit(first_on="2026-03-06")
 
     assert Helper.objects.values_list("away_from", "away_until").get() == (day("2026-03-06"), day("2026-03-20"))
 
@@ -185,7 +200,9 @@ def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world
         plan(world, pair, starts)
     go_away(world, "2026-03-10", "2026-03-12")
     states = Visit.objects.order_by("starts_at").values_list("state", flat=True)
+
     assert list(states) == ["planned", "cancelled", "cancelled", "planned"]
+
     for now, until in (("2026-03-12 23:59", day("2026-03-12")), ("2026-03-13 00:00", None)):
         absence.end_expired_absences(now=moment(now))
         assert Helper.objects.get().away_until == until
@@ -193,8 +210,14 @@ def test_an_absence_cancels_the_visits_of_its_days_and_ends_after_the_last(world
 
 def test_visits_are_published_from_ten_households_on_with_both_days_counted(world: World, pair: Pair) -> None:
     def record(home: Pair, ended: str) -> None:
-        at = moment(ended)
-        times = {"planned_at": NOON, "starts_at": NOON.replace(hour=5), "ends_at": at, "began_at": NOON, "ended_at": at}
+        ended_at = moment(ended)
+        times = {
+            "planned_at": NOON,
+            "starts_at": NOON.replace(hour=5),
+            "ends_at": ended_at,
+            "began_at": NOON,
+            "ended_at": ended_at,
+        }
         Visit.objects.create(pair=home, state="confirmed", recorder="a", confirmer="b", **times)
 
     for ended in ("2026-03-31 23:59", "2026-04-01 00:00", "2026-04-02 09:00", "2026-05-01 00:00"):
@@ -202,27 +225,33 @@ def test_visits_are_published_from_ten_households_on_with_both_days_counted(worl
     for number in range(9):
         home = Pair.objects.create(helper=pair.helper, person=person(world, f"邻居{number}"), walk=60, made_at=NOON)
         record(home, "2026-04-15 09:00" if number else "2026-04-30 23:59")
+
     counts = [
         figures.find_quotable_figure("visits").ask("BG/GH/", day("2026-04-01"), day(last))
         for last in ("2026-04-29", "2026-04-30")
     ]
+
     assert counts == [None, 11]
 
 
 def test_an_emergency_opens_a_door_for_24_hours(world: World) -> None:
-    opened = emergency.open_emergency_access(person=world.wang, reason="silent", by=world.stranger, now=NOON)
-    assert opened.until == moment("2026-03-03 12:00")
+    emergency_access = emergency.open_emergency_access(person=world.wang, reason="silent", by=world.stranger, now=NOON)
+    assert emergency_access.until == moment("2026-03-03 12:00")
 
 
 def test_how_long_records_of_care_are_kept(world: World, pair: Pair) -> None:
     emergency.open_emergency_access(person=world.wang, reason="silent", by=world.stranger, now=NOON)
     Pair.objects.update(state="ended", ended_at=NOON)
     Assessment.objects.update(ended_at=NOON)
+
     assert Run.objects.count() == 1
+
     last_days = {"emergencies": "2027-03-03", "runs": "2028-03-02", "pairs": "2056-03-02", "assessments": "2056-03-02"}
-    for name, last in last_days.items():
-        kept = retention.find_retention_category(f"care.{name}")
-        assert [len(retention.list_expired_rows(kept, now=moment(f"{last} {at}"))) for at in ("12:00", "12:01")] == [
+    for name, last_day in last_days.items():
+        category = retention.find_retention_category(f"care.{name}")
+        assert [
+            len(retention.list_expired_rows(category, now=moment(f"{last_day} {at}"))) for at in ("12:00", "12:01")
+        ] == [
             0,
             1,
         ], name

@@ -1,4 +1,4 @@
-"""Nobody gets more households than she takes, parted people stay apart, and an absent helper has a stand-in."""
+"""Helpers get no more households than they accept, parted people stay apart, and absent helpers have stand-ins."""
 
 from __future__ import annotations
 
@@ -34,6 +34,7 @@ def agree(world: World, pair: Pair) -> int:
 def test_a_pair_with_a_lapsed_assessment_still_takes_up_room(world: World, pair: Pair) -> None:
     Assessment.objects.update(assessed_on=date(2025, 6, 1), expires_on=date(2026, 3, 1))
     needs(person(world, "周阿婆"), world.worker, risk=4)
+
     assert paired(world) == [pair]
     assert not Pair.objects.filter(state="proposed").exists()
 
@@ -42,44 +43,53 @@ def test_a_helper_changes_households_only_when_the_old_one_is_taken_over(world: 
     helps(world.li, world.worker, sex="m")
     helps(person(world, "钱阿姨"), world.worker, sex="f")
     needs(person(world, "赵阿公"), world.worker, risk=4, only_sex="m")
-    asked = {row.person.name: row for row in proposed(world)}
-    assert agree(world, asked["赵阿公"]) == 0
-    assert agree(world, asked["王桂芳"]) == 2
-    assert pair.helper.pairs.get(state="active") == asked["赵阿公"]
+    proposed_by_name = {proposed_pair.person.name: proposed_pair for proposed_pair in proposed(world)}
+
+    assert agree(world, proposed_by_name["赵阿公"]) == 0
+    assert agree(world, proposed_by_name["王桂芳"]) == 2
+    assert pair.helper.pairs.get(state="active") == proposed_by_name["赵阿公"]
     assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("side", ["home", "helper"])
 def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: str) -> None:
     pair_ending.end_pair(pair=pair, side=side, by=world.worker, now=NOON)
+
     assert tasks(world.worker, "care.alone")
     assert not proposed(world)
+
     pair_ending.allow_pairing_again(pair=pair, by=world.worker, now=NOON)
-    (again,) = proposed(world)
-    pairing.answer_proposed_pair(pair=again, side=side, yes=False, by=world.worker, now=NOON)
+    (new_pair,) = proposed(world)
+    pairing.answer_proposed_pair(pair=new_pair, side=side, yes=False, by=world.worker, now=NOON)
     assert not proposed(world)
 
 
 def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
-    before = arranged(pair, world.worker, 1)
+    visit_before = arranged(pair, world.worker, 1)
     _during = arranged(pair, world.worker, 5)
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.li), now=NOON)
-    assert Visit.objects.get(state="planned") == before
+
+    assert Visit.objects.get(state="planned") == visit_before
     assert [task.due for task in tasks(world.worker, "care.stand_in")] == [FIRST]
+
     with pytest.raises(Refusal, match="请假"):
         arranged(pair, world.worker, 6)
-    cover = absence.propose_stand_in(
+
+    stand_in_pair = absence.propose_stand_in(
         pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
     )
-    agree(world, cover)
+    agree(world, stand_in_pair)
     assert "钱阿姨替班" in news(world.wang)
     assert not tasks(world.worker, "care.stand_in")
-    assert filter_overdue_pairs(Pair.objects.all(), LAST).get() == cover
+    assert filter_overdue_pairs(Pair.objects.all(), LAST).get() == stand_in_pair
+
     with pytest.raises(Refusal, match="不在替班"):
-        arranged(cover, world.worker, 40)
-    visited(cover, world.worker, days=30)
+        arranged(stand_in_pair, world.worker, 40)
+
+    visited(stand_in_pair, world.worker, days=30)
     absence.end_expired_absences(now=later(days=32))
     assert Pair.objects.filter(state="active").count() == 2
+
     absence.end_expired_absences(now=later(days=33))
     assert Pair.objects.values_list("pk", "next_due").get(state="active") == (pair.pk, date(2026, 4, 8))
     assert "会继续上门看望您" in news(world.wang)
@@ -95,6 +105,7 @@ def test_impossible_absences_are_refused(world: World, pair: Pair) -> None:
     ):
         with pytest.raises(Refusal):
             absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=last, by=world.worker, now=NOON)
+
     with pytest.raises(Http404):
         absence.record_helper_absence(
             helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.wang), now=NOON
@@ -102,40 +113,50 @@ def test_impossible_absences_are_refused(world: World, pair: Pair) -> None:
 
 
 def test_a_full_helper_takes_one_more_only_while_she_stands_in(world: World, pair: Pair) -> None:
-    full = helps(person(world, "钱阿姨"), world.worker)
+    full_helper = helps(person(world, "钱阿姨"), world.worker)
     needs(person(world, "周阿婆"), world.worker)
     paired(world)
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
+
     with pytest.raises(Refusal, match="户数已满"):
-        absence.propose_stand_in(pair=pair, helper=full, by=world.worker, now=NOON)
-    assert agree(world, absence.propose_stand_in(pair=pair, helper=full, extra=True, by=world.worker, now=NOON)) == 1
+        absence.propose_stand_in(pair=pair, helper=full_helper, by=world.worker, now=NOON)
+    assert (
+        agree(world, absence.propose_stand_in(pair=pair, helper=full_helper, extra=True, by=world.worker, now=NOON))
+        == 1
+    )
     assert not list(checks.run_integrity_checks())
+
     absence.cancel_helper_absence(helper=pair.helper, by=world.worker, now=later(days=5))
-    full.refresh_from_db()
-    assert (full.capacity, full.pairs.filter(state="active").count()) == (1, 1)
+    full_helper.refresh_from_db()
+    assert (full_helper.capacity, full_helper.pairs.filter(state="active").count()) == (1, 1)
 
 
 def test_nobody_agrees_to_stand_in_after_the_last_day(world: World, pair: Pair) -> None:
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=world.worker, now=NOON)
-    cover = absence.propose_stand_in(
+    stand_in_pair = absence.propose_stand_in(
         pair=pair, helper=helps(person(world, "钱阿姨"), world.worker), by=world.worker, now=NOON
     )
-    pairing.answer_proposed_pair(pair=cover, side="home", yes=True, by=world.worker, now=later(days=32))
+    pairing.answer_proposed_pair(pair=stand_in_pair, side="home", yes=True, by=world.worker, now=later(days=32))
+
     with pytest.raises(Refusal, match="替班日期已过"):
-        pairing.answer_proposed_pair(pair=cover, side="helper", yes=True, by=world.worker, now=later(days=33))
+        pairing.answer_proposed_pair(pair=stand_in_pair, side="helper", yes=True, by=world.worker, now=later(days=33))
 
 
 def test_she_hears_only_the_days_of_an_absence_that_hold(world: World, pair: Pair) -> None:
-    how = {"by": world.worker, "now": NOON}
+    as_worker = {"by": world.worker, "now": NOON}
     ring(world.wang, NOON)
     for first in (FIRST, date(2026, 3, 20)):
-        absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=LAST, **how)
+        absence.record_helper_absence(helper=pair.helper, first_on=first, last_on=LAST, **as_worker)
+
     (text,) = waiting_for(world.wang, NOON)
+
     assert text.startswith("请假时间有变：")
     assert "3月20日" in text
     assert waiting_for(world.wang, later(days=33)) == []
-    follow_up_outcomes.pause_visits(person=world.wang, until=FIRST, **how)
-    follow_up_outcomes.resume_visits(person=world.wang, **how)
+
+    follow_up_outcomes.pause_visits(person=world.wang, until=FIRST, **as_worker)
+    follow_up_outcomes.resume_visits(person=world.wang, **as_worker)
     assert "3月20日" in waiting_for(world.wang, NOON)[-1]
-    absence.cancel_helper_absence(helper=pair.helper, **how)
+
+    absence.cancel_helper_absence(helper=pair.helper, **as_worker)
     assert waiting_for(world.wang, NOON) == ["李志强会继续上门看望您。"]

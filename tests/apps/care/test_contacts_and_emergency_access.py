@@ -1,4 +1,4 @@
-"""Who is there for a door by name, whether they get in touch, and a door opened in an emergency."""
+"""The named contacts of a door, whether they get in touch, and emergency access to a resident's record."""
 
 from __future__ import annotations
 
@@ -50,11 +50,14 @@ def named(world: World, place: Place, name: str, role: str = "grid") -> actions.
 def test_the_nearest_of_each_role_is_there_for_a_door(world: World) -> None:
     named(world, world.gh, "小桂", "worker")
     named(world, world.gh, "网格老李")
-    own = Place.objects.get(path="BG/GH/3/")
-    named(world, own, "网格小王")
-    assert [one.name for one in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小王"]
-    named(world, own, "网格小赵")
-    assert [one.name for one in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小赵"]
+    building = Place.objects.get(path="BG/GH/3/")
+    named(world, building, "网格小王")
+
+    assert [contact.name for contact in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小王"]
+
+    named(world, building, "网格小赵")
+    assert [contact.name for contact in contacts.list_nearest_contacts(world.wang.place_path)] == ["小桂", "网格小赵"]
+
     with pytest.raises(Http404):
         actions.appoint_contact(place=world.gh, role="grid", name="x", phone="1", by=world.stranger, now=NOON)
 
@@ -62,6 +65,7 @@ def test_the_nearest_of_each_role_is_there_for_a_door(world: World) -> None:
 def test_a_resident_sees_the_names_of_her_own_community_first(world: World) -> None:
     named(world, world.gh, "小桂", "worker")
     address = reverse("care:near")
+
     assert "小桂" in by_card(world.wang).get(address).content.decode()
     assert "小桂" not in Client().get(address).content.decode()
     assert "小桂" in Client().get(address, {"community": "GH"}).content.decode()
@@ -71,14 +75,17 @@ def test_who_asked_reads_by_when_somebody_gets_in_touch(world: World, monkeypatc
     contact = named(world, world.gh, "小桂", "worker")
     clock = [NOON]
     monkeypatch.setattr(timezone, "now", lambda: clock[0])
-    phone = by_card(world.wang)
+    resident_client = by_card(world.wang)
     address = reverse("care:mine")
-    assert "请联系我" in phone.get(address).content.decode()
-    page = phone.post(reverse("care:ask", args=[contact.uuid]), follow=True).content.decode()
+
+    assert "请联系我" in resident_client.get(address).content.decode()
+
+    page = resident_client.post(reverse("care:ask", args=[contact.uuid]), follow=True).content.decode()
     assert "3月3日 12:00 前联系您" in page
     assert "请联系我" not in page
+
     clock[0] = later(days=1.1)
-    assert "超过一天仍未联系您" in phone.get(address).content.decode()
+    assert "超过一天仍未联系您" in resident_client.get(address).content.decode()
 
 
 def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: World) -> None:
@@ -107,8 +114,8 @@ def test_doors_count_when_their_contact_answers_within_a_day_every_time(world: W
 
 def test_few_doors_are_not_told(world: World) -> None:
     named(world, Place.objects.get(path="BG/GH/3/"), "小桂", "stair")
-    (found,) = contacts.compute_contact_coverage([world.gh], NOON)
-    assert (found.doors, found.named) == (2, None)
+    (coverage,) = contacts.compute_contact_coverage([world.gh], NOON)
+    assert (coverage.doors, coverage.named) == (2, None)
 
 
 def test_a_contact_is_asked_only_by_her_own_doors(world: World) -> None:
@@ -122,47 +129,56 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     needs(world.wang, world.worker, expires_on=NOON.date() + timedelta(days=360))
     helps(world.li, world.worker)
     notices.record_pair_notified_in_person(paired(world)[0], world.worker, NOON)
-    elsewhere = signed_in("yx-worker", "worker", world.yx)
+    outside_worker = signed_in("yx-worker", "worker", world.yx)
     signed_in("office-1", "office", world.street)
-    sent = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
-    assert elsewhere.post(reverse("care:glass"), {**sent, "name": "王桂"}).status_code == 422
+    form_data = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
+
+    assert outside_worker.post(reverse("care:glass"), {**form_data, "name": "王桂"}).status_code == 422
     assert not Emergency.objects.exists()
-    opened = elsewhere.post(reverse("care:glass"), sent)
-    page = elsewhere.get(opened.url).content.decode()
+
+    response = outside_worker.post(reverse("care:glass"), form_data)
+    page = outside_worker.get(response.url).content.decode()
     assert "00000001001" in page
     assert "李志强" in page
-    seen = Look.objects.filter(purpose="紧急查看").values_list("subject", "field")
-    assert set(seen) == {(world.wang.uuid, "care"), (world.li.uuid, "phone")}
-    row = Emergency.objects.get()
+
+    logged_looks = Look.objects.filter(purpose="紧急查看").values_list("subject", "field")
+    assert set(logged_looks) == {(world.wang.uuid, "care"), (world.li.uuid, "phone")}
+
+    emergency_access = Emergency.objects.get()
     assert (
         entry_text.describe_care_entry(load_thread_entries(Thread.objects.get(kind="care"))[-1])[0]
         == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
     )
+
     with pytest.raises(Http404):
-        emergency.review_emergency_access(emergency=row, by=world.worker, now=timezone.now())
-    assert contacts.select_emergency_accesses_to_review(world.clerk).get() == row
+        emergency.review_emergency_access(emergency=emergency_access, by=world.worker, now=timezone.now())
+    assert contacts.select_emergency_accesses_to_review(world.clerk).get() == emergency_access
+
     (line,) = notifications.build_recipient_rows(list(notifications.list_recipients_to_call_or_visit(world.clerk)))
     assert "紧急调阅了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
-    emergency.review_emergency_access(emergency=row, by=world.clerk, now=timezone.now())
+
+    emergency.review_emergency_access(emergency=emergency_access, by=world.clerk, now=timezone.now())
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
     assert not notifications.list_recipients_to_call_or_visit(world.clerk).exists(), "nobody has to ring her any more"
+
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
-    assert elsewhere.get(opened.url).status_code == 404
+    assert outside_worker.get(response.url).status_code == 404
     assert gate.filter_visible(Emergency.objects.all(), world.clerk, "read").exists()
 
 
 def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
-    row = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
+    emergency_access = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
     assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
+
     with pytest.raises(Refusal):
-        emergency.review_emergency_access(emergency=row, by=world.clerk, now=NOON)
+        emergency.review_emergency_access(emergency=emergency_access, by=world.clerk, now=NOON)
 
 
 def photo() -> bytes:
-    out = BytesIO()
-    Image.new("RGB", (600, 800), "tan").save(out, "JPEG")
-    return out.getvalue()
+    buffer = BytesIO()
+    Image.new("RGB", (600, 800), "tan").save(buffer, "JPEG")
+    return buffer.getvalue()
 
 
 def test_a_helpers_face_is_for_those_she_comes_to(
@@ -170,25 +186,39 @@ def test_a_helpers_face_is_for_those_she_comes_to(
 ) -> None:
     needs(world.wang, world.worker)
     desk = signed_in("gh-worker", "worker", world.gh)
-    said = {"kind": "party", "capacity": 1, "skills": ["company"], "slots": ["weekend"], "trained_until": "2098-01-01"}
-    enlist = reverse("care:enlist", args=[world.li.uuid])
-    assert desk.post(enlist, {**said, "photo": BytesIO(photo())}).status_code == 422, "she was not asked"
+    form_data = {
+        "kind": "party",
+        "capacity": 1,
+        "skills": ["company"],
+        "slots": ["weekend"],
+        "trained_until": "2098-01-01",
+    }
+    enlist_url = reverse("care:enlist", args=[world.li.uuid])
+
+    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(photo())}).status_code == 422, "she was not asked"
     assert not Helper.objects.exists()
-    assert desk.post(enlist, {**said, "photo": BytesIO(photo()), "agreed": "on"}).status_code == 302
-    face = reverse("care:face", args=[Helper.objects.get().uuid])
-    home = by_card(world.wang)
-    other = by_card(person(world, "周阿婆"))
-    assert home.get(face).status_code == 404, "not paired yet"
+    assert desk.post(enlist_url, {**form_data, "photo": BytesIO(photo()), "agreed": "on"}).status_code == 302
+
+    photo_url = reverse("care:face", args=[Helper.objects.get().uuid])
+    household_client = by_card(world.wang)
+    other_client = by_card(person(world, "周阿婆"))
+    assert household_client.get(photo_url).status_code == 404, "not paired yet"
+
     (pair,) = paired(world)
-    page = home.get("/help/").content.decode()
-    assert face in page
+    page = household_client.get("/help/").content.decode()
+    assert photo_url in page
     assert "双休日" in page
-    assert [client.get(face).status_code for client in (home, other, Client())] == [200, 404, 302]
+    assert [client.get(photo_url).status_code for client in (household_client, other_client, Client())] == [
+        200,
+        404,
+        302,
+    ]
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
+
     file = get_media_folder() / pair.helper.photo.path
     with django_capture_on_commit_callbacks(execute=True):
         desk.post(reverse("care:leave", args=[world.li.uuid]))
-    assert [client.get(face).status_code for client in (home, desk)] == [404, 404]
+    assert [client.get(photo_url).status_code for client in (household_client, desk)] == [404, 404]
     assert not file.exists()
     assert not list(checks.run_integrity_checks())
 
@@ -196,39 +226,48 @@ def test_a_helpers_face_is_for_those_she_comes_to(
 def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
     world: World, django_capture_on_commit_callbacks: Callable[..., Any]
 ) -> None:
-    facts = {"place": world.gh, "role": "worker", "name": "小桂", "phone": "000-1", "by": world.worker, "now": NOON}
+    arguments = {"place": world.gh, "role": "worker", "name": "小桂", "phone": "000-1", "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="本人同意"):
-        actions.appoint_contact(**facts, photo=photo())
+        actions.appoint_contact(**arguments, photo=photo())
+
     with pytest.raises(Refusal):
-        actions.appoint_contact(**facts, photo=b"%PDF-1 %%EOF", agreed=True)
+        actions.appoint_contact(**arguments, photo=b"%PDF-1 %%EOF", agreed=True)
     assert not Contact.objects.exists()
-    row = actions.appoint_contact(**facts, photo=photo(), agreed=True)
-    assert row.photo
-    file = get_media_folder() / row.photo.path
+
+    contact = actions.appoint_contact(**arguments, photo=photo(), agreed=True)
+    assert contact.photo
+
+    file = get_media_folder() / contact.photo.path
     client = Client()
-    address = reverse("photo", args=[row.photo.uuid])
+    address = reverse("photo", args=[contact.photo.uuid])
     assert address in client.get(reverse("care:near"), {"community": "GH"}).content.decode()
     assert client.get(address).status_code == 200
+
     desk = signed_in("gh-worker", "worker", world.gh)
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
+
     with django_capture_on_commit_callbacks(execute=True):
-        desk.post(reverse("care:end_contact", args=[row.uuid]), {"only": "photo"})
+        desk.post(reverse("care:end_contact", args=[contact.uuid]), {"only": "photo"})
     assert client.get(address).status_code == 404
-    row.refresh_from_db()
-    assert (row.photo, row.ends_on) == (None, None)
+
+    contact.refresh_from_db()
+    assert (contact.photo, contact.ends_on) == (None, None)
     assert file.exists() is False
     assert not list(checks.run_integrity_checks())
 
 
 def test_two_of_one_name_behind_one_door_are_asked_about(world: World) -> None:
-    first = world.wang
-    home = {"household": first.household, "place": first.place, "place_path": first.place_path}
-    other = Person.objects.create(name=first.name, name_key=first.name_key, birth_year=1990, added_at=NOON, **home)
+    resident = world.wang
+    home = {"household": resident.household, "place": resident.place, "place_path": resident.place_path}
+    namesake = Person.objects.create(
+        name=resident.name, name_key=resident.name_key, birth_year=1990, added_at=NOON, **home
+    )
     client = signed_in("office-1", "office", world.street)
     address = reverse("care:glass")
-    sent = {"community": world.gh.pk, "door": "3-201", "name": first.name, "reason": "hurt"}
-    asked = client.post(address, sent)
-    assert (asked.status_code, Emergency.objects.count()) == (422, 0)
-    assert asked.content.decode().count('<input type="radio" name="person"') == 2
-    assert client.post(address, {**sent, "person": str(other.uuid)}).status_code == 302
-    assert Emergency.objects.get().person == other
+    form_data = {"community": world.gh.pk, "door": "3-201", "name": resident.name, "reason": "hurt"}
+    response = client.post(address, form_data)
+
+    assert (response.status_code, Emergency.objects.count()) == (422, 0)
+    assert response.content.decode().count('<input type="radio" name="person"') == 2
+    assert client.post(address, {**form_data, "person": str(namesake.uuid)}).status_code == 302
+    assert Emergency.objects.get().person == namesake

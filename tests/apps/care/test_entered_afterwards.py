@@ -42,11 +42,11 @@ def confirm_and_approve(street: NewStreet, row: Help) -> Help:
 def test_an_existing_pair_is_one_form_and_a_plan_leaves_it_alone(street: NewStreet) -> None:
     assert "须经本人同意才能登记" in enter_pair(street, agreed=[]).text
     assert enter_pair(street, since="2019-03-01").status == 200
-    for name, action, typed in (
+    for name, action, form_values in (
         ("孙国平", "assess", {"needs": "company", "risk": "4", "agreed": "on"}),
         ("贺敏", "enlist", {"kind": "party", "capacity": 3, "skills": "company", "trained_until": "2027-06-01"}),
     ):
-        street.open(f"/desk/care/people/{street.people[name].uuid}/?do={action}", "worker").submit(**typed)
+        street.open(f"/desk/care/people/{street.people[name].uuid}/?do={action}", "worker").submit(**form_values)
 
     proposal = compute_pairing_proposal("BG/GH/", timezone.now())
 
@@ -56,9 +56,9 @@ def test_an_existing_pair_is_one_form_and_a_plan_leaves_it_alone(street: NewStre
         date(2019, 3, 1),
         date(2027, 1, 27),
     )
-    home = Assessment.objects.get(person=street.people["孙国平"])
+    assessment = Assessment.objects.get(person=street.people["孙国平"])
     helper = Helper.objects.get(person=street.people["贺敏"])
-    assert [(line.home, line.helper) for line in proposal.lines] == [(str(home.uuid), str(helper.uuid))]
+    assert [(line.home, line.helper) for line in proposal.lines] == [(str(assessment.uuid), str(helper.uuid))]
     assert "钱美芳已与高立群结对" in enter_pair(street, "贺敏").text
     assert list_verify_findings() == []
 
@@ -89,8 +89,8 @@ def test_an_unbooked_visit_earns_hours_only_after_two_others_have_seen_it(street
         confirm_visit(street, "worker", visit)
     confirm_visit(street, "colleague", visit)
 
-    credited = confirm_and_approve(street, Help.objects.get())
-    assert (credited.state, credited.minutes) == ("credited", 90)
+    credited_help = confirm_and_approve(street, Help.objects.get())
+    assert (credited_help.state, credited_help.minutes) == ("credited", 90)
     assert list_verify_findings() == []
 
 
@@ -123,13 +123,13 @@ def test_a_workers_own_visit_goes_to_her_diary_and_a_namesake_is_asked_about(str
 
 def test_hours_of_many_helpers_are_one_form(street: NewStreet) -> None:
     form = street.open("/desk/hours/", "worker").follow("补记时长")
-    typed = {"day": "2026-12-19", "began": "09:00", "ended": "11:00"}
+    form_values = {"day": "2026-12-19", "began": "09:00", "ended": "11:00"}
 
-    assert "档案中没有：林晓舟" in form.send(helpers="贺敏 林晓舟", **typed).text
-    form.submit(helpers="贺敏、高立群、段建军", **typed)
+    assert "档案中没有：林晓舟" in form.send(helpers="贺敏 林晓舟", **form_values).text
+    form.submit(helpers="贺敏、高立群、段建军", **form_values)
 
     assert list(Help.objects.values_list("state", flat=True)) == ["given"] * 3
-    assert "贺敏在该时段已有服务记录" in form.open(form.url).send(helpers="贺敏", **typed).text
+    assert "贺敏在该时段已有服务记录" in form.open(form.url).send(helpers="贺敏", **form_values).text
     assert confirm_and_approve(street, Help.objects.earliest("pk")).minutes == 120
 
 

@@ -40,13 +40,16 @@ def urgent(world: World) -> str:
 def test_not_found_stays_urgent_and_goes_up_a_level_with_each_further_try(world: World, desk: Client) -> None:
     for name, role, place in (("gh-colleague", "secretary", world.gh), ("office-1", "office", world.street)):
         grant_role(Login.objects.get(username=name), role=role, place=place, by=SYSTEM, now=NOON)
-    handed = []
+
+    handovers = []
     for _ in range(3):
-        result = "escalated" if len(handed) == 2 else "missing"
+        result = "escalated" if len(handovers) == 2 else "missing"
         assert desk.post(urgent(world), {"do": "finish", "result": result})["Location"] == urgent(world)
-        handed.append(FollowUp.objects.values_list("kind", "owner__username").get(done_at=None))
-    assert handed == [("nobody", "gh-worker"), ("missing", "gh-colleague"), ("missing", "office-1")]
+        handovers.append(FollowUp.objects.values_list("kind", "owner__username").get(done_at=None))
+
+    assert handovers == [("nobody", "gh-worker"), ("missing", "gh-colleague"), ("missing", "office-1")]
     assert "社区已处理" not in news(world.li)
+
     desk.post(urgent(world), {"do": "finish", "result": "went"})
     assert not tasks(world.worker, "care.danger")
     assert "社区已处理" in news(world.li)
@@ -57,6 +60,7 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     assert desk.post(url, {"do": "finish", "result": "hospital"})["Location"] == f"{url}?do=hospital"
     assert desk.post(url, {"do": "hospital", "until": "2026-03-03"}).status_code == 422
     assert urgent(world) == url
+
     desk.post(url, {"do": "hospital", "until": "2026-03-10"})
     assert not tasks(world.worker, "care.danger")
     assert not Visit.objects.filter(state="planned").exists()
@@ -64,8 +68,10 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
     assert "住院" not in news(world.li)
     assert "暂时不用上门" in by_card(world.li).get("/help/").text
     assert "暂停走访" in desk.get(f"/desk/people/{world.wang.uuid}/").text
+
     needs(world.wang, world.worker)  # a new assessment does not end the pause
     assert not filter_overdue_pairs(Pair.objects.all(), date(2026, 4, 1)).exists()
+
     with pytest.raises(Refusal, match="暂停"):
         arranged(pair, world.worker, 6)
     assert [len(tasks(world.worker, "care.paused", later(days=days))) for days in (7, 8)] == [0, 1]
@@ -78,11 +84,14 @@ def test_a_stay_in_hospital_pauses_visits_until_a_worker_resumes_them(world: Wor
 
 def test_a_death_ends_the_pair_and_taking_it_back_reopens_the_search(world: World, desk: Client) -> None:
     url = urgent(world)
+
     assert "不能晚于今天" in desk.post(url, {"do": "died", "on": "2026-03-04"}).text
+
     desk.post(url, {"do": "died", "on": "2026-03-02"})
     world.wang.refresh_from_db()
     assert (world.wang.left_on, Pair.objects.get().state) == (date(2026, 3, 2), "ended")
-    assert [row.kind for row in FollowUp.objects.filter(done_at=None)] == ["ended"]
+    assert [follow_up.kind for follow_up in FollowUp.objects.filter(done_at=None)] == ["ended"]
+
     undo_departure(person=world.wang, by=world.worker, now=later(days=1, hours=3))
     assert urgent(world) == url
 
@@ -91,6 +100,7 @@ def test_a_death_that_a_colleague_registered_keeps_its_day(world: World, desk: C
     record_departure(person=world.wang, on=date(2026, 3, 1), by=world.colleague, now=later(days=1))
     desk.post(urgent(world), {"do": "died", "on": "2026-03-03"})
     world.wang.refresh_from_db()
+
     assert (world.wang.left_on, tasks(world.worker, "care.danger")) == (date(2026, 3, 1), [])
 
 

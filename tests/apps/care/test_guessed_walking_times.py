@@ -28,11 +28,11 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def world() -> World:
-    made = build()
+    new_world = build()
     walking_network.invalidate_walking_map()
-    needs(made.wang, made.worker)
-    helps(person(made, "周阿姨", "5"), made.worker)
-    return made
+    needs(new_world.wang, new_world.worker)
+    helps(person(new_world, "周阿姨", "5"), new_world.worker)
+    return new_world
 
 
 def put_on_the_map(world: World) -> None:
@@ -48,7 +48,10 @@ def show(world: World, run: Run) -> str:
 def count_walks() -> list[tuple[int | None, bool]]:
     figure = indicator_definitions.find_indicator_definition("walk", 2)
     assert figure
-    return [(case.good, case.silent) for case in figure.count(MonthRange(date(2026, 3, 1), date(2026, 3, 31)))]
+    return [
+        (observation.good, observation.silent)
+        for observation in figure.count(MonthRange(date(2026, 3, 1), date(2026, 3, 31)))
+    ]
 
 
 @pytest.mark.parametrize("mapped", [False, True])
@@ -56,6 +59,7 @@ def test_a_guess_is_neither_printed_nor_called_proven(world: World, mapped: bool
     if mapped:
         street_map.build(world.gh)  # building 5 stays without a point
     page = show(world, pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+
     assert ("步行 5 分钟" in page, "最优方案" in page) == (False, False)
     assert ("步行时间未知" in page, "标注楼栋" in page) == (True, True)
     assert json.loads(Entry.objects.get(verb="pairs_proposed").payload)["proven"] is False
@@ -70,6 +74,7 @@ def test_a_measured_walk_is_both(world: World) -> None:
 def test_the_median_walk_waits_for_the_map(world: World) -> None:
     paired(world)
     assert count_walks() == [(None, True)]
+
     put_on_the_map(world)
     assert count_walks() == [(7, False)]
 
@@ -79,10 +84,13 @@ def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
     run = Run.objects.get()
     Run.objects.update(found=run.found.replace(', "guessed": true', ""))
     Pair.objects.update(walk_guessed=False)
+
     assert not pairing.load_pairing_proposal(Run.objects.get()).guessed
+
     migration = import_module("mulin.apps.care.migrations.0012_guessed_walks")
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))
     assert (Run.objects.get().found, Pair.objects.get().walk_guessed) == (run.found, True)
+
     street_map.build(world.gh)
     Pair.objects.update(walk_guessed=False)
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))

@@ -1,4 +1,4 @@
-"""A helper's pages about a household open only while her pair lasts."""
+"""A helper's pages about a household open only while their pair lasts."""
 
 from mulin.apps.care.models import Pair
 from tests.access.tables import access_table

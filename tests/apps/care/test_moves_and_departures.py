@@ -43,33 +43,45 @@ def reload(*rows: Pair | Person | Help) -> None:
 
 @pytest.mark.parametrize("side", ["helper", "home"])
 def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) -> None:
-    who = pair.person if side == "home" else pair.helper.person
+    resident = pair.person if side == "home" else pair.helper.person
     start = later(days=3)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
-    help_ = planned(world)
-    asked = helping.request_or_offer_help(
-        person=who, service="visit", words="", is_offer=False, by=world.worker, now=NOON
+    planned_help = planned(world)
+    help_request = helping.request_or_offer_help(
+        person=resident, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
-    record_departure(person=who, by=world.worker, now=later(hours=1))
+
+    record_departure(person=resident, by=world.worker, now=later(hours=1))
     record_departure(person=world.wang, by=world.worker, now=later(hours=1))
-    reload(pair, help_, asked)
-    assert [pair.state, help_.state, asked.state] == ["ended", "dropped", "dropped"]
+    reload(pair, planned_help, help_request)
+
+    assert [pair.state, planned_help.state, help_request.state] == ["ended", "dropped", "dropped"]
     assert pair.visits.get(pk=visit.pk).state == "cancelled"
-    for one in (who, world.wang):
-        one.refresh_from_db()
-        undo_departure(person=one, by=world.worker, now=later(hours=2))
-    reload(pair, help_, asked, who)
-    assert [pair.state, help_.state, asked.state, who.left_on] == ["active", "planned", "asked", None]
+
+    for departed in (resident, world.wang):
+        departed.refresh_from_db()
+        undo_departure(person=departed, by=world.worker, now=later(hours=2))
+
+    reload(pair, planned_help, help_request, resident)
+    assert [pair.state, planned_help.state, help_request.state, resident.left_on] == [
+        "active",
+        "planned",
+        "asked",
+        None,
+    ]
     assert pair.visits.get(pk=visit.pk).state == "planned"
     assert not list(checks.run_integrity_checks())
+
     with pytest.raises(Refusal, match="当前登记为在住"):
-        undo_departure(person=who, by=world.worker, now=later(hours=3))
+        undo_departure(person=resident, by=world.worker, now=later(hours=3))
 
 
 def test_a_pair_that_somebody_else_took_over_stays_ended(world: World, pair: Pair) -> None:
     record_departure(person=pair.person, by=world.worker, now=later(hours=1))
     needs(person(world, "吴大爷"), world.worker)
-    assert [one.person.name for one in paired(world)] == ["吴大爷"]
+
+    assert [active_pair.person.name for active_pair in paired(world)] == ["吴大爷"]
+
     undo_departure(person=Person.objects.get(pk=pair.person_id), by=world.worker, now=later(hours=2))
     reload(pair)
     assert pair.state == "ended"
@@ -80,7 +92,9 @@ def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: 
     zhou = pair.person
     today = NOON.date()
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
+
     assert pairs.count_managed_pairs(world.worker, today).far == 0
+
     move_person(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
     reload(pair, zhou)
     card.refresh_from_db()
@@ -91,46 +105,54 @@ def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: 
 
 def test_back_by_the_page(world: World) -> None:
     desk = signed_in("gh-worker", "worker", world.gh)
-    page = f"/desk/people/{world.wang.uuid}/"
+    url = f"/desk/people/{world.wang.uuid}/"
     record_departure(person=world.wang, by=world.worker, now=NOON)
-    assert "撤销迁出或去世登记" in desk.get(page).content.decode()
+
+    assert "撤销迁出或去世登记" in desk.get(url).content.decode()
+
     Place.objects.filter(pk=world.wang.place_id).update(name="3幢201")
     desk.cookies["language"] = "en"
-    english = desk.get(f"{page}back/").content.decode()
+    english_page = desk.get(f"{url}back/").content.decode()
     del desk.cookies["language"]
-    assert "Record return" in english
-    assert 'name="door" value="3幢201"' in english
-    assert desk.post(f"{page}back/", {"do": "mistake"}).status_code == 302
+    assert "Record return" in english_page
+    assert 'name="door" value="3幢201"' in english_page
+    assert desk.post(f"{url}back/", {"do": "mistake"}).status_code == 302
+
     record_departure(person=world.wang, by=world.worker, now=NOON)
-    wrong = desk.post(f"{page}back/", {"community": world.gh.pk, "door": "99-1"})
-    assert wrong.status_code == 422
-    assert 'value="99-1"' in wrong.content.decode()
-    assert desk.post(f"{page}back/", {"community": world.gh.pk, "door": "3-202"}).status_code == 302
+    refused_response = desk.post(f"{url}back/", {"community": world.gh.pk, "door": "99-1"})
+    assert refused_response.status_code == 422
+    assert 'value="99-1"' in refused_response.content.decode()
+    assert desk.post(f"{url}back/", {"community": world.gh.pk, "door": "3-202"}).status_code == 302
+
     reload(world.wang)
     assert [world.wang.left_on, world.wang.place.title] == [None, "3 幢 202"]
-    assert signed_in("yx-worker", "worker", world.yx).post(f"{page}back/", {"do": "mistake"}).status_code == 404
+    assert signed_in("yx-worker", "worker", world.yx).post(f"{url}back/", {"do": "mistake"}).status_code == 404
 
 
 def test_to_the_next_community_by_the_page(world: World, pair: Pair) -> None:
-    here = signed_in("gh-worker", "worker", world.gh)
-    there = signed_in("yx-worker", "worker", world.yx)
+    old_desk = signed_in("gh-worker", "worker", world.gh)
+    new_desk = signed_in("yx-worker", "worker", world.yx)
     zhou = pair.person
     chen = pair.helper.person
-    page = f"/desk/people/{zhou.uuid}/"
+    url = f"/desk/people/{zhou.uuid}/"
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
-    assert there.get(page).status_code == 404
-    assert here.post(f"{page}left/", {"on": "2026-03-01", "to": world.gh.pk}).status_code == 422
-    answer = here.post(f"{page}left/", {"on": "2026-03-01", "to": world.yx.pk}, follow=True)
-    assert "银杏里社区" in answer.content.decode()
-    assert here.get(page).status_code == 404
-    assert there.get(page).status_code == 200
-    assert there.get(f"/desk/people/{chen.uuid}/").status_code == 404
+
+    assert new_desk.get(url).status_code == 404
+    assert old_desk.post(f"{url}left/", {"on": "2026-03-01", "to": world.gh.pk}).status_code == 422
+
+    response = old_desk.post(f"{url}left/", {"on": "2026-03-01", "to": world.yx.pk}, follow=True)
+    assert "银杏里社区" in response.content.decode()
+    assert old_desk.get(url).status_code == 404
+    assert new_desk.get(url).status_code == 200
+    assert new_desk.get(f"/desk/people/{chen.uuid}/").status_code == 404
+
     reload(pair, zhou)
     card.refresh_from_db()
     assert [pair.state, zhou.left_on, card.place_path] == ["active", None, world.yx.path]
-    # she had left, and only later somebody heard where to
+
+    # Chen is first recorded as having left; only later does somebody learn where to.
     record_departure(person=chen, by=world.worker, now=later(hours=1))
-    here.post(f"/desk/people/{chen.uuid}/back/", {"community": world.yx.pk, "door": "3-202"})
-    assert there.get(f"/desk/people/{chen.uuid}/").status_code == 200
-    assert here.get(f"/desk/people/{chen.uuid}/").status_code == 404
+    old_desk.post(f"/desk/people/{chen.uuid}/back/", {"community": world.yx.pk, "door": "3-202"})
+    assert new_desk.get(f"/desk/people/{chen.uuid}/").status_code == 200
+    assert old_desk.get(f"/desk/people/{chen.uuid}/").status_code == 404
     assert not list(checks.run_integrity_checks())

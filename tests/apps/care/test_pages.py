@@ -1,4 +1,4 @@
-"""The pages of helping in a browser without script: the whole way, and what a former helper no longer sees."""
+"""The care pages without scripts: the whole workflow, and what a former helper no longer sees."""
 
 from __future__ import annotations
 
@@ -25,40 +25,53 @@ def world() -> World:
 
 
 def text(client: Client, path: str) -> str:
-    answer = client.get(path)
-    assert answer.status_code == 200, path
-    return answer.content.decode()
+    response = client.get(path)
+    assert response.status_code == 200, path
+    return response.content.decode()
 
 
 def test_from_the_form_to_both_yes(world: World) -> None:
     desk = signed_in("gh-worker", "worker", world.gh)
-    wang, li = (reverse("care:person", args=[who.uuid]) for who in (world.wang, world.li))
-    said = {"needs": ["company", "errands"], "risk": 4, "every": 7, "expires_on": date(2099, 1, 1), "tips": ["ears"]}
-    assert desk.post(f"{wang}assess/", said).status_code == 422
-    today = desk.get(wang).context["today"]
-    said |= {"expires_on": today + timedelta(days=365), "agreed": "on"}
-    assert desk.post(f"{wang}assess/", said).status_code == 302
+    wang_url, li_url = (reverse("care:person", args=[resident.uuid]) for resident in (world.wang, world.li))
+    assessment_data = {
+        "needs": ["company", "errands"],
+        "risk": 4,
+        "every": 7,
+        "expires_on": date(2099, 1, 1),
+        "tips": ["ears"],
+    }
+
+    assert desk.post(f"{wang_url}assess/", assessment_data).status_code == 422
+
+    today = desk.get(wang_url).context["today"]
+    assessment_data |= {"expires_on": today + timedelta(days=365), "agreed": "on"}
+    assert desk.post(f"{wang_url}assess/", assessment_data).status_code == 302
+
     offer = {"kind": "party", "capacity": 1, "skills": ["company"], "trained_until": date(2098, 1, 1)}
-    assert desk.post(f"{li}enlist/", offer).status_code == 302
-    asked = desk.post(reverse("care:runs"), {"place": "GH"})
-    page = text(desk, asked.url)
+    assert desk.post(f"{li_url}enlist/", offer).status_code == 302
+
+    run_response = desk.post(reverse("care:runs"), {"place": "GH"})
+    page = text(desk, run_response.url)
     assert "王桂芳" in page
     assert "可提供：有人说说话；暂不能提供：买菜买药" in page
-    assert desk.post(asked.url, {"do": "adopt"}).url.endswith("?show=asked")
+    assert desk.post(run_response.url, {"do": "adopt"}).url.endswith("?show=asked")
+
     pair = Pair.objects.get()
     helper = by_card(world.li)
     home = by_card(world.wang)
-    before = text(helper, "/help/")
-    assert "王桂芳" not in before
-    assert "有人说说话" in before
+    page_before = text(helper, "/help/")
+    assert "王桂芳" not in page_before
+    assert "有人说说话" in page_before
     for client in (helper, home):
         assert client.post(reverse("care:act", args=[pair.uuid]), {"do": "yes"}).status_code == 302
-    after = text(helper, "/help/")
-    for shown in ("王桂芳", "3 幢 201", "00000001001", "耳朵背"):
-        assert shown in after
+
+    page_after = text(helper, "/help/")
+    for expected_text in ("王桂芳", "3 幢 201", "00000001001", "耳朵背"):
+        assert expected_text in page_after
     assert "李志强" in text(home, "/help/")
-    seen = Look.objects.filter(subject=world.wang.uuid, field="care").values_list("viewer", flat=True)
-    assert f"login:{world.li.login.uuid}" in seen
+
+    logged_viewers = Look.objects.filter(subject=world.wang.uuid, field="care").values_list("viewer", flat=True)
+    assert f"login:{world.li.login.uuid}" in logged_viewers
 
 
 @pytest.mark.parametrize("trained_until", [date(2026, 6, 1), date(2099, 12, 31)], ids=["lapsed", "trained"])
@@ -67,13 +80,15 @@ def test_a_former_helper_sees_nothing_the_same_second(world: World, trained_unti
     helps(world.li, world.worker, trained_until=trained_until)
     (pair,) = paired(world)
     helper = by_card(world.li)
-    code = reverse("care:here", args=[derive_door_code(world.wang)])
-    assert "王桂芳" in text(helper, code)
+    door_code_url = reverse("care:here", args=[derive_door_code(world.wang)])
+
+    assert "王桂芳" in text(helper, door_code_url)
+
     desk = signed_in("gh-worker", "worker", world.gh)
-    left = desk.post(reverse("care:leave", args=[world.li.uuid]))
-    assert "李志强退出，暂无人接替" in text(desk, left.url)
+    response = desk.post(reverse("care:leave", args=[world.li.uuid]))
+    assert "李志强退出，暂无人接替" in text(desk, response.url)
     assert "王桂芳" not in text(helper, "/help/")
-    for path in (code, reverse("care:plan", args=[pair.uuid])):
+    for path in (door_code_url, reverse("care:plan", args=[pair.uuid])):
         assert helper.get(path).status_code == 404
     assert helper.post(reverse("care:act", args=[pair.uuid]), {"do": "stop"}).status_code == 404
 
@@ -83,9 +98,9 @@ def test_paper_for_both_sides_the_door_and_the_way(world: World) -> None:
     helps(world.li, world.worker)
     (pair,) = paired(world)
     desk = signed_in("gh-worker", "worker", world.gh)
-    for name, about in (("letters", pair), ("slip", pair), ("door", world.wang)):
-        answer = desk.get(reverse(f"care:{name}", args=[about.uuid]))
-        assert answer.content.startswith(b"%PDF-"), name
+    for name, subject in (("letters", pair), ("slip", pair), ("door", world.wang)):
+        response = desk.get(reverse(f"care:{name}", args=[subject.uuid]))
+        assert response.content.startswith(b"%PDF-"), name
 
 
 def test_pages_send_no_query_per_row(world: World) -> None:
@@ -111,9 +126,11 @@ def test_who_died_is_seen_by_no_helper_the_same_second(world: World) -> None:
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
-    phone = by_card(world.li)
-    assert world.wang.name in phone.get("/help/").content.decode()
+    helper_client = by_card(world.li)
+
+    assert world.wang.name in helper_client.get("/help/").content.decode()
+
     signed_in("gh-worker", "worker", world.gh).post(f"/desk/people/{world.wang.uuid}/left/", {"on": "2026-03-02"})
     pair.refresh_from_db()
     assert pair.state == "ended"
-    assert world.wang.name not in phone.get("/help/").content.decode()
+    assert world.wang.name not in helper_client.get("/help/").content.decode()

@@ -1,4 +1,4 @@
-"""Two who are not to meet: written down beforehand, whichever of them helps; and a helper kept away in mid-visit."""
+"""Bans on pairing two people: recorded beforehand from either side, or during a visit."""
 
 from __future__ import annotations
 
@@ -26,25 +26,29 @@ def world() -> World:
 def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: World, first: str) -> None:
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
-    one, other = (world.wang, world.li) if first == "home" else (world.li, world.wang)
+    subject, other_person = (world.wang, world.li) if first == "home" else (world.li, world.wang)
     desk = signed_in("gh-worker", "worker", world.gh)
-    page = reverse("care:apart_from", args=[one.uuid])
-    said = {"name": other.name, "side": "home", "reason": "两家为了晒台吵过。"}
-    for wrong in ({"name": "没有人"}, {"name": one.name}, {"reason": " "}, {"door": "99-1"}):
-        assert desk.post(page, {**said, **wrong}).status_code == 422
+    url = reverse("care:apart_from", args=[subject.uuid])
+    form_data = {"name": other_person.name, "side": "home", "reason": "两家为了晒台吵过。"}
+
+    for wrong_values in ({"name": "没有人"}, {"name": subject.name}, {"reason": " "}, {"door": "99-1"}):
+        assert desk.post(url, {**form_data, **wrong_values}).status_code == 422
     assert not Ban.objects.exists()
-    assert desk.post(page, said).status_code == 302
+    assert desk.post(url, form_data).status_code == 302
+
     ban = Ban.objects.get()
     assert (ban.helper.person, ban.person) == (world.li, world.wang)
     assert "晒台" not in desk.get(reverse("care:person", args=[world.wang.uuid])).content.decode()
     assert not gate.filter_visible(Ban.objects.all(), world.worker, "read").exists()
-    assert gate.filter_visible(Ban.objects.all(), world.clerk, "read").get().reason.text == said["reason"]
+    assert gate.filter_visible(Ban.objects.all(), world.clerk, "read").get().reason.text == form_data["reason"]
+
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
-    (left,) = pairing.load_pairing_proposal(run).alone
-    assert (left.reason, left.counts) == ("no_candidates", {"banned": 1})
-    shown = desk.get(reverse("care:run", args=[run.uuid])).content.decode()
-    assert "王桂芳" in shown
-    assert "没有合适的帮扶人（已设置回避 1）" in shown, "which household has nobody, and why"
+    (unpaired,) = pairing.load_pairing_proposal(run).alone
+    assert (unpaired.reason, unpaired.counts) == ("no_candidates", {"banned": 1})
+
+    run_page = desk.get(reverse("care:run", args=[run.uuid])).content.decode()
+    assert "王桂芳" in run_page
+    assert "没有合适的帮扶人（已设置回避 1）" in run_page, "which household has nobody, and why"
 
 
 def test_who_helps_nobody_cannot_be_kept_from_anybody(world: World) -> None:
@@ -65,9 +69,12 @@ def test_a_helper_kept_away_in_mid_visit_earns_nothing_and_sees_nothing(world: W
     pair_ending.ban_pairing(
         helper=helper, person=world.wang, side="home", reason="喝了酒来", by=world.worker, now=start
     )
+
     assert my_care.list_own_helping_pairs(li) == []
     assert my_care.find_pair_by_door_code(li, my_care.derive_door_code(world.wang)) is None
+
     with pytest.raises(Refusal, match="走访已取消"):
         visits.end_visit(visit=visit, outcome="well", by=li, now=later(hours=2))
+
     visit.refresh_from_db()
     assert visit.state == Visit.State.CANCELLED

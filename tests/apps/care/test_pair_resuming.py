@@ -1,4 +1,4 @@
-"""The end of a pair is taken back: visits return, and only who heard of the end hears of the mistake."""
+"""Undoing the end of a pair: its visits return, and only those who were told of the end hear of the mistake."""
 
 from __future__ import annotations
 
@@ -23,15 +23,20 @@ def ended(world: World, pair: Pair) -> Pair:
 
 
 def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) -> None:
-    his = Notification.objects.filter(person=world.li, done_at=None).values_list("number", flat=True)
-    notifications.record_contact_attempt(numbers=list(his), reached=True, by=world.worker, now=later(minutes=2))
+    helpers_notifications = Notification.objects.filter(person=world.li, done_at=None).values_list("number", flat=True)
+    notifications.record_contact_attempt(
+        numbers=list(helpers_notifications), reached=True, by=world.worker, now=later(minutes=2)
+    )
+
     assert pair_resuming.undo_pair_end(pair=ended, by=world.colleague, now=later(minutes=10)) == 1
+
     ended.refresh_from_db()
     assert (ended.state, ended.parted, ended.visits.get().state) == ("active", False, "planned")
     assert "操作有误" in news(world.li)
     assert "李志强将于" in news(world.wang)
     assert not [word for word in ("操作有误", "不再上门", "走访已取消") if word in news(world.wang)]
     assert not FollowUp.objects.filter(done_at=None).exists()
+
     with pytest.raises(Refusal, match="该操作已撤回"):
         pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=10))
 
@@ -39,19 +44,23 @@ def test_all_is_as_before_and_only_who_heard_is_told(world: World, ended: Pair) 
 def test_not_after_ten_minutes_nor_across_a_ban(world: World, ended: Pair) -> None:
     with pytest.raises(Refusal, match="十分钟"):
         pair_resuming.undo_pair_end(pair=ended, by=world.worker, now=later(minutes=11))
-    how = {"by": world.worker, "now": later(minutes=2)}
-    pair_ending.ban_pairing(helper=ended.helper, person=ended.person, side="home", reason="吵过", **how)
+
+    as_worker = {"by": world.worker, "now": later(minutes=2)}
+    pair_ending.ban_pairing(helper=ended.helper, person=ended.person, side="home", reason="吵过", **as_worker)
     with pytest.raises(Refusal, match="已设置回避"):
-        pair_resuming.undo_pair_end(pair=ended, **how)
+        pair_resuming.undo_pair_end(pair=ended, **as_worker)
     assert Pair.objects.get().parted
 
 
 def test_a_successor_is_no_longer_asked(world: World, ended: Pair) -> None:
     helps(person(world, "赵新"), world.worker)
-    how = {"by": world.worker, "now": later(minutes=2)}
-    (asked,) = pairing.adopt_pairing_run(run=pairing.create_pairing_run(path="BG/GH/", **how), **how)
-    pair_resuming.undo_pair_end(pair=ended, **how)
-    assert Pair.objects.get(pk=asked.pk).end == "withdrawn"
+    as_worker = {"by": world.worker, "now": later(minutes=2)}
+    (proposed_pair,) = pairing.adopt_pairing_run(
+        run=pairing.create_pairing_run(path="BG/GH/", **as_worker), **as_worker
+    )
+    pair_resuming.undo_pair_end(pair=ended, **as_worker)
+
+    assert Pair.objects.get(pk=proposed_pair.pk).end == "withdrawn"
 
 
 def test_not_when_the_helper_is_full_by_now(world: World, ended: Pair) -> None:

@@ -18,6 +18,8 @@ def test_assessments_wait_thirty_years_and_then_for_appraisal(world: World) -> N
         needs(world.wang, world.worker, risk=risk)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     list(retention.delete_all_expired(now=later(days=11_000)))
+
     assert Assessment.objects.count() == 2
-    kept = retention.find_retention_category("care.assessments")
-    assert [len(retention.list_expired_rows(kept, now=later(days=days))) for days in (10_958, 10_959)] == [0, 2]
+
+    category = retention.find_retention_category("care.assessments")
+    assert [len(retention.list_expired_rows(category, now=later(days=days))) for days in (10_958, 10_959)] == [0, 2]

@@ -16,35 +16,46 @@ TODAY = day("2026-03-02")
 
 
 def test_the_first_visit_is_due_by_the_rhythm_and_within_a_week() -> None:
-    due = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-09", 30: "2026-03-09"}
-    assert {every: str(compute_first_visit_due(TODAY, every)) for every in due} == due
+    due_by_interval = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-09", 30: "2026-03-09"}
+    assert {interval: str(compute_first_visit_due(TODAY, interval)) for interval in due_by_interval} == due_by_interval
 
 
 def test_the_next_visit_is_due_by_the_rhythm_or_tomorrow_if_nobody_was_met() -> None:
-    due = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-16", 30: "2026-04-01"}
-    assert {every: str(compute_next_visit_due(TODAY, every, "well")) for every in due} == due
+    due_by_interval = {3: "2026-03-05", 7: "2026-03-09", 14: "2026-03-16", 30: "2026-04-01"}
+    assert {
+        interval: str(compute_next_visit_due(TODAY, interval, "well")) for interval in due_by_interval
+    } == due_by_interval
     assert compute_next_visit_due(TODAY, 30, "nobody") == day("2026-03-03")
 
 
 def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
-    ready = [ReadyPair(1, helper=7), ReadyPair(2, helper=7), ReadyPair(3, helper=7)]
-    assert [list_pairs_within_capacity(ready, {7: {10}}, {7: most}) for most in (1, 2, 3)] == [[], ready[:1], ready[:2]]
-    assert list_pairs_within_capacity(ready, {}, {7: 3}) == ready
+    ready_pairs = [ReadyPair(1, helper=7), ReadyPair(2, helper=7), ReadyPair(3, helper=7)]
+    assert [list_pairs_within_capacity(ready_pairs, {7: {10}}, {7: capacity}) for capacity in (1, 2, 3)] == [
+        [],
+        ready_pairs[:1],
+        ready_pairs[:2],
+    ]
+    assert list_pairs_within_capacity(ready_pairs, {}, {7: 3}) == ready_pairs
 
 
 def test_a_place_is_free_only_if_the_pair_that_frees_it_can_begin() -> None:
-    moves = ReadyPair(1, helper=8, ends=frozenset({10}))
-    follows = ReadyPair(2, helper=7)
-    assert list_pairs_within_capacity([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 2}) == [moves, follows]
-    assert list_pairs_within_capacity([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 1}) == []
+    freeing_pair = ReadyPair(1, helper=8, ends=frozenset({10}))
+    waiting_pair = ReadyPair(2, helper=7)
+
+    assert list_pairs_within_capacity([freeing_pair, waiting_pair], {7: {10}, 8: {20}}, {7: 1, 8: 2}) == [
+        freeing_pair,
+        waiting_pair,
+    ]
+    assert list_pairs_within_capacity([freeing_pair, waiting_pair], {7: {10}, 8: {20}}, {7: 1, 8: 1}) == []
 
 
 def test_an_assessment_holds_from_tomorrow_for_at_most_366_days() -> None:
     days = ("2026-03-02", "2026-03-03", "2027-03-03", "2027-03-04")
     refused = [
-        bool(refusal_of(validate_assessment, Person(), AssessmentInput(["company"], 2, 7, day(on)), TODAY))
-        for on in days
+        bool(refusal_of(validate_assessment, Person(), AssessmentInput(["company"], 2, 7, day(expiry_day)), TODAY))
+        for expiry_day in days
     ]
+
     assert refused == [True, False, False, True]
 
 

@@ -39,23 +39,27 @@ def test_who_arranged_a_visit_does_not_approve_its_hours(world: World, visit: Vi
 @pytest.mark.parametrize("what", ["visit", "help"])
 def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World, visit: Visit, what: str) -> None:
     hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
-    right = person(world, "王桂英")
+    right_person = person(world, "王桂英")
 
     def move() -> None:
         if what == "visit":
-            reassign_visit(visit=visit, helper=world.li, person=right, by=world.worker, now=NOW)
+            reassign_visit(visit=visit, helper=world.li, person=right_person, by=world.worker, now=NOW)
         else:
-            corrections.correct_help_people(row=hours, helper=world.li, recipient=right, by=world.worker, now=NOW)
+            corrections.correct_help_people(
+                row=hours, helper=world.li, recipient=right_person, by=world.worker, now=NOW
+            )
 
     with pytest.raises(Refusal, match="征得本人同意"):
         move()
-    needs(right, world.worker)
+
+    needs(right_person, world.worker)
     move()
-    assert noted() == [{"what": what, "was": str(world.wang.uuid), "now": str(right.uuid)}]
+    assert noted() == [{"what": what, "was": str(world.wang.uuid), "now": str(right_person.uuid)}]
     assert Pair.objects.get(person=world.wang).next_due < date(2026, 3, 10), "she has not been visited after all"
     assert saved(world.li) == 0
-    visits.confirm_or_deny_visit(visit=visit, happened=True, by=seen_by(right), now=NOW)
-    assert claims.approve_help(row=hours, by=world.colleague, now=later(days=60)).served == right
+
+    visits.confirm_or_deny_visit(visit=visit, happened=True, by=seen_by(right_person), now=NOW)
+    assert claims.approve_help(row=hours, by=world.colleague, now=later(days=60)).served == right_person
     assert saved(world.li) == 60
     assert not list(checks.run_integrity_checks())
 
@@ -64,7 +68,9 @@ def test_a_visit_moves_with_its_hours_and_both_references_are_kept(world: World,
 def test_a_credited_visit_can_be_denied(world: World, visit: Visit, *, counts: bool, state: str, minutes: int) -> None:
     hours = claims.approve_help(row=Help.objects.get(), by=world.colleague, now=NOW)
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=seen_by(world.wang), now=NOW)
+
     assert tasks(world.clerk, "hours.objection")
+
     objections.answer_help_objection(row=hours, counts=counts, why="两边都问过了", by=world.clerk, now=NOW)
     assert (Visit.objects.get().state, saved(world.li)) == (state, minutes)
     assert not list(checks.run_integrity_checks())

@@ -23,17 +23,28 @@ YES = "我同意社区登记我需要什么帮助。"
 
 
 def person(world: World, name: str, building: str = "3", community: str = "GH") -> Person:
-    """Somebody behind a door of her own."""
-    home = getattr(world, community.lower())
-    house, _new = Place.objects.get_or_create(
-        path=f"{home.path}{building}/",
-        defaults={"kind": Kind.BUILDING, "code": building, "parent": home, "name": building, "name_key": building},
+    """Add a resident behind a new door."""
+    community_place = getattr(world, community.lower())
+    building_place, _new = Place.objects.get_or_create(
+        path=f"{community_place.path}{building}/",
+        defaults={
+            "kind": Kind.BUILDING,
+            "code": building,
+            "parent": community_place,
+            "name": building,
+            "name_key": building,
+        },
     )
     number = str(300 + Person.objects.count())
     door = Place.objects.create(
-        kind=Kind.DOOR, code=number, parent=house, path=f"{house.path}{number}/", name=number, name_key=number
+        kind=Kind.DOOR,
+        code=number,
+        parent=building_place,
+        path=f"{building_place.path}{number}/",
+        name=number,
+        name_key=number,
     )
-    row = Person.objects.create(
+    resident = Person.objects.create(
         name=name,
         name_key=build_name_key(name),
         household=Household.objects.create(door=door),
@@ -43,24 +54,24 @@ def person(world: World, name: str, building: str = "3", community: str = "GH") 
         birth_year=1945,
         added_at=NOON,
     )
-    search.index_people([row])
-    return row
+    search.index_people([resident])
+    return resident
 
 
 def needs(who: Person, by: Viewer, *, risk: int = 2, **more: object) -> None:
-    """She needs somebody to talk to."""
-    facts = {"needs": ["company"], "risk": risk, "every": 7, "expires_on": date(2026, 8, 1), **more}
-    record_assessment(person=who, said=AssessmentInput(**facts), wording=YES, by=by, now=NOON)  # type: ignore[arg-type]
+    """Record that a resident needs somebody to talk to."""
+    assessment_fields = {"needs": ["company"], "risk": risk, "every": 7, "expires_on": date(2026, 8, 1), **more}
+    record_assessment(person=who, said=AssessmentInput(**assessment_fields), wording=YES, by=by, now=NOON)  # type: ignore[arg-type]
 
 
 def helps(who: Person, by: Viewer, **more: object) -> Helper:
-    """She helps one household."""
-    facts = {"kind": "party", "trained_until": date(2099, 12, 31), "skills": ["company"], **more}
-    return enlist_helper(person=who, said=HelperOffer(**facts), by=by, now=NOON)  # type: ignore[arg-type]
+    """Enlist a resident as a helper, by default for one household."""
+    offer_fields = {"kind": "party", "trained_until": date(2099, 12, 31), "skills": ["company"], **more}
+    return enlist_helper(person=who, said=HelperOffer(**offer_fields), by=by, now=NOON)  # type: ignore[arg-type]
 
 
 def paired(world: World, *, path: str = "BG/GH/") -> list[Pair]:
-    """Everybody the proposal finds somebody for, all of them willing."""
+    """Adopt a pairing proposal, let both sides of every pair agree, and return the active pairs."""
     run = pairing.create_pairing_run(path=path, by=world.worker, now=NOON)
     for pair in pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON):
         for side in (pairing.HELPER, pairing.HOME):
@@ -71,33 +82,35 @@ def paired(world: World, *, path: str = "BG/GH/") -> list[Pair]:
 def by_card(person: Person) -> Client:
     issued = access.issue_neighbour_card(person, by=SYSTEM, now=NOON)
     client = Client()
+
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+
     return client
 
 
 def seen_by(who: Person) -> Viewer:
-    """She, signed in with her card."""
+    """Return the viewer of a resident who is signed in with a card."""
     return Viewer(ref=f"login:{who.uuid}", name=who.name, person=str(who.uuid))
 
 
 def arranged(pair: Pair, by: Viewer, days: int = 1) -> Visit:
-    """An hour's visit, so many days from now."""
+    """Plan an hour's visit some days from now."""
     return visits.plan_visit(pair=pair, starts_at=later(days=days), minutes=60, service="company", by=by, now=NOON)
 
 
 def visited(pair: Pair, by: Viewer, outcome: str = "well", days: int = 1) -> Visit:
-    """Arranged by a worker; the helper scanned in and out."""
-    row = arranged(pair, by, days)
+    """Plan a visit, and let the helper scan in and out."""
+    visit = arranged(pair, by, days)
     helper = seen_by(pair.helper.person)
-    visits.begin_visit(visit=row, how="code", by=helper, now=row.starts_at)
-    return visits.end_visit(visit=row, outcome=outcome, by=helper, now=row.starts_at + timedelta(hours=1))
+    visits.begin_visit(visit=visit, how="code", by=helper, now=visit.starts_at)
+    return visits.end_visit(visit=visit, outcome=outcome, by=helper, now=visit.starts_at + timedelta(hours=1))
 
 
 def news(who: Person) -> str:
-    """All that she is still to be told."""
+    """Return everything that a resident has yet to be told."""
     return " ".join(Notification.objects.filter(person=who, done_at=None).values_list("text", flat=True))
 
 
 def tasks(viewer: Viewer, kind: str, now: datetime = NOON) -> list[records_tasks.Task]:
-    """The lines of one kind on Today."""
+    """List the viewer's open tasks of one type."""
     return records_tasks.list_open_tasks(viewer, now=now, only=kind)

@@ -40,5 +40,5 @@ def keeper(village: Village) -> Client:
 @pytest.fixture
 def _verified(village: Village) -> Iterator[None]:
     yield
-    own = (check for check in checks.list_integrity_checks() if check.name in {"集体资产", "收支", "台账链"})
-    assert [one for check in own for one in check.run() if isinstance(one, checks.Finding)] == []
+    own_checks = (check for check in checks.list_integrity_checks() if check.name in {"集体资产", "收支", "台账链"})
+    assert [outcome for check in own_checks for outcome in check.run() if isinstance(outcome, checks.Finding)] == []

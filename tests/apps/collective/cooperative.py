@@ -37,16 +37,22 @@ class Cooperative:
         self.books = books.open_account_books(place=place, kind="collective", name=name, **at(OPENED))
 
     def asset(self, kind: str = "shop", area: int = 50_00) -> Asset:
-        row = Asset(name=f"资产{next(self._numbers)}", kind=kind, area=area)
-        assets.save_assets(books=self.books, rows=[row], **at(OPENED))
-        return row
+        asset = Asset(name=f"资产{next(self._numbers)}", kind=kind, area=area)
+        assets.save_assets(books=self.books, rows=[asset], **at(OPENED))
+        return asset
 
     def lease(self, first="2026-01-01", last="2026-12-31", *, of=None, on=OPENED, **terms: Any) -> Contract:
         """Signed before the books began, at 3,000 yuan a quarter, unless `terms` say otherwise."""
-        usual = {"tenant": "荷香商店", "yearly": 12_000_00, "months": 3, "ground": "before", "signed_on": iso(OPENED)}
-        row = Contract(starts_on=iso(first), ends_on=iso(last), **usual | terms)
-        contracts.create_contracts(books=self.books, contracts=[(row, of or [self.asset()])], **at(on))
-        return row
+        usual_terms = {
+            "tenant": "荷香商店",
+            "yearly": 12_000_00,
+            "months": 3,
+            "ground": "before",
+            "signed_on": iso(OPENED),
+        }
+        contract = Contract(starts_on=iso(first), ends_on=iso(last), **usual_terms | terms)
+        contracts.create_contracts(books=self.books, contracts=[(contract, of or [self.asset()])], **at(on))
+        return contract
 
     def draft(self, first: str, last: str, **more: Any) -> Contract:
         return self.lease(first, last, ground="resolution", signed_on=None, **more)
@@ -64,9 +70,9 @@ class Cooperative:
 
     def member(self, name: str, shares: int = 100, since: str = OPENED, born: int | None = 1960) -> Stake:
         person = add_person(name=name, place=self.place, birth_year=born, **at(OPENED))
-        row = Stake(person=person, name=name, shares=shares, starts_on=iso(since), why="股改")
-        members.admit_members(books=self.books, rows=[row], **at(OPENED))
-        return row
+        stake = Stake(person=person, name=name, shares=shares, starts_on=iso(since), why="股改")
+        members.admit_members(books=self.books, rows=[stake], **at(OPENED))
+        return stake
 
     def statement(self, first: str, last: str, on: str) -> Statement:
         return statements.create_account_statement(books=self.books, first=iso(first), last=iso(last), **at(on))

@@ -53,13 +53,13 @@ def test_books_and_assets(s: Scene) -> None:
     open_here = partial(
         s.do, books.open_account_books, place=s.world.gh, kind="collective", name="桂花合作社", by=s.secretary
     )
-    row = open_here()
+    account_books = open_here()
     open_here(allowed=KEEPER)  # its group is there by now
     s.do(books.create_local_finance_thresholds, starts_on=s.today, source="区里的办法", small_fen=100000, by=s.clerk)
-    do = partial(s.do, books=row, by=s.secretary)
+    do = partial(s.do, books=account_books, by=s.secretary)
     do(books.set_account_posting_interval, months=1)
     do(books.record_income_and_spending, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)])
-    do(books.reverse_money_line, line=str(money.list_money_lines(row.thread).get().uuid), why="记错了")
+    do(books.reverse_money_line, line=str(money.list_money_lines(account_books.thread).get().uuid), why="记错了")
     shop = Asset(name="店面", kind=Asset.Kind.POND)
     do(assets.save_assets, rows=[shop])
     do(assets.add_or_update_asset, said={"code": "Z2", "name": "东鱼塘", "where": "村东", "kind": Asset.Kind.POND})
@@ -96,51 +96,65 @@ def test_books_and_assets(s: Scene) -> None:
 )
 def test_contracts(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
-    row = open_books(s)
+    account_books = open_books(s)
     today = s.today
     s.party("tenant", s.world.li)
+
     books.create_local_finance_thresholds(
         starts_on=today, source="区里的办法", small_fen=10**7, small_years=3, **s.system
     )
     ponds = [Asset(name=name, kind=Asset.Kind.POND) for name in ("东塘", "西塘", "南塘")]
-    assets.save_assets(books=row, rows=ponds, **s.system)
+    assets.save_assets(books=account_books, rows=ponds, **s.system)
+
     terms = {"tenant": "李志强", "starts_on": today, "ends_on": today + timedelta(days=700), "yearly": 120000}
-    written = [
+    new_contracts = [
         (Contract(ground=ground, months=3, **terms), [pond]) for ground, pond in zip(GROUNDS, ponds, strict=True)
     ]
-    small, large, old = do(contracts.create_contracts, books=row, contracts=written)
+    small_contract, large_contract, old_contract = do(
+        contracts.create_contracts, books=account_books, contracts=new_contracts
+    )
 
-    do(resolutions.propose_draft_to_meeting, row=large, procedure="member_assembly")
-    do(contracts.void_contract, contract=large, why="不租了")
-    do(contracts.upload_signed_copy, contract=old, paper=PAPER)
+    do(resolutions.propose_draft_to_meeting, row=large_contract, procedure="member_assembly")
+    do(contracts.void_contract, contract=large_contract, why="不租了")
+    do(contracts.upload_signed_copy, contract=old_contract, paper=PAPER)
     do(
         contracts.sign_contract,
-        contract=small,
+        contract=small_contract,
         signed_on=today,
         starts_on=today,
         paper=PAPER,
         minutes="理事会",
         minutes_on=today,
     )
-    do(rent_payments.record_rent_payment, contract=small, due=today, fen=100, on=today)
-    do(rent_payments.record_rent_payments, books=row, payments=[(small, today, 100, today, "", None)])
+
+    do(rent_payments.record_rent_payment, contract=small_contract, due=today, fen=100, on=today)
+    do(
+        rent_payments.record_rent_payments,
+        books=account_books,
+        payments=[(small_contract, today, 100, today, "", None)],
+    )
     do(
         rent_payments.reverse_rent_payment,
-        contract=small,
-        line=str(money.list_money_lines(small.thread).first().uuid),
+        contract=small_contract,
+        line=str(money.list_money_lines(small_contract.thread).first().uuid),
         why="记错了",
     )
-    do(contracts.terminate_contract, contract=small, on=today + timedelta(days=30), why="提前解除")
-    do(amendments.draft_amendment, contract=small, kind="remission", first=today, fen=100, why="受灾")
-    do(amendments.withdraw_amendment, contract=small, why="不减了")
-    do(settlements.set_carried_over_arrears, contract=old, fen=500, why="旧账第 3 页")
-    later = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
-    contracts.create_contracts(books=row, contracts=[(later, [ponds[1]])], **s.system)
-    rent_payments.record_rent_payment(contract=later, due=later.starts_on, fen=100, on=today, **s.system)
-    do(settlements.cancel_contract_before_start, contract=later, on=today, why="不租了")
-    do(settlements.refund_rent, contract=later, fen=100, on=today, why="退还")
+
+    do(contracts.terminate_contract, contract=small_contract, on=today + timedelta(days=30), why="提前解除")
+    do(amendments.draft_amendment, contract=small_contract, kind="remission", first=today, fen=100, why="受灾")
+    do(amendments.withdraw_amendment, contract=small_contract, why="不减了")
+
+    do(settlements.set_carried_over_arrears, contract=old_contract, fen=500, why="旧账第 3 页")
+    future_contract = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
+    contracts.create_contracts(books=account_books, contracts=[(future_contract, [ponds[1]])], **s.system)
+    rent_payments.record_rent_payment(
+        contract=future_contract, due=future_contract.starts_on, fen=100, on=today, **s.system
+    )
+    do(settlements.cancel_contract_before_start, contract=future_contract, on=today, why="不租了")
+    do(settlements.refund_rent, contract=future_contract, fen=100, on=today, why="退还")
+
     s.wait(days=100)  # too late to call it a slip of the pen
-    do(contracts.void_contract, contract=old, why="记错了", allowed=NOT_THE_TENANT)
+    do(contracts.void_contract, contract=old_contract, why="记错了", allowed=NOT_THE_TENANT)
 
 
 @who_may(
@@ -162,31 +176,35 @@ def test_contracts(s: Scene) -> None:
 )
 def test_members_and_payouts(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
-    row = open_books(s)
+    account_books = open_books(s)
     s.party("member", s.world.wang)
-    hers, dead, twice, wrong = stakes = [
+    own_stake, deceased_stake, duplicate_stake, mistaken_stake = stakes = [
         Stake(person=person, name=person.name, shares=100, starts_on=s.today, why="股改")
         for person in (s.world.wang, s.world.li, s.person("荷大"), s.person("荷二"))
     ]
-    do(members.admit_members, books=row, rows=stakes)
-    do(members.set_bank_account, stake=hers, account="62220000111122")
-    do(members.set_member_household, stake=hers, household="7")
+
+    do(members.admit_members, books=account_books, rows=stakes)
+    do(members.set_bank_account, stake=own_stake, account="62220000111122")
+    do(members.set_member_household, stake=own_stake, household="7")
+
     elder = Stake(name="荷老", household="7", shares=100, starts_on=s.today, why="股改")
-    members.admit_members(books=row, rows=[elder], **s.system)
+    members.admit_members(books=account_books, rows=[elder], **s.system)
     do(members.leave_deceased_stake_to_household, stake=elder, on=s.today, why="章程")
-    do(members.change_member_shares, stake=hers, shares=200, why="继承")
-    do(members.end_membership, stake=dead, on=s.today, reason="died", why="去世")
-    do(members.delete_mistaken_stakes, books=row, rows=[twice])
-    do(members.remove_mistaken_member, stake=wrong)
-    do(statements.create_member_statement, books=row)
+
+    do(members.change_member_shares, stake=own_stake, shares=200, why="继承")
+    do(members.end_membership, stake=deceased_stake, on=s.today, reason="died", why="去世")
+    do(members.delete_mistaken_stakes, books=account_books, rows=[duplicate_stake])
+    do(members.remove_mistaken_member, stake=mistaken_stake)
+    do(statements.create_member_statement, books=account_books)
 
     books.record_income_and_spending(
-        books=row, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)], **s.system
+        books=account_books, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)], **s.system
     )
-    payout = do(payouts.create_payout_plan, books=row, title="分红", fen=50000, pay_on=s.today)
-    with books_transaction(row, payout, **s.system) as held:  # spares the assembly, whose actions have their own tables
-        payouts.allocate_payout_portions(held, payout)
+    payout = do(payouts.create_payout_plan, books=account_books, title="分红", fen=50000, pay_on=s.today)
+    # Skips the assembly, whose actions have their own tables.
+    with books_transaction(account_books, payout, **s.system) as locked:
+        payouts.allocate_payout_portions(locked, payout)
         payout.save()
     do(payouts.record_payout_payment, payout=payout, on=s.today)
-    do(payouts.record_returned_payments, payout=payout, payments=[str(hers.uuid)], on=s.today, why="银行退回")
+    do(payouts.record_returned_payments, payout=payout, payments=[str(own_stake.uuid)], on=s.today, why="银行退回")
     do(payouts.withdraw_payout, payout=payout, why="记错了")

@@ -29,9 +29,10 @@ def send(world, time_machine):
     def post(row, do, **typed):
         address = f"/contracts/{row.thread.number}/?do={do}"
         assert client.get(address).status_code == 200
-        answer = client.post(address, {"key": uuid4().hex, **typed})
+
+        response = client.post(address, {"key": uuid4().hex, **typed})
         row.refresh_from_db()
-        return answer.status_code
+        return response.status_code
 
     return post
 
@@ -42,45 +43,51 @@ def read(row):
 
 def dues(row):
     row.refresh_from_db()
-    return [one.fen // 100 for one in queries.list_contract_instalments(row)]
+    return [instalment.fen // 100 for instalment in queries.list_contract_instalments(row)]
 
 
 def test_a_wrong_last_day_is_put_right_in_public_and_can_be_taken_back(coop, send):
-    row = coop.lease(last="2028-12-31", months=12)
-    assert send(row, "end", on="2026-12-31", why="要拆迁") == 302
-    assert send(row, "end", on="2029-01-01", why="晚于原定") == 422
-    assert send(row, "end", on="2027-12-31", why="年份写错了") == 302
-    assert (dues(row), row.why) == ([12_000, 12_000], "要拆迁")
-    assert "原租期至2028年12月31日 · 租期至2026年12月31日 · 要拆迁" in read(row)
-    assert "原租期至2026年12月31日 · 租期至2027年12月31日 · 年份写错了" in read(row)
-    assert send(row, "end", on="2028-12-31", why="不拆了") == 302
-    assert (dues(row), row.why) == ([12_000] * 3, "")
+    contract = coop.lease(last="2028-12-31", months=12)
+
+    assert send(contract, "end", on="2026-12-31", why="要拆迁") == 302
+    assert send(contract, "end", on="2029-01-01", why="晚于原定") == 422
+    assert send(contract, "end", on="2027-12-31", why="年份写错了") == 302
+    assert (dues(contract), contract.why) == ([12_000, 12_000], "要拆迁")
+    assert "原租期至2028年12月31日 · 租期至2026年12月31日 · 要拆迁" in read(contract)
+    assert "原租期至2026年12月31日 · 租期至2027年12月31日 · 年份写错了" in read(contract)
+    assert send(contract, "end", on="2028-12-31", why="不拆了") == 302
+    assert (dues(contract), contract.why) == ([12_000] * 3, "")
 
 
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
-    row = coop.lease(last="2028-12-31")
-    with books_transaction(row.books, row, **at("2026-06-01")) as held:
-        row.ends_on = iso("2026-06-30")
-        row.why = "退租"
-        held.save_with_entry(row, "contract_ended", was="2028-12-31")
-    coop.lease("2027-07-01", "2029-06-30", of=list(row.assets.all()), tenant="新租户")
+    contract = coop.lease(last="2028-12-31")
+    with books_transaction(contract.books, contract, **at("2026-06-01")) as locked:
+        contract.ends_on = iso("2026-06-30")
+        contract.why = "退租"
+        locked.save_with_entry(contract, "contract_ended", was="2028-12-31")
+
+    coop.lease("2027-07-01", "2029-06-30", of=list(contract.assets.all()), tenant="新租户")
     with pytest.raises(Refusal, match="2027年7月1日起已租给新租户"):
-        contracts.terminate_contract(contract=row, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))
-    contracts.terminate_contract(contract=row, on=iso("2027-06-30"), why="写错了", **at("2026-09-01"))
-    assert (row.ends_on, row.agreed_until) == (iso("2027-06-30"), iso("2028-12-31"))
+        contracts.terminate_contract(contract=contract, on=iso("2027-07-02"), why="写错了", **at("2026-09-01"))
+
+    contracts.terminate_contract(contract=contract, on=iso("2027-06-30"), why="写错了", **at("2026-09-01"))
+
+    assert (contract.ends_on, contract.agreed_until) == (iso("2027-06-30"), iso("2028-12-31"))
 
 
 def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop, send):
-    row = coop.lease("2026-07-01", "2027-06-30")
-    coop.pay(row, "2026-07-01", 3000_00)
-    assert send(row, "call_off", on="2026-06-15", why="没有办下执照") == 302
-    assert "多交 ¥3,000" in read(row)
+    contract = coop.lease("2026-07-01", "2027-06-30")
+    coop.pay(contract, "2026-07-01", 3000_00)
+
+    assert send(contract, "call_off", on="2026-06-15", why="没有办下执照") == 302
+    assert "多交 ¥3,000" in read(contract)
     assert "已在起租前解除 · 没有办下执照" in Client().get(f"/collective/{coop.books.thread.number}/").text
-    assert send(row, "refund", fen="3000.01", on="2026-06-15", why="退还") == 422
-    assert send(row, "refund", fen="3000", on="2026-06-15", why="退还") == 302
-    assert "多交 ¥" not in read(row)
-    assert send(row, "counter", line=row.thread.money.get(kind="rent").uuid, why="记错了") == 422
-    coop.lease("2026-07-01", "2027-06-30", of=list(row.assets.all()))
+    assert send(contract, "refund", fen="3000.01", on="2026-06-15", why="退还") == 422
+    assert send(contract, "refund", fen="3000", on="2026-06-15", why="退还") == 302
+    assert "多交 ¥" not in read(contract)
+    assert send(contract, "counter", line=contract.thread.money.get(kind="rent").uuid, why="记错了") == 422
+
+    coop.lease("2026-07-01", "2027-06-30", of=list(contract.assets.all()))
     with pytest.raises(Refusal, match="须经会议表决"):
         settlements.cancel_contract_before_start(
             contract=coop.lease("2026-05-15"), on=iso("2026-05-01"), why="晚记", **at("2026-06-15")
@@ -88,34 +95,41 @@ def test_a_lease_called_off_before_it_began_is_refunded_and_frees_its_asset(coop
 
 
 def test_one_transfer_pays_several_periods(coop, send):
-    row = coop.lease()
-    assert send(row, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
-    assert send(row, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
-    assert send(row, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
-    assert list(queries.get_rent_paid(row).values()) == [3000_00, 3000_00, 3000_00, 1000_00]
+    contract = coop.lease()
+    assert send(contract, "rent", due="2026-01-01", fen="6000", on="2026-06-15") == 302
+    assert send(contract, "rent", due="2026-07-01", fen="4000", on="2026-06-15") == 422
+    assert send(contract, "rent", due="2026-07-01", through="2026-10-01", fen="4000", on="2026-06-15") == 302
+    assert list(queries.get_rent_paid(contract).values()) == [3000_00, 3000_00, 3000_00, 1000_00]
 
 
 def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
-    row = coop.lease("2020-01-01", counts_from=iso("2026-01-10"))
-    coop.pay(row, "2026-04-01", 3000_00)
-    assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read(row)
-    assert send(row, "arrears", fen="5000", why="旧账第 3 页") == 302
+    contract = coop.lease("2020-01-01", counts_from=iso("2026-01-10"))
+    coop.pay(contract, "2026-04-01", 3000_00)
+
+    assert "2026年1月10日以前的租金未在此登记，交纳情况以旧账为准" in read(contract)
+    assert send(contract, "arrears", fen="5000", why="旧账第 3 页") == 302
+
     owed = "欠租 5,000.00 元（截至2026年5月15日）；2026年1月10日以前的租金未在此登记，旧账结转欠租 5,000.00 元"
-    assert owed in read(row)
+    assert owed in read(contract)
+
     with pytest.raises(Refusal, match="须经会议表决"):
-        settlements.set_carried_over_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
-    assert send(row, "rent", due="2026-01-09", on="2026-06-15") == 302
-    assert row.next_due == iso("2026-07-01")
+        settlements.set_carried_over_arrears(contract=contract, fen=1, why="少收", **at("2026-06-23"))
+    assert send(contract, "rent", due="2026-01-09", on="2026-06-15") == 302
+    assert contract.next_due == iso("2026-07-01")
 
 
 def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(village):
-    first = day().replace(year=day().year - 3, month=1, day=1)
-    paid = f"{day().year - 2}-12-31"
+    first_day = day().replace(year=day().year - 3, month=1, day=1)
+    paid_until = f"{day().year - 2}-12-31"
     head = "资产编号,承租方,起始日期,终止日期,年租金（元）,递增,已交至,欠租（元）\n"
-    rows = (("Z02", "", 700), ("Z03", paid, 3200), ("Z04", paid, 2499))
-    text = "".join(f"{code},店,{first},{day().year + 3}-12-31,1000,每年100元,{to},{owed}\n" for code, to, owed in rows)
+    rows = (("Z02", "", 700), ("Z03", paid_until, 3200), ("Z04", paid_until, 2499))
+    text = "".join(
+        f"{code},店,{first_day},{day().year + 3}-12-31,1000,每年100元,{paid_to},{owed}\n"
+        for code, paid_to, owed in rows
+    )
     plan = village.bring("contracts", head + text, ago=-1)
-    assert [(one.line, "欠租为 2,500.00" in one.what) for one in plan.problems] == [(4, True)]
+
+    assert [(problem.line, "欠租为 2,500.00" in problem.what) for problem in plan.problems] == [(4, True)]
     assert list(Contract.objects.order_by("pk").values_list("rise_fen", "arrears")) == [(100_00, 700_00)] * 2
 
 
@@ -131,40 +145,49 @@ def draft(row, kind, **facts):
 
 
 def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(village, keeper):
-    row = village.earlier("Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1))
-    second = list(queries.list_contract_instalments(row))[1].day
+    contract = village.earlier("Z02", years=2, months=6, counts_from=None, starts_on=day(400).replace(day=1))
+    second_due_day = list(queries.list_contract_instalments(contract))[1].day
     with pytest.raises(Refusal, match=r"合计仅 18,000\.00"):
-        draft(row, "remission", first=second, fen=18_000_01)
-    remission = draft(row, "remission", first=second, fen=7000_00)
-    assert "?do=propose" in keeper.get(f"/contracts/{row.thread.number}/").context["action_menu"].primary.href
+        draft(contract, "remission", first=second_due_day, fen=18_000_01)
+
+    remission = draft(contract, "remission", first=second_due_day, fen=7000_00)
+
+    assert "?do=propose" in keeper.get(f"/contracts/{contract.thread.number}/").context["action_menu"].primary.href
+
     village.decide(remission, text="不同意减免")
-    assert dues(row) == [6000] * 4
+    assert dues(contract) == [6000] * 4
+
     resolution = village.decide(remission)
-    assert dues(row) == [6000, 0, 5000, 6000]
-    assert "经会议决定减免 7,000.00 元" in read(row)
+    assert dues(contract) == [6000, 0, 5000, 6000]
+    assert "经会议决定减免 7,000.00 元" in read(contract)
+
     floor.revoke_resolution(number=resolution, reason="重议", **acting())
-    assert dues(row) == [6000] * 4
+    assert dues(contract) == [6000] * 4
 
 
 def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
-    row = village.earlier("Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1))
-    second = list(queries.list_contract_instalments(row))[1].day
-    longer = row.ends_on.replace(year=row.ends_on.year + 4)
-    assert dues(row) == [12_000, 12_500, 13_000]
-    resolution = village.decide(draft(row, "terms", first=second, fen=9000_00, ends_on=longer))
-    assert dues(row) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
+    contract = village.earlier("Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1))
+    second_due_day = list(queries.list_contract_instalments(contract))[1].day
+    later_end = contract.ends_on.replace(year=contract.ends_on.year + 4)
+
+    assert dues(contract) == [12_000, 12_500, 13_000]
+
+    resolution = village.decide(draft(contract, "terms", first=second_due_day, fen=9000_00, ends_on=later_end))
+    assert dues(contract) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
+
     floor.revoke_resolution(number=resolution, reason="重议", **acting())
-    assert dues(row) == [12_000, 12_500, 13_000]
+    assert dues(contract) == [12_000, 12_500, 13_000]
 
 
 def test_the_pages_draft_and_withdraw_an_amendment(coop, send):
-    row = coop.lease()
-    assert send(row, "remit", first="2026-04-01", fen="3000", why="受淹") == 302
-    assert "从2026年4月1日那一期起共减免3000元" in read(row).replace(",", "")
-    assert send(row, "withdraw", why="金额写错") == 302
-    assert send(row, "amend", first="2026-07-01", why="什么都没改") == 422
-    assert send(row, "amend", ends_on="2027-12-31", why="延长") == 302
-    assert dues(row) == [3000] * 4
+    contract = coop.lease()
+
+    assert send(contract, "remit", first="2026-04-01", fen="3000", why="受淹") == 302
+    assert "从2026年4月1日那一期起共减免3000元" in read(contract).replace(",", "")
+    assert send(contract, "withdraw", why="金额写错") == 302
+    assert send(contract, "amend", first="2026-07-01", why="什么都没改") == 422
+    assert send(contract, "amend", ends_on="2027-12-31", why="延长") == 302
+    assert dues(contract) == [3000] * 4
 
 
 def test_rows_without_the_optional_facts_keep_the_hashes_of_earlier_releases():
@@ -175,4 +198,5 @@ def test_rows_without_the_optional_facts_keep_the_hashes_of_earlier_releases():
         Stake(uuid=uuid, books_id=1, shares=1, starts_on=first),
         Payout(uuid=uuid, books_id=1, fen=1, pay_on=first),
     )
+
     assert [row.compute_digest()[:12] for row in rows] == ["c53a9ba3db84", "a0c4a927835a", "8d039d9ba741"]

@@ -9,7 +9,7 @@ from tests.apps.collective.cooperative import Cooperative, at, iso
 
 
 def shown(coop, day):
-    return [one["tenant"] for one in board.list_public_board_leases(coop.books, iso(day))]
+    return [lease["tenant"] for lease in board.list_public_board_leases(coop.books, iso(day))]
 
 
 def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
@@ -23,17 +23,20 @@ def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
         ("subsidy", 9000_00, "2026-07-01"),
     ):
         coop.record(kind, fen, day)
+
     coop.pay(coop.lease(), "2026-01-01", 300_00, on="2026-05-05")
     books.reverse_money_line(
         books=coop.books, line=coop.record("wages", 99_00, "2026-05-06"), why="记错了", **at("2026-08-01")
     )
     Cooperative(world.yx).record("subsidy", 77_00, "2026-05-01")
+
     assert board.compute_account_summary(coop.books, iso("2026-04-01"), iso("2026-06-30")) == {
         "opening": 1480_00,
         "came": [["rent", 300_00], ["subsidy", 40_00]],
         "went": [["repairs", 8_50]],
         "closing": 1811_50,
     }
+
     income = figures.find_quotable_figure("collective.income").ask
     assert income(world.gh.path, iso("2026-04-01"), iso("2026-06-30")) == 340
     assert income(world.street.path, iso("2026-03-31"), iso("2026-07-01")) == 9917
@@ -44,27 +47,34 @@ def test_each_kind_of_money_goes_its_way(coop):
         coop.record(kind, 100_00, "2026-02-01")
     for kind in ("repairs", "welfare", "wages", "running", "tax", "other_out"):
         coop.record(kind, 1_00, "2026-02-01")
+
     assert board.compute_account_summary(coop.books, iso("2026-02-01"), iso("2026-02-01"))["closing"] == 294_00
 
 
 def test_arrears_are_on_the_board_from_a_month_after_their_due_day(coop):
-    row = coop.lease()
-    coop.pay(row, "2026-01-01", 1000_00)
+    contract = coop.lease()
+    coop.pay(contract, "2026-01-01", 1000_00)
     days = {"2026-01-31": 0, "2026-02-01": 2000_00, "2026-04-30": 2000_00, "2026-05-01": 5000_00}
-    assert {day: board.load_lease_summary(row, iso(day))["owed"] for day in days} == days
+
+    assert {day: board.load_lease_summary(contract, iso(day))["owed"] for day in days} == days
 
 
 def test_a_lease_is_shown_with_the_rent_and_price_of_the_day(coop):
-    row = coop.lease(last="2035-12-31", rise=1000)
-    facts = [board.load_lease_summary(row, iso(day)) for day in ("2026-12-31", "2027-01-01")]
-    assert [(one["yearly"], one["price"]) for one in facts] == [(12_000_00, 240_00), (13_200_00, 264_00)]
-    assert (facts[0]["long"], facts[0]["too_long"]) == (True, False)
+    contract = coop.lease(last="2035-12-31", rise=1000)
+    summaries = [board.load_lease_summary(contract, iso(day)) for day in ("2026-12-31", "2027-01-01")]
+
+    assert [(summary["yearly"], summary["price"]) for summary in summaries] == [
+        (12_000_00, 240_00),
+        (13_200_00, 264_00),
+    ]
+    assert (summaries[0]["long"], summaries[0]["too_long"]) == (True, False)
     assert board.load_lease_summary(coop.lease(of=[coop.asset(area=0)]), iso("2026-06-01"))["price"] is None
 
 
 def test_an_ended_lease_stays_on_the_board_only_while_rent_is_owed(coop):
     coop.pay(coop.lease(months=12, tenant="交清的"), "2026-01-01", 12_000_00)
     coop.pay(coop.lease(months=12, tenant="欠一分的"), "2026-01-01", 11_999_99)
+
     assert shown(coop, "2026-12-31") == ["交清的", "欠一分的"]
     assert shown(coop, "2027-01-01") == ["欠一分的"]
 
@@ -73,22 +83,27 @@ def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
     for tenant, day in (("第七天", "2026-01-17"), ("第八天", "2026-01-18")):
         contracts.void_contract(contract=coop.lease(tenant=tenant), why="录错了", **at(day))
     contracts.void_contract(contract=coop.draft("2026-03-01", "2027-02-28"), why="不租了", **at("2026-01-18"))
+
     assert [shown(coop, day) for day in ("2026-01-18", "2026-04-28", "2026-04-29")] == [["第八天"], ["第八天"], []]
 
 
 def test_prices_are_compared_at_home_where_two_others_run_there(coop, world):
     def compared():
         day = iso("2026-06-01")
-        alone = board.load_lease_summary(row, day)
-        listed = board.list_public_board_leases(coop.books, day)[0]
-        assert alone == listed
-        return alone["others"], alone["usual"]
+        own_summary = board.load_lease_summary(contract, day)
+        listed_summary = board.list_public_board_leases(coop.books, day)[0]
 
-    row = coop.lease(yearly=50_00)
+        assert own_summary == listed_summary
+
+        return own_summary["others"], own_summary["usual"]
+
+    contract = coop.lease(yearly=50_00)
     assert compared() == (0, 0)
+
     Cooperative(world.yx).lease(yearly=45_000_00)
     coop.lease(yearly=5000_00)
     assert compared() == (2, 500_00)
+
     coop.lease(yearly=10_000_00)
     assert compared() == (2, 150_00)
 
@@ -97,14 +112,14 @@ def test_prices_are_compared_with_running_leases_of_the_same_kind(coop):
     def land(first="2026-01-01", last="2026-12-31", **terms):
         return coop.lease(first, last, of=[coop.asset("land")], **terms)
 
-    row = land()
+    contract = land()
     land("2026-03-01", "2026-05-31")
     land(ground="households")
     land(ground="resolution")
     coop.lease()
     coop.lease(of=[coop.asset("land", area=0)])
     days = {"2026-02-28": 0, "2026-03-01": 1, "2026-05-31": 1, "2026-06-01": 0}
-    assert {day: board.load_lease_summary(row, iso(day))["others"] for day in days} == days
+    assert {day: board.load_lease_summary(contract, iso(day))["others"] for day in days} == days
 
 
 def test_an_asset_is_let_from_the_first_to_the_last_day_of_a_signed_lease(coop):
@@ -112,6 +127,7 @@ def test_an_asset_is_let_from_the_first_to_the_last_day_of_a_signed_lease(coop):
     coop.lease("2026-03-01", "2026-05-31", of=shop)
     coop.draft("2026-06-01", "2026-12-31", of=shop)
     days = {"2026-02-28": False, "2026-03-01": True, "2026-05-31": True, "2026-06-01": False}
+
     assert {
         day: board.build_public_accounts_content(coop.books, *[iso(day)] * 3)["assets"][0]["let"] for day in days
     } == days

@@ -113,13 +113,13 @@ def test_the_rent_is_said_with_its_rise(rise, years, said):
 
 def test_the_account_reads_from_top_to_bottom_with_all_arrears_beside_it():
     account = {"opening": 100_00, "came": [["rent", 30_00]], "went": [["tax", 5_50]], "closing": 124_50}
-    said = board_text.list_account_totals(account | {"leases": [{"owed": 7_00}, {"owed": 0}, {"owed": 1_25}]})
-    assert [text for _name, text in said] == ["100.00 元", "30.00 元", "−5.50 元", "124.50 元", "8.25 元"]
+    totals = board_text.list_account_totals(account | {"leases": [{"owed": 7_00}, {"owed": 0}, {"owed": 1_25}]})
+    assert [text for _name, text in totals] == ["100.00 元", "30.00 元", "−5.50 元", "124.50 元", "8.25 元"]
 
 
 def test_a_plan_takes_both_funds_off_first():
-    said = [text for _name, text in board_text.describe_payout_plan(PAYOUT)]
-    assert said == ["90,000.03 元", "−7,000.00 元", "−3,000.00 元", "80,000.03 元", "2026年7月1日"]
+    amounts_shown = [text for _name, text in board_text.describe_payout_plan(PAYOUT)]
+    assert amounts_shown == ["90,000.03 元", "−7,000.00 元", "−3,000.00 元", "80,000.03 元", "2026年7月1日"]
 
 
 def test_the_proof_adds_up_to_what_is_shared():

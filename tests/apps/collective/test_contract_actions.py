@@ -34,10 +34,10 @@ def owed(row, day):
     ],
 )
 def test_an_old_contract_is_followed_from_what_is_paid_or_from_today(months, paid_through, expected):
-    row = unsaved("2025-01-01", "2027-12-31", months=months)
-    assert contracts.compute_rent_tracking_start(row, paid_through and iso(paid_through), iso("2026-08-20")) == iso(
-        expected
-    )
+    contract = unsaved("2025-01-01", "2027-12-31", months=months)
+    assert contracts.compute_rent_tracking_start(
+        contract, paid_through and iso(paid_through), iso("2026-08-20")
+    ) == iso(expected)
 
 
 @pytest.mark.parametrize(
@@ -71,14 +71,15 @@ def test_a_contract_is_small_by_its_whole_rent_and_its_term(last, yearly, small_
 
 
 def test_the_limits_of_a_term(coop):
-    for accepted, refused, why in (
+    for accepted, refused, message in (
         (("2026-01-01", "2026-01-02"), ("2026-01-01", "2026-01-01"), "须晚于起始日期"),
         (("1950-01-01", "1950-12-31"), ("1949-12-31", "1950-12-31"), "须晚于起始日期"),
         (("2026-01-01", "2126-12-31"), ("2026-01-01", "2127-01-01"), "核对起止日期的年份"),
     ):
-        with pytest.raises(Refusal, match=why):
+        with pytest.raises(Refusal, match=message):
             coop.lease(*refused)
         assert coop.lease(*accepted).state == "signed"
+
     with pytest.raises(Refusal, match="最迟为2046年4月30日"):
         coop.draft("2026-05-01", "2046-05-01")
     assert coop.draft("2026-05-01", "2046-04-30").state == "draft"
@@ -106,17 +107,18 @@ def test_two_leases_of_an_asset_share_only_the_day_of_handover(coop):
             coop.lease(first, last, of=shop)
     coop.lease("2024-01-01", "2025-01-01", of=shop)
     coop.lease("2025-12-31", "2026-12-31", of=shop)
+
     assert shop[0].contracts.count() == 3
 
 
 def test_a_lease_has_the_area_of_all_its_assets_only_if_each_has_one(coop):
-    for held, expected in (
+    for asset_specs, expected in (
         ([("shop", 50_00), ("shop", 30_50)], ("shop", 80_50)),
         ([("shop", 50_00), ("land", 30_50)], ("", 80_50)),
         ([("shop", 50_00), ("shop", 0)], ("shop", 0)),
     ):
-        row = coop.lease(of=[coop.asset(*one) for one in held])
-        assert (row.kind, row.area) == expected
+        contract = coop.lease(of=[coop.asset(*kind_and_area) for kind_and_area in asset_specs])
+        assert (contract.kind, contract.area) == expected
 
 
 def sign(row, signed_on, starts_on, **minutes):
@@ -126,18 +128,20 @@ def sign(row, signed_on, starts_on, **minutes):
 
 
 def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
-    row = coop.draft("2026-03-05", "2027-03-04")
+    contract = coop.draft("2026-03-05", "2027-03-04")
     Contract.objects.update(in_force_on=iso("2026-03-10"))
-    for signed_on, starts_on, why in (
+    for signed_on, starts_on, message in (
         ("2026-03-09", "2026-03-10", "不能早于批准日期（2026年3月10日）"),
         ("2026-03-10", "2026-03-09", "不能早于批准日期（2026年3月10日）"),
         ("2026-03-10", "2026-03-04", "不能早于草案中的日期"),
         ("2026-03-21", "2026-03-10", "不能晚于今天"),
     ):
-        with pytest.raises(Refusal, match=why):
-            sign(row, signed_on, starts_on)
+        with pytest.raises(Refusal, match=message):
+            sign(contract, signed_on, starts_on)
+
     assert Contract.objects.get().next_due is None
-    sign(row, "2026-03-10", "2026-03-10")
+
+    sign(contract, "2026-03-10", "2026-03-10")
     days = Contract.objects.values_list("signed_on", "starts_on", "next_due", "ends_on").get()
     assert list(map(str, days)) == ["2026-03-10", "2026-03-10", "2026-03-10", "2027-03-04"]
 
@@ -146,45 +150,60 @@ def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
     books.create_local_finance_thresholds(
         starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED)
     )
-    row = coop.draft("2026-03-20", "2027-03-19")
-    for signed_on, minutes_on, why in (
+    contract = coop.draft("2026-03-20", "2027-03-19")
+    for signed_on, minutes_on, message in (
         ("2026-03-20", "2026-03-21", "请填写会议日期"),
         ("2026-03-19", "2026-03-20", "倒签"),
     ):
-        with pytest.raises(Refusal, match=why):
-            sign(row, signed_on, "2026-03-20", minutes="第 7 页", minutes_on=iso(minutes_on))
-    sign(row, "2026-03-20", "2026-03-20", minutes="第 7 页", minutes_on=iso("2026-03-20"))
-    assert (row.state, row.ground, row.decided_on) == ("signed", "minutes", iso("2026-03-20"))
+        with pytest.raises(Refusal, match=message):
+            sign(contract, signed_on, "2026-03-20", minutes="第 7 页", minutes_on=iso(minutes_on))
+
+    sign(contract, "2026-03-20", "2026-03-20", minutes="第 7 页", minutes_on=iso("2026-03-20"))
+
+    assert (contract.state, contract.ground, contract.decided_on) == ("signed", "minutes", iso("2026-03-20"))
 
 
 def test_rent_is_owed_from_its_due_day_until_the_last_fen_has_come(coop):
-    row = coop.lease()
-    assert [owed(row, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")] == [
+    contract = coop.lease()
+
+    assert [owed(contract, day) for day in ("2025-12-31", "2026-01-01", "2026-03-31", "2026-04-01")] == [
         0,
         3000_00,
         3000_00,
         6000_00,
     ]
-    coop.pay(row, "2026-01-01", 1000_00)
-    coop.pay(row, "2026-01-01", 1999_99)
-    assert (row.next_due, owed(row, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
-    coop.pay(row, "2026-01-01", 1)
-    assert (row.next_due, owed(row, "2026-03-31"), owed(row, "2026-04-01")) == (iso("2026-04-01"), 0, 3000_00)
+
+    coop.pay(contract, "2026-01-01", 1000_00)
+    coop.pay(contract, "2026-01-01", 1999_99)
+    assert (contract.next_due, owed(contract, "2026-04-01")) == (iso("2026-01-01"), 3000_01)
+
+    coop.pay(contract, "2026-01-01", 1)
+    assert (contract.next_due, owed(contract, "2026-03-31"), owed(contract, "2026-04-01")) == (
+        iso("2026-04-01"),
+        0,
+        3000_00,
+    )
+
     with pytest.raises(Refusal, match="本期租金已交清"):
-        coop.pay(row, "2026-01-01", 1)
+        coop.pay(contract, "2026-01-01", 1)
+
     with pytest.raises(Refusal, match="没有应收租金"):
-        coop.pay(row, "2026-04-02", 1)
+        coop.pay(contract, "2026-04-02", 1)
 
 
 def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
-    row = coop.lease()
-    coop.pay(row, "2026-04-01", 3000_00)
-    assert (row.next_due, owed(row, "2026-01-15"), owed(row, "2026-07-01")) == (iso("2026-01-01"), 3000_00, 6000_00)
+    contract = coop.lease()
+    coop.pay(contract, "2026-04-01", 3000_00)
+    assert (contract.next_due, owed(contract, "2026-01-15"), owed(contract, "2026-07-01")) == (
+        iso("2026-01-01"),
+        3000_00,
+        6000_00,
+    )
 
 
 def test_payments_written_together_count_against_each_other(coop):
-    row = coop.lease()
-    other = coop.lease()
+    contract = coop.lease()
+    other_contract = coop.lease()
     due = iso("2026-01-01")
 
     def pay(*sums):
@@ -192,31 +211,40 @@ def test_payments_written_together_count_against_each_other(coop):
         rent_payments.record_rent_payments(books=coop.books, payments=payments, **at(OPENED))
 
     with pytest.raises(Refusal, match="本期租金已交清"):
-        pay((row, 1000_00), (row, 2000_00), (row, 1))
-    pay((row, 1000_00), (other, 500_00), (row, 2000_00))
+        pay((contract, 1000_00), (contract, 2000_00), (contract, 1))
+
+    pay((contract, 1000_00), (other_contract, 500_00), (contract, 2000_00))
     assert queries.get_rent_paid_by_thread(coop.books) == {
-        row.thread_id: {due: 3000_00},
-        other.thread_id: {due: 500_00},
+        contract.thread_id: {due: 3000_00},
+        other_contract.thread_id: {due: 500_00},
     }
-    assert [str(one.next_due) for one in Contract.objects.order_by("pk")] == ["2026-04-01", "2026-01-01"]
+    assert [str(lease.next_due) for lease in Contract.objects.order_by("pk")] == ["2026-04-01", "2026-01-01"]
 
 
 def test_cancelled_rent_is_owed_again(coop):
-    row = coop.lease(months=12)
-    coop.pay(row, "2026-01-01", 12_000_00)
-    assert (row.next_due, owed(row, "2027-06-01")) == (None, 0)
+    contract = coop.lease(months=12)
+    coop.pay(contract, "2026-01-01", 12_000_00)
+
+    assert (contract.next_due, owed(contract, "2027-06-01")) == (None, 0)
+
     rent_payments.reverse_rent_payment(
-        contract=row, line=str(row.thread.money.get().uuid), why="记错了", **at("2026-02-01")
+        contract=contract, line=str(contract.thread.money.get().uuid), why="记错了", **at("2026-02-01")
     )
-    row.refresh_from_db()
-    assert (row.next_due, owed(row, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
+    contract.refresh_from_db()
+    assert (contract.next_due, owed(contract, "2027-06-01")) == (iso("2026-01-01"), 12_000_00)
 
 
 def test_only_rent_that_is_followed_here_is_owed(coop):
-    followed = [coop.lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
-    farmed = coop.lease(of=[coop.asset("land")], ground="households")
+    tracked_leases = [coop.lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
+    farmed_lease = coop.lease(of=[coop.asset("land")], ground="households")
     draft = coop.draft("2026-01-01", "2026-12-31")
-    assert [owed(row, "2026-12-31") for row in (*followed, farmed, draft)] == [9000_00, 6000_00, 0, 0]
+
+    assert [owed(contract, "2026-12-31") for contract in (*tracked_leases, farmed_lease, draft)] == [
+        9000_00,
+        6000_00,
+        0,
+        0,
+    ]
 
 
 def end(row, last, today):
@@ -224,72 +252,80 @@ def end(row, last, today):
 
 
 def test_an_early_end_lies_within_the_term_and_at_most_a_month_back(coop):
-    for accepted, refused, why in (
+    for accepted, refused, message in (
         ("2026-12-30", "2026-12-31", "须在租期内"),
         ("2026-05-15", "2026-05-14", "最多可往前追溯一个月"),
     ):
-        row = coop.lease()
-        with pytest.raises(Refusal, match=why):
-            end(row, refused, "2026-06-15")
-        end(row, accepted, "2026-06-15")
-        assert row.ends_on == iso(accepted)
-    row = coop.lease(yearly=365_00, months=12)
-    end(row, "2026-01-01", "2026-01-15")
-    assert owed(row, "2027-01-01") == 1_00
+        contract = coop.lease()
+        with pytest.raises(Refusal, match=message):
+            end(contract, refused, "2026-06-15")
+        end(contract, accepted, "2026-06-15")
+        assert contract.ends_on == iso(accepted)
+
+    contract = coop.lease(yearly=365_00, months=12)
+    end(contract, "2026-01-01", "2026-01-15")
+
+    assert owed(contract, "2027-01-01") == 1_00
 
 
 def test_an_early_end_charges_the_last_period_by_its_days(coop):
-    row = coop.lease()
-    coop.pay(row, "2026-01-01", 3000_00)
-    end(row, "2026-04-13", "2026-04-13")  # 13 of 91 days
-    assert owed(row, "2027-01-01") == 428_57
-    end(row, "2026-03-31", "2026-04-13")
+    contract = coop.lease()
+    coop.pay(contract, "2026-01-01", 3000_00)
+    end(contract, "2026-04-13", "2026-04-13")  # 13 of 91 days
+
+    assert owed(contract, "2027-01-01") == 428_57
+
+    end(contract, "2026-03-31", "2026-04-13")
     assert Contract.objects.get().next_due is None
 
 
 def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
-    row = coop.lease()
-    coop.pay(row, "2026-04-01", 3000_00)
-    end(row, "2026-04-13", "2026-04-13")
-    (shown,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
-    assert (shown["owed"], shown["paid"]) == (3000_00, 3000_00)
+    contract = coop.lease()
+    coop.pay(contract, "2026-04-01", 3000_00)
+    end(contract, "2026-04-13", "2026-04-13")
+    (summary,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
+
+    assert (summary["owed"], summary["paid"]) == (3000_00, 3000_00)
 
 
 def test_a_keeper_drops_her_own_lease_only_in_the_week_after_listing_it(coop, world):
-    row = coop.lease()
-    hers = {"by": replace(world.clerk, name="荷香商店")}
+    contract = coop.lease()
+    as_tenant = {"by": replace(world.clerk, name="荷香商店")}
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        contracts.void_contract(contract=row, why="录错了", **at("2026-01-18") | hers)
-    contracts.void_contract(contract=row, why="录错了", **at("2026-01-17") | hers)
-    assert (row.state, row.next_due) == ("dropped", None)
+        contracts.void_contract(contract=contract, why="录错了", **at("2026-01-18") | as_tenant)
+    contracts.void_contract(contract=contract, why="录错了", **at("2026-01-17") | as_tenant)
+
+    assert (contract.state, contract.next_due) == ("dropped", None)
 
 
 def test_a_lease_with_one_fen_of_rent_on_it_cannot_be_dropped(coop):
-    row = coop.lease()
-    coop.pay(row, "2026-01-01", 1)
+    contract = coop.lease()
+    coop.pay(contract, "2026-01-01", 1)
     with pytest.raises(Refusal, match="不能作废"):
-        contracts.void_contract(contract=row, why="录错了", **at("2026-01-15"))
+        contracts.void_contract(contract=contract, why="录错了", **at("2026-01-15"))
 
 
 def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
     shop = coop.asset()
     coop.lease(of=[shop], last="2026-06-30")
-    gone = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
+    disposal = {"books": coop.books, "assets": [shop], "state": "gone", "note": "拆了"}
     with pytest.raises(Refusal, match="尚未到期"):
-        assets.set_asset_state(**gone, **at("2026-06-30"))
-    assets.set_asset_state(**gone, **at("2026-07-01"))
+        assets.set_asset_state(**disposal, **at("2026-06-30"))
+
+    assets.set_asset_state(**disposal, **at("2026-07-01"))
     with pytest.raises(Refusal, match="已处置的资产"):
         coop.draft("2026-08-01", "2027-07-31", of=[shop])
 
 
 def test_a_form_sent_twice_writes_its_money_once(coop):
-    row = coop.lease()
+    contract = coop.lease()
     day = iso(OPENED)
     for _press in range(2):
         rent_payments.record_rent_payment(
-            contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED)
+            contract=contract, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED)
         )
         books.record_income_and_spending(
             books=coop.books, sums=[MoneyLineInput("tax", 30_00, day, incoming=False)], key="b", **at(OPENED)
         )
+
     assert board.compute_account_summary(coop.books, day, day)["closing"] == 970_00

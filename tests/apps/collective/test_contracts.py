@@ -36,168 +36,215 @@ def page(row, client=None, at="contracts"):
 
 
 def tasks(village):
-    found = list_tasks_starting_with("collective.", viewer("secretary", village.place), now=timezone.now())
-    return {task.kind.name.removeprefix("collective."): task for task in found}
+    open_tasks = list_tasks_starting_with("collective.", viewer("secretary", village.place), now=timezone.now())
+    return {task.kind.name.removeprefix("collective."): task for task in open_tasks}
 
 
 @verified
 def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
-    row = village.write("Z01", ago=160)
+    contract = village.write("Z01", ago=160)
     with pytest.raises(Refusal, match="该合同尚无生效决议"):
-        sign(row)
-    resolution = village.decide(row)
-    for early in ({"signed_on": day(121)}, {"starts_on": day(101)}):
+        sign(contract)
+
+    resolution = village.decide(contract)
+    for early_dates in ({"signed_on": day(121)}, {"starts_on": day(101)}):
         with pytest.raises(Refusal, match=r"倒签|早于草案"):
-            sign(row, **early)
+            sign(contract, **early_dates)
+
     assert "signing" in tasks(village)
-    here = f"/contracts/{row.thread.number}/"
-    desk = f"/desk/collective/{village.books.thread.number}/"
-    signed = {"do": "sign", "key": "s", "signed_on": day(110), "starts_on": day(100), "paper": file(PAPER, "a.pdf")}
-    assert keeper.post(here, signed).status_code == 302
-    paid = {"do": "rent", "key": "r", "due": add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
-    assert keeper.post(here, paid).status_code == 302
-    assert "本期租金已交清" in keeper.post(here, paid | {"key": "again"}).text
+
+    contract_url = f"/contracts/{contract.thread.number}/"
+    desk_url = f"/desk/collective/{village.books.thread.number}/"
+    signing_data = {
+        "do": "sign",
+        "key": "s",
+        "signed_on": day(110),
+        "starts_on": day(100),
+        "paper": file(PAPER, "a.pdf"),
+    }
+    assert keeper.post(contract_url, signing_data).status_code == 302
+
+    rent_data = {"do": "rent", "key": "r", "due": add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
+    assert keeper.post(contract_url, rent_data).status_code == 302
+    assert "本期租金已交清" in keeper.post(contract_url, rent_data | {"key": "again"}).text
+
     period = rent.get_accounting_period(day(), 3)[0]
-    wall = keeper.post(desk, {"do": "account", "period": period}).url
-    hung = {"do": "post", "key": "p", "on": day(), "where": "公开栏", "photo": file(photo(), "a.jpg")}
-    assert keeper.post(wall, hung).status_code == 302
+    statement_url = keeper.post(desk_url, {"do": "account", "period": period}).url
+    posting_data = {"do": "post", "key": "p", "on": day(), "where": "公开栏", "photo": file(photo(), "a.jpg")}
+    assert keeper.post(statement_url, posting_data).status_code == 302
+
     statement = Statement.objects.get()
     assert json.loads(statement.thread.entries.last().payload)["sha256"] == statement.sha256
-    row.refresh_from_db()
-    for shown in (
-        Client().get(wall).text,
+
+    contract.refresh_from_db()
+    for published_text in (
+        Client().get(statement_url).text,
         page(village.books, at="collective"),
         repr(paper.build_account_notice(statement, day(), "")),
     ):
-        for answer in (
+        for expected_text in (
             "插秧机",
             "荷香商店",
             "12,000.00",
             "欠租 3,000.00",
             resolution,
-            row.meeting,
+            contract.meeting,
             "103,000.00",
             "1.8 亩",
         ):
-            assert answer in shown
-    assert "由他的表弟代交" in page(row)
-    assert Client().get(f"/photo/{row.paper.uuid}/").status_code == 404
-    assert row.thread.number in Client().get(f"/say/?about={row.thread.number}").text
-    assert Client().get(f"{wall}wall.pdf").content.startswith(b"%PDF")
-    assert Client().post(here, paid).status_code == 404
+            assert expected_text in published_text
+
+    assert "由他的表弟代交" in page(contract)
+    assert Client().get(f"/photo/{contract.paper.uuid}/").status_code == 404
+    assert contract.thread.number in Client().get(f"/say/?about={contract.thread.number}").text
+    assert Client().get(f"{statement_url}wall.pdf").content.startswith(b"%PDF")
+    assert Client().post(contract_url, rent_data).status_code == 404
 
 
 @verified
 def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, keeper):
-    limit = rent.get_public_arrears_cutoff(day())
-    first = [add_months(limit, -12), add_months(day(5), -12)]
-    old, fresh = (
-        village.earlier(f"Z0{2 + n}", starts_on=on, months=12, counts_from=day(60)) for n, on in enumerate(first)
+    cutoff = rent.get_public_arrears_cutoff(day())
+    start_days = [add_months(cutoff, -12), add_months(day(5), -12)]
+    overdue_lease, recently_due_lease = (
+        village.earlier(f"Z0{2 + position}", starts_on=starts_on, months=12, counts_from=day(60))
+        for position, starts_on in enumerate(start_days)
     )
-    assert "欠租 12,000.00" in page(old)
-    assert "欠" not in page(fresh)
-    assert "欠租 12,000.00" in page(fresh, keeper)
-    due = {"contract": old, "due": old.next_due, "on": day(), **acting()}
-    rent_payments.record_rent_payment(fen=5000_00, **due)
+
+    assert "欠租 12,000.00" in page(overdue_lease)
+    assert "欠" not in page(recently_due_lease)
+    assert "欠租 12,000.00" in page(recently_due_lease, keeper)
+
+    payment = {"contract": overdue_lease, "due": overdue_lease.next_due, "on": day(), **acting()}
+    rent_payments.record_rent_payment(fen=5000_00, **payment)
     with pytest.raises(Refusal, match=r"未收租金仅 7,000\.00"):
-        rent_payments.record_rent_payment(fen=7000_01, **due)
+        rent_payments.record_rent_payment(fen=7000_01, **payment)
+
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         rent_payments.record_rent_payment(
-            fen=1, **due | {"by": replace(viewer("secretary", village.place), name="荷香商店")}
+            fen=1, **payment | {"by": replace(viewer("secretary", village.place), name="荷香商店")}
         )
-    rent_payments.reverse_rent_payment(contract=old, line=str(old.thread.money.get().uuid), why="记错了", **acting())
-    assert "欠租 12,000.00" in page(old)
+
+    rent_payments.reverse_rent_payment(
+        contract=overdue_lease, line=str(overdue_lease.thread.money.get().uuid), why="记错了", **acting()
+    )
+    assert "欠租 12,000.00" in page(overdue_lease)
     assert "rent" in tasks(village)
 
 
 def test_twenty_years_are_the_most_and_an_overlap_names_both(village):
-    first = village.earlier("Z02", years=30, tenant="老租户")
-    assert "超过的部分无效" in page(first)
-    with pytest.raises(Refusal, match=f"荷香商店.*{first.thread.number} 老租户"):
+    old_lease = village.earlier("Z02", years=30, tenant="老租户")
+
+    assert "超过的部分无效" in page(old_lease)
+
+    with pytest.raises(Refusal, match=f"荷香商店.*{old_lease.thread.number} 老租户"):
         village.write("Z02")
+
     with pytest.raises(Refusal, match="第 705 条"):
         village.write("Z03", ends_on=add_months(day(100), 240))
+
     village.write("Z03", years=20)
     village.write("Z06", years=30, ground="households")
     with pytest.raises(Refusal, match="土地和水面"):
         village.write("Z04", years=30, ground="households")
+
     with pytest.raises(Refusal, match="不能补录"):
         village.earlier("Z04", starts_on=day(199))
 
 
 def test_long_and_cheap_is_said_beside_the_neighbours(village):
-    usual, _other = (village.earlier(code, yearly=20_000_00) for code in ("Z02", "Z03"))
-    cheap = page(village.earlier("Z04", yearly=10_000_00, years=15))
-    assert "租期较长，租金偏低：单价仅为附近同类的 50%" in cheap
-    assert usual.thread.number in cheap
-    assert "租金偏低" not in page(usual)
+    usual_lease, _other = (village.earlier(code, yearly=20_000_00) for code in ("Z02", "Z03"))
+    cheap_page = page(village.earlier("Z04", yearly=10_000_00, years=15))
+
+    assert "租期较长，租金偏低：单价仅为附近同类的 50%" in cheap_page
+    assert usual_lease.thread.number in cheap_page
+    assert "租金偏低" not in page(usual_lease)
 
 
 @verified
 def test_a_board_member_rents_only_after_standing_aside(village):
     serve(village.books.group, "荷大")
-    row = village.write("Z02", ago=160, tenant="荷大")
-    resolution = village.decide(row)
+    contract = village.write("Z02", ago=160, tenant="荷大")
+    resolution = village.decide(contract)
     with pytest.raises(Refusal, match="回避"):
-        sign(row)
+        sign(contract)
+
     floor.revoke_resolution(number=resolution, reason="没有回避", **acting())
     with pytest.raises(Refusal, match="生效决议"):
-        sign(row)
-    village.decide(row, aside="荷大")
-    sign(row)
-    assert "表决时本人已回避" in page(row)
+        sign(contract)
+
+    village.decide(contract, aside="荷大")
+    sign(contract)
+
+    assert "表决时本人已回避" in page(contract)
 
 
 def test_another_bodys_resolution_allows_nothing(village):
-    row = village.write("Z02", ago=160)
-    sitting = Sitting(village.place, "village_assembly", "resident", 3, acting(140)["now"], about=row.thread.number)
+    contract = village.write("Z02", ago=160)
+    sitting = Sitting(
+        village.place, "village_assembly", "resident", 3, acting(140)["now"], about=contract.thread.number
+    )
     meetings.classify_agenda_item(order=1, subject="everyday", **sitting.how)
-    village.resolve(sitting.how, sitting.open().seats, motions.format_draft_motion(row))
+    village.resolve(sitting.how, sitting.open().seats, motions.format_draft_motion(contract))
     with pytest.raises(Refusal, match="生效决议"):
-        sign(row)
+        sign(contract)
 
 
 @verified
 def test_below_the_local_threshold_the_minutes_do(village):
-    small, large, long = (
+    small_contract, large_contract, long_contract = (
         village.write(code, yearly=fen, years=years)
         for code, fen, years in (("Z02", 5000_00, 1), ("Z03", 5000_01, 1), ("Z04", 1_00, 2))
     )
     minutes = {"minutes": "第 7 页", "minutes_on": day(115)}
     books.create_local_finance_thresholds(starts_on=day(), small_fen=5000_00, source="县里的办法", **acting())
-    for row, more in ((large, minutes), (long, minutes), (small, minutes | acting(1)), (small, {})):
+    for contract, arguments in (
+        (large_contract, minutes),
+        (long_contract, minutes),
+        (small_contract, minutes | acting(1)),
+        (small_contract, {}),
+    ):
         with pytest.raises(Refusal):
-            sign(row, **more)
-    sign(small, **minutes)
-    assert "依据纪要：第 7 页" in page(small)
+            sign(contract, **arguments)
+
+    sign(small_contract, **minutes)
+
+    assert "依据纪要：第 7 页" in page(small_contract)
 
 
 @verified
 def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
-    soon, _later = (village.earlier(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91)))
+    ending_lease, _later = (village.earlier(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91)))
     for _tick in range(2):
         resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
+
     assert [(item.about, item.meeting.convenor) for item in AgendaItem.objects.all()] == [
-        (soon.thread.number, village.books.group)
+        (ending_lease.thread.number, village.books.group)
     ]
-    assert tasks(village)["ending"].key == soon.thread.number
+    assert tasks(village)["ending"].key == ending_lease.thread.number
+
     village.write("Z02", ago=0, starts_on=day(-91))
     assert "ending" not in tasks(village)
 
 
 def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(village):
-    how = village.sit(village.write("Z02", ago=160))
+    sitting_arguments = village.sit(village.write("Z02", ago=160))
     roll = {line.name: line.uuid for line in village.books.group.meetings.get().roll.all()}
+
     assert set(roll) == {"荷大", "荷二", "塘三"}
-    seat = meetings.sign_in_attendee(listed=roll["荷大"], **how).uuid
+
+    seat = meetings.sign_in_attendee(listed=roll["荷大"], **sitting_arguments).uuid
     with pytest.raises(Refusal, match="同一户"):
-        meetings.sign_in_attendee(listed=roll["塘三"], proxy=seat, **how)
-    other = meetings.sign_in_attendee(listed=roll["荷二"], proxy=seat, **how).uuid
-    meetings.open_meeting_sitting(**how)
-    motion = floor.propose_motion(item=1, text="租", mover=seat, **how).uuid
-    floor.second_motion(motion=motion, seat=other, **how)
-    floor.close_debate(motion=motion, **how)
-    assert floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 0, 0)], **how).state == "passed"
+        meetings.sign_in_attendee(listed=roll["塘三"], proxy=seat, **sitting_arguments)
+
+    proxy_seat = meetings.sign_in_attendee(listed=roll["荷二"], proxy=seat, **sitting_arguments).uuid
+    meetings.open_meeting_sitting(**sitting_arguments)
+    motion = floor.propose_motion(item=1, text="租", mover=seat, **sitting_arguments).uuid
+    floor.second_motion(motion=motion, seat=proxy_seat, **sitting_arguments)
+    floor.close_debate(motion=motion, **sitting_arguments)
+    assert (
+        floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 0, 0)], **sitting_arguments).state
+        == "passed"
+    )
 
 
 @verified
@@ -207,59 +254,72 @@ def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(vill
     village.doer = world.committee
     village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **acting(200))
     village.bring("assets", "编号,名称,类别\nP1,一号车位,车位\n")
-    row = village.write("P1", ago=160)
-    village.decide(row, "owners_major")
-    sign(row)
+    contract = village.write("P1", ago=160)
+    village.decide(contract, "owners_major")
+    sign(contract)
+
     assert "收益分配" not in page(village.books, at="collective")
 
 
 @verified
 def test_a_posted_account_stays_and_its_correction_stands_beside_it(village):
-    large = money.MoneyLineInput("repairs", 60_000_00, day(2), incoming=False, what="修路")
-    books.record_income_and_spending(books=village.books, sums=[large], **acting())
+    large_line = money.MoneyLineInput("repairs", 60_000_00, day(2), incoming=False, what="修路")
+    books.record_income_and_spending(books=village.books, sums=[large_line], **acting())
+
     assert tasks(village)["large"].due == day(-3)
     assert "account" in tasks(village)
+
     period = {"books": village.books, "first": rent.get_accounting_period(day(200), 3)[0], "last": day(), **acting()}
-    row = statements.create_account_statement(**period)
-    assert statements.create_account_statement(**period) == row
-    statements.record_statement_posting(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
+    statement = statements.create_account_statement(**period)
+    assert statements.create_account_statement(**period) == statement
+
+    statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **acting())
     assert not tasks(village)
+
     books.reverse_money_line(
         books=village.books, line=str(village.books.thread.money.last().uuid), why="多写了零", **acting()
     )
-    for shown in (page(row, at="statements"), repr(paper.build_account_notice(row, day(), ""))):
-        assert "多写了零" in shown
-        assert "40,000.00" in shown
+    for published_text in (page(statement, at="statements"), repr(paper.build_account_notice(statement, day(), ""))):
+        assert "多写了零" in published_text
+        assert "40,000.00" in published_text
 
 
 def test_verify_finds_what_was_changed_behind_the_register(village):
-    row = village.earlier("Z02")
+    contract = village.earlier("Z02")
     Contract.objects.update(yearly=1)
     Asset.objects.filter(code="Z10").delete()
-    assert {one.where for one in checks.run_integrity_checks()} == {row.thread.number, village.books.thread.number}
+
+    assert {finding.where for finding in checks.run_integrity_checks()} == {
+        contract.thread.number,
+        village.books.thread.number,
+    }
 
 
 def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
-    hers = {"by": replace(viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
-    old = village.earlier("Z02")
+    as_tenant = {"by": replace(viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
+    old_lease = village.earlier("Z02")
     draft = village.write("Z03")
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        sign(draft, **hers)
+        sign(draft, **as_tenant)
+
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        contracts.terminate_contract(contract=old, on=day(), why="不租了", **hers)
+        contracts.terminate_contract(contract=old_lease, on=day(), why="不租了", **as_tenant)
+
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        contracts.void_contract(contract=old, why="录错了", **hers)
+        contracts.void_contract(contract=old_lease, why="录错了", **as_tenant)
 
 
 def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quarter(village):
     for code, ago, why in (("Z02", 143, "刚录错的"), ("Z03", 101, "很久以前的"), ("Z04", 100, "说是录错了")):
         contracts.void_contract(contract=village.earlier(code), why=why, **acting(ago))
-    shown = page(village.books, at="collective")
-    assert [why in shown for why in ("刚录错的", "很久以前的", "已作废 · 说是录错了")] == [False, False, True]
+    board_page = page(village.books, at="collective")
+
+    assert [why in board_page for why in ("刚录错的", "很久以前的", "已作废 · 说是录错了")] == [False, False, True]
 
 
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
     village.earlier("Z02", ends_on=day(-30))
     dissolve_group(group=village.books.group, **acting())
     resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
+
     assert not AgendaItem.objects.exists()

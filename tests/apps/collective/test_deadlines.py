@@ -45,6 +45,7 @@ def test_fifty_thousand_yuan_are_posted_within_five_days(coop, due):
         books=coop.books, line=coop.record("tax", 60_000_00, "2026-02-02"), why="记错了", **at("2026-02-02")
     )
     coop.record("repairs", 50_000_00, "2026-02-10")
+
     assert due("large", "2026-02-10") == ["2026-02-15"]
 
 
@@ -54,6 +55,7 @@ def test_a_large_sum_is_measured_by_the_rule_of_its_day(coop, due):
     )
     for day in ("2026-02-28", "2026-03-01"):
         coop.record("subsidy", 100_00, day)
+
     assert due("large", "2026-03-02") == ["2026-03-11"]
 
 
@@ -62,9 +64,11 @@ def test_a_large_sum_is_posted_only_by_a_statement_that_holds_it(coop, due):
     coop.record("repairs", 50_000_00, "2026-02-10")
     for first, last in (("2026-02-01", "2026-02-09"), ("2026-02-11", "2026-02-20")):
         coop.post(coop.statement(first, last, on="2026-02-20"), "2026-02-20")
-    row = coop.statement("2026-02-10", "2026-02-10", on="2026-02-20")
+    statement = coop.statement("2026-02-10", "2026-02-10", on="2026-02-20")
+
     assert due("large", "2026-02-20") == ["2026-02-15"]
-    coop.post(row, "2026-02-20")
+
+    coop.post(statement, "2026-02-20")
     assert due("large", "2026-02-20") == []
 
 
@@ -72,6 +76,7 @@ def test_a_lease_is_ending_from_ninety_days_before_until_its_last_day(coop, due)
     coop.lease()
     coop.lease(of=[coop.asset("land")], ground="households")
     days = {"2026-10-01": [], "2026-10-02": ["2026-12-31"], "2026-12-31": ["2026-12-31"], "2027-01-01": []}
+
     assert {day: due("ending", day) for day in days} == days
 
 
@@ -79,7 +84,9 @@ def test_a_lease_is_not_ending_while_a_draft_follows_it(coop, due):
     shop = [coop.asset()]
     coop.lease(of=shop)
     draft = coop.draft("2027-01-01", "2027-12-31", of=shop)
+
     assert due("ending", "2026-11-01") == []
+
     contracts.void_contract(contract=draft, why="不租了", **at("2026-11-01"))
     assert due("ending", "2026-11-01") == ["2026-12-31"]
 
@@ -89,15 +96,16 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
         coop.lease(last=day) for day in ("2026-10-01", "2026-10-02", "2026-12-31", "2027-01-01")
     )
     resolutions.put_expiring_contracts_on_agenda(now=moment("2026-10-02"))
-    about = set(AgendaItem.objects.values_list("about", flat=True))
-    on_agenda = [row.thread.number in about for row in (ended, last_day, in_ninety, in_ninety_one)]
+    agenda_numbers = set(AgendaItem.objects.values_list("about", flat=True))
+    on_agenda = [contract.thread.number in agenda_numbers for contract in (ended, last_day, in_ninety, in_ninety_one)]
+
     assert on_agenda == [False, True, True, False]
 
 
 def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coop):
     def propose(day):
-        row = coop.draft("2026-06-01", "2027-05-31")
-        return resolutions.propose_draft_to_meeting(row=row, procedure="member_delegates", **at(day))
+        draft = coop.draft("2026-06-01", "2027-05-31")
+        return resolutions.propose_draft_to_meeting(row=draft, procedure="member_delegates", **at(day))
 
     meeting = propose("2026-03-01")
     meetings.call_meeting(number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **at("2026-03-01"))
@@ -109,11 +117,13 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
     coop.member("荷大")
     for fen, day in ((1_00, "2025-12-31"), (20_00, "2026-01-01"), (300_00, "2026-12-31"), (4000_00, "2027-01-01")):
         coop.record("subsidy", fen, day)
-    row = payouts.create_payout_plan(
+
+    payout = payouts.create_payout_plan(
         books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01")
     )
-    meeting = resolutions.propose_draft_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
+    meeting = resolutions.propose_draft_to_meeting(row=payout, procedure="member_delegates", **at("2027-02-01"))
     _plan, last_year, this_year = meeting_queries.load_meeting_state(meeting).items[1].material.split("\n\n")
+
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",
         "期初结余：1.00 元",

@@ -24,59 +24,68 @@ pytestmark = pytest.mark.usefixtures("_verified")
 
 
 def send(client, url, do, **typed):
-    answer = client.post(url, {"do": do, "key": uuid4().hex, **typed})
-    assert answer.status_code == 302, answer.context["form"].errors
-    return answer.url
+    response = client.post(url, {"do": do, "key": uuid4().hex, **typed})
+    assert response.status_code == 302, response.context["form"].errors
+    return response.url
 
 
 def material(kept_at):
-    """What everybody reads of that meeting."""
+    """Return the public page of the meeting at a desk URL."""
     return Client().get(kept_at.removeprefix("/desk")).text
 
 
 def test_the_keeper_gets_through_every_form(village, keeper):
-    desk = send(keeper, "/collective/", "open", kind="collective", place=village.place.path, name="荷塘村合作社")
+    desk_url = send(keeper, "/collective/", "open", kind="collective", place=village.place.path, name="荷塘村合作社")
+
     assert Books.objects.count() == 1
-    send(keeper, desk, "asset", name="晒场", kind="land", area="1.5亩")
+
+    send(keeper, desk_url, "asset", name="晒场", kind="land", area="1.5亩")
     yard = Asset.objects.get(name="晒场", area=1000_00)
-    send(keeper, desk, "state", assets=[yard.uuid], state="idle")
-    send(keeper, desk, "months", months=1)
-    send(keeper, desk, "money", kind="subsidy", fen="1.2万", day=day(), what="补助", receipt=file(PAPER, "a.pdf"))
+    send(keeper, desk_url, "state", assets=[yard.uuid], state="idle")
+    send(keeper, desk_url, "months", months=1)
+    send(keeper, desk_url, "money", kind="subsidy", fen="1.2万", day=day(), what="补助", receipt=file(PAPER, "a.pdf"))
     terms = {"assets": [yard.uuid], "tenant": "晒谷队", "yearly": "3650", "months": 12, "found": "agreed"}
-    old = send(keeper, desk, "earlier", ground="before", starts_on=day(300), ends_on=day(-400), **terms)
-    send(keeper, old, "paper", paper=file(PAPER, "a.pdf"))
-    send(keeper, old, "end", on=day(), why="退租")
-    like = keeper.get(desk, {"do": "draft", "like": old.split("/")[2]})
-    assert (like.context["form"].initial["starts_on"], "checked" in like.text) == (day(-1), True)
-    new = send(keeper, desk, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms)
-    assert "每年递增 3%" in material(send(keeper, new, "propose", procedure="member_delegates"))
-    send(keeper, new, "drop", why="不租了")
+    old_contract_url = send(
+        keeper, desk_url, "earlier", ground="before", starts_on=day(300), ends_on=day(-400), **terms
+    )
+    send(keeper, old_contract_url, "paper", paper=file(PAPER, "a.pdf"))
+    send(keeper, old_contract_url, "end", on=day(), why="退租")
+    copy_page = keeper.get(desk_url, {"do": "draft", "like": old_contract_url.split("/")[2]})
+    assert (copy_page.context["form"].initial["starts_on"], "checked" in copy_page.text) == (day(-1), True)
+
+    new_contract_url = send(keeper, desk_url, "draft", starts_on=day(-40), ends_on=day(-400), rise="每年3%", **terms)
+    assert "每年递增 3%" in material(send(keeper, new_contract_url, "propose", procedure="member_delegates"))
+
+    send(keeper, new_contract_url, "drop", why="不租了")
     assert list(Contract.objects.order_by("pk").values_list("state", flat=True)) == ["signed", "dropped"]
-    plan = send(keeper, desk, "plan", title="分配", fen="1万", pay_on=day(-60))
-    assert "112,000.00" in material(send(keeper, plan, "propose", procedure="member_delegates"))
+
+    plan_url = send(keeper, desk_url, "plan", title="分配", fen="1万", pay_on=day(-60))
+    assert "112,000.00" in material(send(keeper, plan_url, "propose", procedure="member_delegates"))
+
     add_person(name="荷新", place=village.doors[0], **acting())
-    send(keeper, f"{desk}members/", "admit", who="荷新", shares="5", starts_on=day(), why="出生")
-    hers = f"{desk}members/?stake={Stake.objects.get(name='荷新').uuid}"
-    send(keeper, hers, "account", account="6200 0000 0000 1234")
-    send(keeper, hers, "change", shares="6", why="继承")
+    send(keeper, f"{desk_url}members/", "admit", who="荷新", shares="5", starts_on=day(), why="出生")
+    stake_url = f"{desk_url}members/?stake={Stake.objects.get(name='荷新').uuid}"
+    send(keeper, stake_url, "account", account="6200 0000 0000 1234")
+    send(keeper, stake_url, "change", shares="6", why="继承")
     assert list(Stake.objects.filter(name="荷新").values_list("account", flat=True)) == ["6200000000001234"] * 2
     assert figures.find_quotable_figure("collective.income").ask(village.place.path, day(300), day()) == 12_000
-    row = statements.create_account_statement(books=village.books, first=day(), last=day(), **acting())
-    statements.record_statement_posting(statement=row, on=day(), where="公开栏", photo=PAPER, **acting())
-    (piece,) = (
-        one
-        for one in news.collect_stories(news.NewsPeriod("BG/", acting(1)["now"], acting()["now"]))
-        if "account" in one.key
+
+    statement = statements.create_account_statement(books=village.books, first=day(), last=day(), **acting())
+    statements.record_statement_posting(statement=statement, on=day(), where="公开栏", photo=PAPER, **acting())
+    (story,) = (
+        candidate
+        for candidate in news.collect_stories(news.NewsPeriod("BG/", acting(1)["now"], acting()["now"]))
+        if "account" in candidate.key
     )
-    assert "收入 12,000.00 元" in piece.text[0]
+    assert "收入 12,000.00 元" in story.text[0]
 
 
 def test_two_changes_of_the_local_rules_are_both_kept(village):
     office = signed_in("office-1", "office", village.place.parent)
-    stale = Page(office, "/collective/?do=rule")
+    stale_page = Page(office, "/collective/?do=rule")
     Page(office, "/collective/?do=rule").submit(large_days="7", source="区里的通知")
 
-    stale.submit(objection_days="20", source="街道的通知")
+    stale_page.submit(objection_days="20", source="街道的通知")
 
     rule = LocalRule.get_in_force(timezone.localdate())
     assert (rule.large_days, rule.objection_days) == (7, 20)
@@ -86,7 +95,9 @@ def test_the_room_takes_a_proxy(village, keeper):
     number = village.sit(village.write("Z02", ago=30), ago=0)["number"]
     room = f"/desk/meetings/{number}/room/"
     keeper.post(f"{room}come/", {"who": "荷大", "act": uuid4()})
+
     assert "委托参会" in keeper.get(room).text
+
     keeper.post(f"{room}proxy/", {"who": "荷大", "absent": "荷二", "act": uuid4()})
     assert set(Attendance.objects.values_list("name", "capacity")) == {("荷大", "stakeholder"), ("荷二", "stakeholder")}
 
@@ -102,9 +113,11 @@ def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monke
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     url = f"/collective/{village.books.thread.number}/"
     member = Client()
-    issued = issue_neighbour_card(village.people["塘三"], **acting())
-    member.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    issued_card = issue_neighbour_card(village.people["塘三"], **acting())
+    member.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin})
+
     assert "13 股" in member.get(url).text
     assert "您的份额" not in Client().get(url).text
+
     village.earlier("Z01", tenant="新来的租户")
     assert "新来的租户" in Client().get(url).text

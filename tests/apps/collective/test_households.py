@@ -37,16 +37,24 @@ def bring(village, text, **answers):
     """Answer each question with the first of the given values that it offers."""
     kind = IMPORT_TYPES["stakes"]
     sheet = read_spreadsheet(text.encode())
-    how = acting(170)
-    asking = {"by": how["by"], "community": village.place}
-    asked = prepare_import_draft(kind, sheet, guess_column_mapping(kind.fields, sheet.head), **asking).asked
-    given = {key: one for key, it in asked.items() for one in answers.values() if it.question.find_choice(one)}
-    draft = prepare_import_draft(kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given, **asking)
-    assert [key for key, one in draft.asked.items() if not one.answer] == []
-    source = history.create_import_record(kind="stakes", name="表", data=text.encode(), **how)
-    plan = import_list(kind, draft.sheet, draft.mapped, community=village.place, leave_out=True, source=source, **how)
+    acting_arguments = acting(170)
+    draft_arguments = {"by": acting_arguments["by"], "community": village.place}
+    questions = prepare_import_draft(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), **draft_arguments
+    ).asked
+    given = {key: one for key, it in questions.items() for one in answers.values() if it.question.find_choice(one)}
+    draft = prepare_import_draft(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), given=given, **draft_arguments
+    )
+
+    assert [key for key, asked in draft.asked.items() if not asked.answer] == []
+
+    source = history.create_import_record(kind="stakes", name="表", data=text.encode(), **acting_arguments)
+    plan = import_list(
+        kind, draft.sheet, draft.mapped, community=village.place, leave_out=True, source=source, **acting_arguments
+    )
     history.mark_import_done(source)
-    return plan.new, plan.same, [one.what for one in plan.problems]
+    return plan.new, plan.same, [problem.what for problem in plan.problems]
 
 
 def added(*names):
@@ -69,7 +77,8 @@ def test_a_villages_list_comes_in_as_it_is_kept_and_only_living_adults_vote(roll
         ("集体股", "", "collective", 3000, False, ""),
     ]
     assert bring(roll, ROLL, dead="kept") == (0, 6, [])
-    voters = [one.name for one in resolutions.list_voting_members(str(roll.books.group.uuid), day())]
+
+    voters = [member.name for member in resolutions.list_voting_members(str(roll.books.group.uuid), day())]
     assert voters == ["荷大", "荷二", "塘三", "柳大山", "柳远芳", "桥大娘"]
 
 
@@ -95,8 +104,8 @@ def test_households_are_read_in_the_usual_ways(village, text, expected):
 
 
 def test_two_accounts_of_one_household_go_back(village):
-    new, _same, problems = bring(village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999")
-    assert (new, ["每户只能保留一个" in one for one in problems]) == (0, [True, True])
+    new_count, _same, problems = bring(village, f"户号,姓名,股数,账号\n1,甲一,1,{ACCOUNT}\n1,甲二,1,6200000000009999")
+    assert (new_count, ["每户只能保留一个" in problem for problem in problems]) == (0, [True, True])
 
 
 def plan(village):
@@ -106,21 +115,27 @@ def plan(village):
 def test_a_plan_names_whom_it_leaves_out_to_the_keeper_and_counts_them_in_public(roll, keeper):
     members.end_membership(stake=roll.stakes["塘三"], on=day(165), reason="left", why="申请书", **acting(165))
     add_person(name="新媳妇", place=roll.doors[0], **acting())
-    here = f"/payouts/{plan(roll).thread.number}/"
-    for address in (here, f"{here}?do=propose"):
+    payout_url = f"/payouts/{plan(roll).thread.number}/"
+
+    for address in (payout_url, f"{payout_url}?do=propose"):
         assert all(word in keeper.get(address).text for word in ("柳小芽", "股数为零", "塘三", "新媳妇"))
-    public = Client().get(here).text
-    assert "集体股 30 股参加分配" in public
-    assert ("名册内 2 人，未列入名册的本村居民 1 人" in public, "柳小芽" in public) == (True, False)
+
+    public_page = Client().get(payout_url).text
+    assert "集体股 30 股参加分配" in public_page
+    assert ("名册内 2 人，未列入名册的本村居民 1 人" in public_page, "柳小芽" in public_page) == (True, False)
 
 
 def test_a_member_far_away_is_stood_for_by_her_household_alone(roll):
-    how = roll.sit(plan(roll))
+    sitting_arguments = roll.sit(plan(roll))
     lines = dict(roll.books.group.meetings.get().roll.values_list("name", "uuid"))
-    father, neighbour = (meetings.sign_in_attendee(listed=lines[name], **how).uuid for name in ("柳大山", "桥大娘"))
+    father, neighbour = (
+        meetings.sign_in_attendee(listed=lines[name], **sitting_arguments).uuid for name in ("柳大山", "桥大娘")
+    )
     with pytest.raises(Refusal, match="同一户"):
-        meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=neighbour, **how)
-    assert meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=father, **how).capacity == "stakeholder"
+        meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=neighbour, **sitting_arguments)
+    assert (
+        meetings.sign_in_attendee(listed=lines["柳远芳"], proxy=father, **sitting_arguments).capacity == "stakeholder"
+    )
 
 
 def bank(row):
@@ -129,40 +144,50 @@ def bank(row):
 
 
 def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, keeper):
-    row = plan(roll)
-    resolution = roll.decide(row)
-    here = f"/payouts/{row.thread.number}/"
-    keys = {one.payee.name: one.key for one in households.list_household_payments(row)}
+    payout = plan(roll)
+    resolution = roll.decide(payout)
+    payout_url = f"/payouts/{payout.thread.number}/"
+    keys = {payment.payee.name: payment.key for payment in households.list_household_payments(payout)}
 
     def send(do, **typed):
-        assert keeper.get(f"{here}?do={do}").status_code == 200
-        assert keeper.post(here, {"do": do, "key": uuid4().hex, "on": day(), **typed}).status_code == 302
-        row.refresh_from_db()
-        return row.state, (100_000_00 - board.compute_account_summary(roll.books, day(), day())["closing"]) // 100
+        assert keeper.get(f"{payout_url}?do={do}").status_code == 200
+        assert keeper.post(payout_url, {"do": do, "key": uuid4().hex, "on": day(), **typed}).status_code == 302
 
-    row.refresh_from_db()  # 100 shares of 100 yuan each, 30 of them the collective's
-    assert (row.retained, bank(row)["柳大山"], bank(row)["桥大娘"]) == (3000_00, (ACCOUNT, 2000), ("", 1450))
+        payout.refresh_from_db()
+        return payout.state, (100_000_00 - board.compute_account_summary(roll.books, day(), day())["closing"]) // 100
+
+    payout.refresh_from_db()  # 100 shares of 100 yuan each, 30 of them the collective's
+    assert (payout.retained, bank(payout)["柳大山"], bank(payout)["桥大娘"]) == (3000_00, (ACCOUNT, 2000), ("", 1450))
     assert send("pay_part", without=[keys["桥大娘"]]) == ("decided", 5550)
-    assert list(bank(row)) == ["桥大娘"]
+    assert list(bank(payout)) == ["桥大娘"]
     assert "尚有 1,450.00 元 待发放" in Client().get(f"/collective/{roll.books.thread.number}/").text
+
     assert send("pay") == ("paid", 7000)
     assert send("returned", payments=[keys["柳大山"]], why="银行退回") == ("decided", 5000)
+
     members.set_bank_account(stake=Stake.objects.get(name="柳远芳"), account="6200000000005678", **acting())
-    assert bank(row) == {"柳远芳": ("6200000000005678", 2000)}
+    assert bank(payout) == {"柳远芳": ("6200000000005678", 2000)}
+
     floor.revoke_resolution(number=resolution, reason="重议", **acting())
     with pytest.raises(Refusal):
-        payouts.record_payout_payment(payout=row, on=day(), **acting())
+        payouts.record_payout_payment(payout=payout, on=day(), **acting())
+
     assert send("withdraw", why="都记错了") == ("draft", 0)
     assert Payout.objects.get().unpaid == 0
 
 
 def test_the_pages_admit_a_member_far_away_and_leave_a_dead_payees_share_to_her_household(roll, keeper):
-    here = f"/desk/collective/{roll.books.thread.number}/members/"
-    new = {"who": "柳远明", "outside": "on", "household": "7", "shares": "0", "starts_on": day(), "why": "出生"}
-    assert [keeper.post(here, {"do": "admit", "key": key, **new}).status_code for key in "ab"] == [302, 422]
-    his = f"{here}?stake={Stake.objects.get(name='柳大山').uuid}"
-    assert keeper.post(his, {"do": "kept", "key": "c", "on": day(1), "why": "章程"}).status_code == 302
+    members_url = f"/desk/collective/{roll.books.thread.number}/members/"
+    admission = {"who": "柳远明", "outside": "on", "household": "7", "shares": "0", "starts_on": day(), "why": "出生"}
+
+    assert [keeper.post(members_url, {"do": "admit", "key": key, **admission}).status_code for key in "ab"] == [
+        302,
+        422,
+    ]
+
+    stake_url = f"{members_url}?stake={Stake.objects.get(name='柳大山').uuid}"
+    assert keeper.post(stake_url, {"do": "kept", "key": "c", "on": day(1), "why": "章程"}).status_code == 302
     assert households.get_household_payees(roll.books)["7"].name == "柳远芳"
-    assert "柳远芳" in keeper.get(his).text
-    assert keeper.get(here).context["listing"].subtitle == "成员 8 人，共 100 股。"
-    assert "柳远芳" in keeper.get(f"{here}?state=no_account").text
+    assert "柳远芳" in keeper.get(stake_url).text
+    assert keeper.get(members_url).context["listing"].subtitle == "成员 8 人，共 100 股。"
+    assert "柳远芳" in keeper.get(f"{members_url}?state=no_account").text

@@ -16,7 +16,7 @@ from tests.apps.collective.cooperative import at, iso, moment
 
 
 def shares_on(day):
-    return [one.shares for one in queries.filter_stakes_held_on_day(Stake.objects.all(), iso(day))]
+    return [stake.shares for stake in queries.filter_stakes_held_on_day(Stake.objects.all(), iso(day))]
 
 
 @pytest.mark.parametrize(
@@ -36,6 +36,7 @@ def test_a_changed_stake_holds_from_the_next_day(coop):
     members.change_member_shares(
         stake=coop.member("荷大", 100, since="2026-02-01"), shares=250, why="继承", **at("2026-03-31")
     )
+
     assert [shares_on(day) for day in ("2026-01-31", "2026-02-01", "2026-03-31", "2026-04-01")] == [
         [],
         [100],
@@ -59,19 +60,21 @@ def test_a_membership_ends_between_its_first_day_and_today(coop):
             members.end_membership(stake=stake, on=iso(refused), **leaving)
         members.end_membership(stake=stake, on=iso(accepted), **leaving)
     days = {"2026-02-01": 2, "2026-02-02": 1, "2026-03-31": 1, "2026-04-01": 0}
+
     assert {day: len(shares_on(day)) for day in days} == days
 
 
 def test_a_former_member_returns_the_day_after_her_last_at_the_earliest(coop):
-    first = coop.member("荷大")
-    members.end_membership(stake=first, on=iso("2026-03-31"), reason="left", why="申请书", **at("2026-03-31"))
+    first_stake = coop.member("荷大")
+    members.end_membership(stake=first_stake, on=iso("2026-03-31"), reason="left", why="申请书", **at("2026-03-31"))
 
     def admit(day):
-        row = Stake(person=first.person, name="荷大", shares=300, starts_on=iso(day), why="重新确认")
-        members.admit_members(books=coop.books, rows=[row], **at("2026-04-10"))
+        stake = Stake(person=first_stake.person, name="荷大", shares=300, starts_on=iso(day), why="重新确认")
+        members.admit_members(books=coop.books, rows=[stake], **at("2026-04-10"))
 
     with pytest.raises(Refusal, match="在该日期已是成员"):
         admit("2026-03-31")
+
     admit("2026-04-01")
     assert shares_on("2026-04-01") == [300]
 
@@ -82,56 +85,62 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
     coop.member("以后加入", since="2027-01-01")
 
     def voters(day):
-        return [one.name for one in resolutions.list_voting_members(str(coop.books.group.uuid), iso(day))]
+        return [member.name for member in resolutions.list_voting_members(str(coop.books.group.uuid), iso(day))]
 
     assert voters("2026-12-31") == ["十九岁", "不知哪年生"]
     assert voters("2027-01-01") == ["十九岁", "今年十八", "不知哪年生", "以后加入"]
 
 
 def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
-    gone = coop.member("荷大")
+    ended_stake = coop.member("荷大")
     _stays = coop.member("荷二")
     Stake.objects.update(account="12345678")
-    members.end_membership(stake=gone, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
-    due = [
+    members.end_membership(stake=ended_stake, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
+    expired_by_day = [
         personal_data._list_expired_bank_accounts(moment(day), personal_data.ACCOUNT_DAYS)
         for day in ("2028-01-31", "2028-02-01")
     ]
-    assert [list(rows) for rows in due] == [[], [gone]]
+
+    assert [list(stakes) for stakes in expired_by_day] == [[], [ended_stake]]
 
 
 def test_the_last_day_of_a_membership_is_corrected_but_not_into_her_next_one(coop):
     stake = coop.member("荷大")
     members.end_membership(stake=stake, on=iso("2026-02-10"), reason="left", why="申请书", **at("2026-03-31"))
     correct_record_dates(row=stake, days={"ends_on": iso("2026-02-20")}, **at("2026-03-31"))
+
     assert [len(shares_on(day)) for day in ("2026-02-20", "2026-02-21")] == [1, 0]
-    assert not [one for one in checks.run_integrity_checks() if "集体资产" in one.what]
-    again = {"books": stake.books, "person": stake.person, "name": stake.name, "shares": 100}
-    Stake.objects.create(starts_on=iso("2026-03-01"), **again)
+    assert not [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
+
+    stake_fields = {"books": stake.books, "person": stake.person, "name": stake.name, "shares": 100}
+    Stake.objects.create(starts_on=iso("2026-03-01"), **stake_fields)
     with pytest.raises(Refusal, match="重新登记"):
         correct_record_dates(row=stake, days={"ends_on": iso("2026-03-01")}, **at("2026-03-31"))
 
 
 def test_the_first_day_of_a_membership_is_corrected_but_not_into_her_last_one(coop):
-    earlier = coop.member("荷大", since="2026-01-01")
-    members.end_membership(stake=earlier, on=iso("2026-01-20"), reason="left", why="申请书", **at("2026-03-31"))
-    stake = Stake(person=earlier.person, name="荷大", shares=100, starts_on=iso("2026-02-10"), why="重新加入")
-    members.admit_members(books=earlier.books, rows=[stake], **at("2026-03-31"))
+    earlier_stake = coop.member("荷大", since="2026-01-01")
+    members.end_membership(stake=earlier_stake, on=iso("2026-01-20"), reason="left", why="申请书", **at("2026-03-31"))
+    stake = Stake(person=earlier_stake.person, name="荷大", shares=100, starts_on=iso("2026-02-10"), why="重新加入")
+    members.admit_members(books=earlier_stake.books, rows=[stake], **at("2026-03-31"))
 
     def correct(row, day):
         correct_record_dates(row=row, days={"starts_on": iso(day)}, **at("2026-03-31"))
 
     correct(stake, "2026-02-20")
     assert [shares_on(day) for day in ("2026-02-19", "2026-02-20")] == [[], [100]]
+
     with pytest.raises(Refusal, match="在该日期已是成员"):
         correct(stake, "2026-01-20")
+
     correct(stake, "2026-01-21")
     with pytest.raises(Refusal, match="不能早于份额起始日期"):
-        correct(earlier, "2026-01-21")
+        correct(earlier_stake, "2026-01-21")
+
     members.change_member_shares(stake=stake, shares=250, why="继承", **at("2026-03-31"))
     with pytest.raises(Changed):  # the new row begins where the old one ends
         correct(Stake.objects.get(shares=250), "2026-03-01")
-    assert not [one for one in checks.run_integrity_checks() if "集体资产" in one.what]
+    assert not [finding for finding in checks.run_integrity_checks() if "集体资产" in finding.what]
 
 
 def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
@@ -147,8 +156,14 @@ def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
 )
 def test_a_keeper_does_not_end_her_own_stake(coop, act, more):
     stake = coop.member("荷大")
-    how = at("2026-03-31")
-    members.set_member_household(stake=stake, household="1", **how)
+    acting_arguments = at("2026-03-31")
+    members.set_member_household(stake=stake, household="1", **acting_arguments)
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        act(stake=stake, on=iso("2026-03-01"), why="证明", **more, **how | {"by": replace(how["by"], name="荷大")})
+        act(
+            stake=stake,
+            on=iso("2026-03-01"),
+            why="证明",
+            **more,
+            **acting_arguments | {"by": replace(acting_arguments["by"], name="荷大")},
+        )
     assert Stake.objects.get().ends_on is None

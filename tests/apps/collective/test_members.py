@@ -1,4 +1,4 @@
-"""Stakes, and a sharing out that each member can check and no other can read."""
+"""Stakes, and a payout that each member can check and no other member can read."""
 
 from __future__ import annotations
 
@@ -44,24 +44,32 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
     members.end_membership(stake=village.stakes["塘三"], on=day(130), reason="died", why="死亡证明", **acting(130))
     with pytest.raises(Refusal, match="决议生效后才能发放"):
         payouts.record_payout_payment(payout=plan, on=day(), **acting())
+
     with pytest.raises(Refusal, match=r"结余仅 9,999\.97"):
         payouts.create_payout_plan(books=village.books, title="再分", fen=10_000_00, pay_on=day(), **acting())
+
     resolution = village.decide(plan)
+
     assert portions() == GETS
     assert Notification.objects.filter(about=plan.thread.number).count() == 4
+
     payouts.record_payout_payment(payout=plan, on=day(), **acting())
     assert "19,999.97" in Client().get(f"/collective/{village.books.thread.number}/").text
+
     payouts.withdraw_payout(payout=plan, why="还没有发", **acting())
     floor.revoke_resolution(number=resolution, reason="重议", **acting())
     assert (portions(), Payout.objects.get().state) == ({}, "draft")
-    waiting = Notification.objects.filter(about=plan.thread.number, done_at=None)
-    assert [one.text for one in waiting] == ["“年度分配”的决议已撤销，暂不发放。"] * 4
+
+    pending_notifications = Notification.objects.filter(about=plan.thread.number, done_at=None)
+    assert [notification.text for notification in pending_notifications] == ["“年度分配”的决议已撤销，暂不发放。"] * 4
 
 
 def by_card(person) -> Client:
     client = Client()
-    issued = access.issue_neighbour_card(person, **acting())
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    issued_card = access.issue_neighbour_card(person, **acting())
+
+    assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
+
     return client
 
 
@@ -74,18 +82,18 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
     monkeypatch.setattr("mulin.engines.typeset.sheet", lambda _name, data, **_more: type("", (), {"pdf": repr(data)}))
     books = village.books.thread.number
     number = plan.thread.number
-    she = village.people["荷二"]
+    member = village.people["荷二"]
     paths = [
-        *(f"/{at}/{books}/" for at in ("collective", "desk/collective")),
+        *(f"/{prefix}/{books}/" for prefix in ("collective", "desk/collective")),
         f"/desk/collective/{books}/members/",
         *(f"/payouts/{number}/{query}" for query in ("", "?save=csv")),
         f"/desk/payouts/{number}/sheet.pdf",
         *(
-            f"/statements/{one.number}/{end}"
-            for one in Thread.objects.filter(kind="statement")
-            for end in ("", "wall.pdf")
+            f"/statements/{thread.number}/{suffix}"
+            for thread in Thread.objects.filter(kind="statement")
+            for suffix in ("", "wall.pdf")
         ),
-        f"/desk/people/{she.uuid}/",
+        f"/desk/people/{member.uuid}/",
         "/register/",
     ]
 
@@ -93,66 +101,79 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
         text = "".join(client.get(path).text for path in paths).replace(",", "")
         return {name for name, fen in GETS.items() if f"{fen // 100}.{fen % 100}" in text}, "6200000000001234" in text
 
-    others = (
+    outsiders = (
         ("yx-worker", "secretary", world.yx),
         ("callback", "callback", world.street),
         ("unit-water", None, world.gh),
     )
-    for client in (Client(), *(signed_in(*one) for one in others)):
+    for client in (Client(), *(signed_in(*login_details) for login_details in outsiders)):
         assert read(client) == (set(), False)
     assert read(by_card(village.people["荷大"])) == ({"荷大"}, False)
-    assert read(signed_in("gh-worker", "worker", village.place)) == ({"荷二"}, False)  # she asks at the counter
+    # The worker opens 荷二's record, as when she asks at the counter.
+    assert read(signed_in("gh-worker", "worker", village.place)) == ({"荷二"}, False)
     assert read(keeper) == (set(GETS), True)
-    assert Look.objects.filter(subject=she.uuid, field="portion").count() == 2
+    assert Look.objects.filter(subject=member.uuid, field="portion").count() == 2
+
     assert keeper.get(f"/payouts/{number}/?save=xlsx").status_code == 200
     Portion.objects.filter(stake__name="荷大").update(fen=1)
-    assert [one.where for one in checks.run_integrity_checks()] == [number]
+    assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
 
 @verified
 def test_a_member_is_on_one_villages_list_only(village):
-    other = Village("LJ", "菱角村")
-    she = village.people["荷大"]
+    other_village = Village("LJ", "菱角村")
+    member = village.people["荷大"]
 
     def admit(ago):
-        row = Stake(person=she, name=she.name, shares=100, starts_on=day(ago), why="迁入")
-        members.admit_members(books=other.books, rows=[row], **acting())
+        stake = Stake(person=member, name=member.name, shares=100, starts_on=day(ago), why="迁入")
+        members.admit_members(books=other_village.books, rows=[stake], **acting())
 
     with pytest.raises(Refusal, match=r"荷塘村合作社.*菱角村合作社"):
         admit(0)
+
     members.end_membership(stake=village.stakes["荷大"], on=day(1), reason="elsewhere", why="菱角村合作社", **acting())
     with pytest.raises(Refusal):
         admit(1)
+
     admit(0)
 
 
 @verified
 def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(village, keeper):
-    here = f"/desk/collective/{village.books.thread.number}/members/"
-    keeper.post(here, {"do": "list"})
-    row = village.books.statements.get()
-    statements.record_statement_posting(statement=row, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **acting())
-    assert row.objections_on == day(-15)
-    assert "荷二" in repr(paper.build_member_list_notice(row, day(), ""))
-    assert "荷二" not in Client().get(f"/statements/{row.thread.number}/").text
-    hers = f"{here}?stake={village.stakes['荷二'].uuid}"
-    assert "该成员已公示" in keeper.post(hers, {"do": "strike"}).text
-    assert "第 8、18 条" in keeper.post(hers, {"do": "end", "key": "k", "reason": "divorce", "on": day()}).text
+    members_url = f"/desk/collective/{village.books.thread.number}/members/"
+    keeper.post(members_url, {"do": "list"})
+    statement = village.books.statements.get()
+    statements.record_statement_posting(
+        statement=statement, on=day(), where="公开栏", photo=b"%PDF-1 %%EOF", **acting()
+    )
+
+    assert statement.objections_on == day(-15)
+    assert "荷二" in repr(paper.build_member_list_notice(statement, day(), ""))
+    assert "荷二" not in Client().get(f"/statements/{statement.thread.number}/").text
+
+    stake_url = f"{members_url}?stake={village.stakes['荷二'].uuid}"
+    assert "该成员已公示" in keeper.post(stake_url, {"do": "strike"}).text
+    assert "第 8、18 条" in keeper.post(stake_url, {"do": "end", "key": "k", "reason": "divorce", "on": day()}).text
 
 
 @verified
 def test_her_erasure_takes_the_account_and_leaves_the_roll(village):
     members.set_bank_account(stake=village.stakes["荷二"], account="6200000000001234", **acting())
-    (part,) = (one for one in personal_data.list_personal_data_stores() if one.name == "collective")
-    she = village.people["荷二"]
-    assert "6200000000001234" in [line.text for line in part.lines(she)]
-    part.erase(she, acting()["by"], timezone.now())
+    (store,) = (candidate for candidate in personal_data.list_personal_data_stores() if candidate.name == "collective")
+    member = village.people["荷二"]
+
+    assert "6200000000001234" in [line.text for line in store.lines(member)]
+
+    store.erase(member, acting()["by"], timezone.now())
     assert list(Stake.objects.filter(name="荷二").values_list("person", "account")) == [(None, "")]
 
 
 def test_who_is_struck_off_is_told_and_no_keeper_raises_her_own_stake(village):
     members.remove_mistaken_member(stake=village.stakes["荷二"], **acting())
     assert "已从成员名单中移除" in Notification.objects.get(person=village.people["荷二"]).text
-    hers = replace(viewer("secretary", village.place), name="荷大")
+
+    keeping_member = replace(viewer("secretary", village.place), name="荷大")
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
-        members.change_member_shares(stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": hers})
+        members.change_member_shares(
+            stake=village.stakes["荷大"], shares=9000, why="改", **acting() | {"by": keeping_member}
+        )

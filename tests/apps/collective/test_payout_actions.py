@@ -27,11 +27,11 @@ def plan(coop, fen, pay_on="2026-03-01", **funds):
 
 def decide(row):
     """Voted on 1 April, in force on 16 April."""
-    with books_transaction(row.books, row, **at("2026-04-16")) as held:
+    with books_transaction(row.books, row, **at("2026-04-16")) as locked:
         row.decided_on = iso("2026-04-01")
         row.in_force_on = iso("2026-04-16")
-        payouts.allocate_payout_portions(held, row)
-        held.save_with_entry(row, "allowed")
+        payouts.allocate_payout_portions(locked, row)
+        locked.save_with_entry(row, "allowed")
     return row
 
 
@@ -83,48 +83,55 @@ def test_the_stakes_on_the_day_of_the_vote_share_and_the_first_entered_wins_a_ti
     funded.member("次日加入", since="2026-04-02")
     for name, last in (("前一天终止", "2026-03-31"), ("当天终止", "2026-04-01")):
         members.end_membership(stake=funded.member(name), on=iso(last), reason="left", why="申请书", **at("2026-04-10"))
+
     for name, day in (("前一天改的", "2026-03-31"), ("当天改的", "2026-04-01")):
         members.change_member_shares(stake=funded.member(name), shares=200, why="继承", **at(day))
-    row = decide(plan(funded, 700_02, reserve=70_00, welfare=30_00))
-    assert dict(row.portions.values_list("stake__name", "fen")) == {
+
+    payout = decide(plan(funded, 700_02, reserve=70_00, welfare=30_00))
+
+    assert dict(payout.portions.values_list("stake__name", "fen")) == {
         "荷大": 100_01,
         "当天加入": 100_00,
         "当天终止": 100_00,
         "前一天改的": 200_01,
         "当天改的": 100_00,
     }
-    assert (row.state, row.members, row.shares, row.odd) == ("decided", 5, 600, 2)
+    assert (payout.state, payout.members, payout.shares, payout.odd) == ("decided", 5, 600, 2)
 
 
 def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_account(funded):
-    row = decide(plan(funded, 700_00, reserve=70_00, welfare=30_00))
-    for day, why in (("2026-04-15", "不能早于决议生效日期（2026年4月16日）"), ("2026-04-21", "实际收付后登记")):
-        with pytest.raises(Refusal, match=why):
-            payouts.record_payout_payment(payout=row, on=iso(day), **at("2026-04-20"))
-    payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
-    (shown,) = board.build_public_accounts_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))[
+    payout = decide(plan(funded, 700_00, reserve=70_00, welfare=30_00))
+    for day, message in (("2026-04-15", "不能早于决议生效日期（2026年4月16日）"), ("2026-04-21", "实际收付后登记")):
+        with pytest.raises(Refusal, match=message):
+            payouts.record_payout_payment(payout=payout, on=iso(day), **at("2026-04-20"))
+
+    payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **at("2026-04-20"))
+    (summary,) = board.build_public_accounts_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))[
         "payouts"
     ]
-    assert (shown["state"], shown["day"], shown["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
+
+    assert (summary["state"], summary["day"], summary["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
+
     with pytest.raises(Refusal, match="不能重复发放"):
-        payouts.record_payout_payment(payout=row, on=iso("2026-04-20"), **at("2026-04-20"))
+        payouts.record_payout_payment(payout=payout, on=iso("2026-04-20"), **at("2026-04-20"))
 
 
 def test_a_payment_written_by_mistake_returns_to_the_account_each_time(funded):
-    row = decide(plan(funded, 700_00))
+    payout = decide(plan(funded, 700_00))
     for _time in range(2):
-        payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
+        payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), **at("2026-04-20"))
         assert balance(funded) == 300_00
-        payouts.withdraw_payout(payout=row, why="还没有发", **at("2026-04-21"))
-        assert (row.state, row.portions.get().fen, balance(funded)) == ("decided", 700_00, 1000_00)
+        payouts.withdraw_payout(payout=payout, why="还没有发", **at("2026-04-21"))
+        assert (payout.state, payout.portions.get().fen, balance(funded)) == ("decided", 700_00, 1000_00)
 
 
 def test_a_form_sent_twice_plans_and_pays_once(funded):
     for _press in range(2):
-        row = payouts.create_payout_plan(
+        payout = payouts.create_payout_plan(
             books=funded.books, title="分配", fen=400_00, pay_on=iso("2026-03-01"), key="a", **at("2026-03-01")
         )
-    decide(row)
+    decide(payout)
     for _press in range(2):
-        payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), key="b", **at("2026-04-16"))
+        payouts.record_payout_payment(payout=payout, on=iso("2026-04-16"), key="b", **at("2026-04-16"))
+
     assert (funded.books.payouts.count(), balance(funded)) == (1, 600_00)

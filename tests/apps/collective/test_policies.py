@@ -35,10 +35,12 @@ def test_books_and_what_is_in_them(town):
 
 
 def make_stakes(town):
-    there = town.make(Books, place_path=town.there.path)
+    other_books = town.make(Books, place_path=town.there.path)
     return {
         "the resident's": town.make(Stake, person=town.resident, place_path=town.here.path),
-        "hers, in the other village": town.make(Stake, person=town.resident, books=there, place_path=town.there.path),
+        "hers, in the other village": town.make(
+            Stake, person=town.resident, books=other_books, place_path=town.there.path
+        ),
         "of somebody who left": town.make(Stake, person=town.people["moved_away"], place_path=town.here.path),
         "of somebody unregistered": town.make(Stake),
     }

@@ -19,7 +19,10 @@ def terms(first, last, yearly=12_000_00, **more):
 
 
 def schedule(lease, since=None):
-    return [(str(due.day), str(due.until), due.fen) for due in rent.list_instalments(lease, since and iso(since))]
+    return [
+        (str(instalment.day), str(instalment.until), instalment.fen)
+        for instalment in rent.list_instalments(lease, since and iso(since))
+    ]
 
 
 @pytest.mark.parametrize(

@@ -35,63 +35,74 @@ def plan(village, title="年度分配", **more):
 
 
 def test_another_motion_leaves_a_plan_undecided_and_says_so(village, keeper):
-    row = plan(village)
-    against = village.decide(row, text="今年不分红，钱留着修路")
+    payout = plan(village)
+    opposing_resolution = village.decide(payout, text="今年不分红，钱留着修路")
+
     assert (Payout.objects.get().state, Portion.objects.count()) == ("draft", 0)
     for client in (Client(), keeper):
-        assert f"决议 {against} 通过的不是本草案的表决案" in client.get(f"/payouts/{row.thread.number}/").text
-    village.decide(row)
+        assert (
+            f"决议 {opposing_resolution} 通过的不是本草案的表决案"
+            in client.get(f"/payouts/{payout.thread.number}/").text
+        )
+
+    village.decide(payout)
     assert (Payout.objects.get().state, Portion.objects.count(), checks.list_check_notes()) == ("decided", 4, [])
 
 
 def test_a_motion_with_another_rent_allows_no_lease(village):
-    row = village.write("Z02", ago=160, rise_fen=500_00)
-    own = motions.format_draft_motion(row)
-    assert "首年租金12000元，每季度交，每1年涨500元" in own.replace(",", "")
-    village.decide(row, text=own.replace("500元", "900元"))
+    contract = village.write("Z02", ago=160, rise_fen=500_00)
+    own_motion = motions.format_draft_motion(contract)
+
+    assert "首年租金12000元，每季度交，每1年涨500元" in own_motion.replace(",", "")
+
+    village.decide(contract, text=own_motion.replace("500元", "900元"))
     with pytest.raises(Refusal, match="生效决议"):
-        sign(row)
+        sign(contract)
 
 
 def test_the_room_offers_the_drafts_motion(village, keeper):
-    row = plan(village)
-    how = village.sit(row, ago=0)
+    payout = plan(village)
+    sitting_arguments = village.sit(payout, ago=0)
     for line in village.books.group.meetings.get().roll.all():
-        meetings.sign_in_attendee(listed=line.uuid, **how)
-    meetings.open_meeting_sitting(**how)
-    room = keeper.get(f"/desk/meetings/{how['number']}/room/").text
-    assert html.unescape(re.search(r'id="moves"[^>]*>(.*?)<', room)[1]) == motions.format_draft_motion(row)
+        meetings.sign_in_attendee(listed=line.uuid, **sitting_arguments)
+    meetings.open_meeting_sitting(**sitting_arguments)
+    room = keeper.get(f"/desk/meetings/{sitting_arguments['number']}/room/").text
+
+    assert html.unescape(re.search(r'id="moves"[^>]*>(.*?)<', room)[1]) == motions.format_draft_motion(payout)
 
 
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
-    gain = plan(village, "宅基地租金量化分配")
-    land = plan(village, source="compensation")
+    income_plan = plan(village, "宅基地租金量化分配")
+    land_plan = plan(village, source="compensation")
     with pytest.raises(Refusal, match="请选择会议类别"):
-        resolutions.propose_draft_to_meeting(row=land, procedure="member_delegates", **acting())
-    for row in (gain, land):
-        meeting = resolutions.propose_draft_to_meeting(row=row, procedure="member_assembly", **acting())
-    assert [one.subject for one in meeting_queries.load_meeting_state(meeting).items.values()] == [
+        resolutions.propose_draft_to_meeting(row=land_plan, procedure="member_delegates", **acting())
+
+    for payout in (income_plan, land_plan):
+        meeting = resolutions.propose_draft_to_meeting(row=payout, procedure="member_assembly", **acting())
+
+    assert [agenda_item.subject for agenda_item in meeting_queries.load_meeting_state(meeting).items.values()] == [
         "collective",
         "members_only",
     ]
 
 
 def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
-    row = plan(village)
-    number = village.decide(row, text="今年不分红")
-    with books_transaction(row.books, row, **acting()) as held:  # as that release wrote it
-        row.resolution = number
-        row.decided_on = day(140)
-        row.in_force_on = day(120)
-        payouts.allocate_payout_portions(held, row)
-        held.save_with_entry(row, "allowed", resolution=number)
+    payout = plan(village)
+    resolution_number = village.decide(payout, text="今年不分红")
+    with books_transaction(payout.books, payout, **acting()) as locked:  # as that release wrote it
+        payout.resolution = resolution_number
+        payout.decided_on = day(140)
+        payout.in_force_on = day(120)
+        payouts.allocate_payout_portions(locked, payout)
+        locked.save_with_entry(payout, "allowed", resolution=resolution_number)
+
     assert run_register_verification() == 0
-    assert f"· {row.thread.number}:凭决议 {number}（“今年不分红”）" in capsys.readouterr().out
+    assert f"· {payout.thread.number}:凭决议 {resolution_number}（“今年不分红”）" in capsys.readouterr().out
     assert Payout.objects.get().state == "decided"
 
 
 class Secretary:
-    """Follows the filled button of each page, and counts the forms that she sends."""
+    """A secretary who follows the filled button of each page and counts the forms sent."""
 
     def __init__(self, village, time_machine):
         self.place = village.place
@@ -109,70 +120,89 @@ class Secretary:
         return page.context["action_menu"].primary.href
 
     def send(self, address, **typed):
-        """Send the form as the page fills it in, with what she types. Return where it leads."""
+        """Send the form as the page fills it in, with the typed values; return where it redirects."""
         form = self.client.get(address).context["form"]
         data = {field.name: field.value() for field in form if field.value() not in (None, False)}
-        answer = self.client.post(address, data | {"key": uuid4().hex} | typed)
-        assert answer.status_code == 302, answer.context["form"].errors
+        response = self.client.post(address, data | {"key": uuid4().hex} | typed)
+
+        assert response.status_code == 302, response.context["form"].errors
+
         self.forms += 1
-        return answer.url
+        return response.url
 
 
 def hold_meeting(village, she):
-    here = she.send(f"/desk/collective/{village.books.thread.number}/?do=plan", title="分红", fen=9000, pay_on=day(-40))
-    meeting = she.send(she.follow(here), procedure="member_assembly")
+    payout_url = she.send(
+        f"/desk/collective/{village.books.thread.number}/?do=plan", title="分红", fen=9000, pay_on=day(-40)
+    )
+    meeting = she.send(she.follow(payout_url), procedure="member_assembly")
     she.send(she.follow(meeting), starts_at=f"{day(-11)}T00:00", room="礼堂")
     she.send(she.follow(meeting), where="公开栏", posted_at=f"{timezone.localtime():%Y-%m-%dT%H:%M}")
     she.wait(12)
-    assert she.follow(here) == meeting
-    roll = {one.name: str(one.uuid) for one in village.books.group.meetings.get().roll.all()}
-    return here, meeting, roll, {"mover": roll["荷大"], "seconder": roll["荷二"], "channel": "hand"}
+
+    assert she.follow(payout_url) == meeting
+
+    roll = {roll_line.name: str(roll_line.uuid) for roll_line in village.books.group.meetings.get().roll.all()}
+    return payout_url, meeting, roll, {"mover": roll["荷大"], "seconder": roll["荷二"], "channel": "hand"}
 
 
 def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(village, time_machine):
-    she = Secretary(village, time_machine)
-    here, meeting, _roll, vote = hold_meeting(village, she)
-    resolution = she.send(she.follow(meeting), ticks="absent", yes=2, no=1, **vote)
-    assert she.follow(here) == resolution
-    she.send(she.follow(meeting))  # the minutes, as they were drafted
-    she.send(she.follow(resolution), where="公开栏")
-    she.wait(20)
-    she.send(she.follow(resolution))
-    assert she.follow(resolution) == here
-    she.send(she.follow(here))
-    assert (Payout.objects.get().state, Payout.objects.get().decided_on, she.forms) == ("paid", day(21), 9)
-    she.send(she.follow(resolution), text="发完了", duty=Resolution.objects.get().duties.get().uuid)
-    assert (she.forms, Resolution.objects.get().state, list(checks.run_integrity_checks())) == (10, "delivered", [])
+    secretary = Secretary(village, time_machine)
+    payout_url, meeting, _roll, vote = hold_meeting(village, secretary)
+    resolution = secretary.send(secretary.follow(meeting), ticks="absent", yes=2, no=1, **vote)
+
+    assert secretary.follow(payout_url) == resolution
+
+    secretary.send(secretary.follow(meeting))  # the minutes, as they were drafted
+    secretary.send(secretary.follow(resolution), where="公开栏")
+    secretary.wait(20)
+    secretary.send(secretary.follow(resolution))
+    assert secretary.follow(resolution) == payout_url
+
+    secretary.send(secretary.follow(payout_url))
+    assert (Payout.objects.get().state, Payout.objects.get().decided_on, secretary.forms) == ("paid", day(21), 9)
+
+    secretary.send(secretary.follow(resolution), text="发完了", duty=Resolution.objects.get().duties.get().uuid)
+    assert (secretary.forms, Resolution.objects.get().state, list(checks.run_integrity_checks())) == (
+        10,
+        "delivered",
+        [],
+    )
 
 
 def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, time_machine):
-    she = Secretary(village, time_machine)
-    here, meeting, roll, vote = hold_meeting(village, she)
+    secretary = Secretary(village, time_machine)
+    payout_url, meeting, roll, vote = hold_meeting(village, secretary)
     form = {"item": 1, "ticks": "present", "people": list(roll.values()), "key": "k", **vote}
-    for wrong, why in (
+
+    for wrong_values, message in (
         ({"yes": 2, "no": 0}, "票数合计 2"),
         ({"yes": 4, "no": 0}, "多于在场"),
         ({"yes": 1, "no": 0, "people": [roll["荷大"]]}, "均须到会"),
     ):
-        assert why in she.client.post(f"{meeting}?do=vote", form | wrong).text
+        assert message in secretary.client.post(f"{meeting}?do=vote", form | wrong_values).text
         assert not village.books.group.meetings.get().attendance.exists()
+
     for _press in range(2):
-        she.client.post(f"{meeting}?do=vote", form | {"yes": 1, "no": 2})
-    row = village.books.group.meetings.get()
-    assert (row.state, row.motions.get().state, Resolution.objects.count()) == ("held", "failed", 0)
-    assert json.loads(row.thread.entries.get(verb="disposed").payload)["text"].startswith("未通过")
-    assert she.follow(here) == f"{here}?do=propose"
+        secretary.client.post(f"{meeting}?do=vote", form | {"yes": 1, "no": 2})
+
+    held_meeting = village.books.group.meetings.get()
+    assert (held_meeting.state, held_meeting.motions.get().state, Resolution.objects.count()) == ("held", "failed", 0)
+    assert json.loads(held_meeting.thread.entries.get(verb="disposed").payload)["text"].startswith("未通过")
+    assert secretary.follow(payout_url) == f"{payout_url}?do=propose"
 
 
 def test_the_accountant_keeps_the_books_and_calls_no_meeting(village):
     client = signed_in("gh-worker", "accountant", village.place)
-    row = plan(village)
-    desk = f"/desk/collective/{village.books.thread.number}/"
-    here = f"/payouts/{row.thread.number}/"
-    for path in ("/desk/", "/collective/", desk, f"{desk}members/", "/desk/import/stakes/"):
+    payout = plan(village)
+    desk_url = f"/desk/collective/{village.books.thread.number}/"
+    payout_url = f"/payouts/{payout.thread.number}/"
+
+    for path in ("/desk/", "/collective/", desk_url, f"{desk_url}members/", "/desk/import/stakes/"):
         assert client.get(path).status_code == 200, path
+
     line = {"do": "money", "key": "k", "kind": "tax", "fen": 5, "day": day(), "what": "印花税"}
-    assert client.post(desk, line).status_code == 302
-    assert "请由书记提交会议" in client.get(here).text
-    assert client.post(here, {"do": "propose", "key": "p", "procedure": "member_assembly"}).status_code == 404
+    assert client.post(desk_url, line).status_code == 302
+    assert "请由书记提交会议" in client.get(payout_url).text
+    assert client.post(payout_url, {"do": "propose", "key": "p", "procedure": "member_assembly"}).status_code == 404
     assert client.get("/desk/meetings/").status_code == 404

@@ -1,4 +1,4 @@
-"""Rent and sharing out, each against a count of its own; measures as accountants write them."""
+"""Rent and apportionment, each checked against an independent count; measures as accountants write them."""
 
 from __future__ import annotations
 
@@ -31,29 +31,34 @@ def half_up(value: Fraction) -> int:
 def falling_due(terms: rent.RentTerms) -> Counter[date]:
     """Walks the calendar day by day, without the month arithmetic under test."""
     months = terms.months or 12
-    begins = []
+    period_starts = []
     day = terms.starts_on
-    passed = 0
-    while not begins or begins[-1] <= terms.ends_on:
+    months_passed = 0
+    while not period_starts or period_starts[-1] <= terms.ends_on:
         if day.day == terms.starts_on.day or ((day + DAY).day == 1 and day.day < terms.starts_on.day):
-            begins += [day] if passed % months == 0 else []
-            passed += 1
+            period_starts += [day] if months_passed % months == 0 else []
+            months_passed += 1
         day += DAY
-    due = Counter[date]()
+
+    dues = Counter[date]()
     yearly = terms.yearly
-    taken = 0
-    for order, (first, following) in enumerate(pairwise(begins)):
+    charged_this_year = 0
+    for order, (first, next_start) in enumerate(pairwise(period_starts)):
         year, month = divmod(order * months, 12)
         if month == 0:
-            taken = 0
+            charged_this_year = 0
             if year and year % terms.rise_years == 0:
                 yearly = half_up(yearly * (1 + Fraction(terms.rise, 10_000)))
-        part = floor(Fraction(yearly * (month + months), 12)) - taken
-        taken += part
+
+        period_rent = floor(Fraction(yearly * (month + months), 12)) - charged_this_year
+        charged_this_year += period_rent
         if first < terms.ends_on:
-            used = min((following - first).days, (terms.ends_on - first).days + 1)
-            due[first if terms.months else terms.starts_on] += half_up(Fraction(part * used, (following - first).days))
-    return +due
+            days_used = min((next_start - first).days, (terms.ends_on - first).days + 1)
+            dues[first if terms.months else terms.starts_on] += half_up(
+                Fraction(period_rent * days_used, (next_start - first).days)
+            )
+
+    return +dues
 
 
 @settings(max_examples=15, deadline=None)
@@ -65,43 +70,53 @@ def falling_due(terms: rent.RentTerms) -> Counter[date]:
 )
 def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chance):
     terms = rent.RentTerms(first, first + days * DAY, *how)
-    due = falling_due(terms)
-    listed = list(rent.list_instalments(terms))
-    assert {one.day: one.fen for one in listed} == due
+    dues = falling_due(terms)
+    instalments = list(rent.list_instalments(terms))
+
+    assert {instalment.day: instalment.fen for instalment in instalments} == dues
+
     middle = first + days // 2 * DAY
-    assert list(rent.list_instalments(terms, middle)) == [one for one in listed if one.day >= middle]
+    assert list(rent.list_instalments(terms, middle)) == [
+        instalment for instalment in instalments if instalment.day >= middle
+    ]
+
     payments: dict[date, list[tuple[date, int]]] = {}
-    for day, fen in due.items():  # early, late, in parts, or never
-        left = fen
+    for day, fen in dues.items():  # early, late, in parts, or never
+        unpaid = fen
         for _part in range(chance.randint(0, 2)):
-            some = chance.choice([left, left // 3])
-            payments.setdefault(max(first, day + chance.randint(-20, 400) * DAY), []).append((day, some))
-            left -= some
+            amount = chance.choice([unpaid, unpaid // 3])
+            payments.setdefault(max(first, day + chance.randint(-20, 400) * DAY), []).append((day, amount))
+            unpaid -= amount
+
     paid = Counter[date]()
-    so_far = 0
-    in_hand = 0
+    total_due = 0
+    total_paid = 0
     owed = 0
-    for today in (first + n * DAY for n in range(3654)):
-        so_far = so_far + due[today]
-        owed = owed + due[today] - paid[today]
-        for day, some in payments.get(today, ()):
-            paid[day] += some
-            in_hand = in_hand + some
-            owed = owed - some * (day <= today)
-        found = rent.compute_rent_balance(listed, paid, today)
-        assert (found.due, found.paid + found.owed, found.owed) == (so_far, so_far, owed)
-        assert found.paid + found.ahead == in_hand
+    for today in (first + offset * DAY for offset in range(3654)):
+        total_due = total_due + dues[today]
+        owed = owed + dues[today] - paid[today]
+        for day, amount in payments.get(today, ()):
+            paid[day] += amount
+            total_paid = total_paid + amount
+            owed = owed - amount * (day <= today)
+
+        balance = rent.compute_rent_balance(instalments, paid, today)
+
+        assert (balance.due, balance.paid + balance.owed, balance.owed) == (total_due, total_due, owed)
+        assert balance.paid + balance.ahead == total_paid
 
 
 @given(st.integers(0, 10**11), st.lists(st.integers(1, 5000), min_size=1, max_size=40))
 def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen, stakes):
-    got = apportionment.apportion_by_stakes(fen, stakes)
+    portions = apportionment.apportion_by_stakes(fen, stakes)
     exact = [Fraction(fen * stake, sum(stakes)) for stake in stakes]
-    more = [one - floor(part) for one, part in zip(got, exact, strict=True)]
-    assert sum(got) == fen
-    assert set(more) <= {0, 1}
-    assert sum(more) == apportionment.count_fen_left_by_rounding(fen, stakes)
-    up, down = ([part % 1 for part, one in zip(exact, more, strict=True) if one == way] for way in (1, 0))
+    extra_fen = [one - floor(part) for one, part in zip(portions, exact, strict=True)]
+
+    assert sum(portions) == fen
+    assert set(extra_fen) <= {0, 1}
+    assert sum(extra_fen) == apportionment.count_fen_left_by_rounding(fen, stakes)
+
+    up, down = ([part % 1 for part, one in zip(exact, extra_fen, strict=True) if one == way] for way in (1, 0))
     assert not up or min(up) >= max(down)
 
 

@@ -22,67 +22,79 @@ def test_a_contract_names_its_next_step(village, keeper):
     def next_step(row):
         return read_filled_button(keeper.get(f"/contracts/{row.thread.number}/").text)[0]
 
-    row = village.write("Z01")
-    other = village.write("Z02")
-    assert next_step(row) == "提交会议表决"
-    village.decide(row)
-    assert next_step(row) == "登记签订"
-    sign(row)
-    assert next_step(row) == "登记租金"
-    resolutions.propose_draft_to_meeting(row=other, procedure="member_assembly", **acting())
-    assert next_step(other) == "查看会议"
+    contract = village.write("Z01")
+    other_contract = village.write("Z02")
+    assert next_step(contract) == "提交会议表决"
+
+    village.decide(contract)
+    assert next_step(contract) == "登记签订"
+
+    sign(contract)
+    assert next_step(contract) == "登记租金"
+
+    resolutions.propose_draft_to_meeting(row=other_contract, procedure="member_assembly", **acting())
+    assert next_step(other_contract) == "查看会议"
 
 
 def test_the_public_gets_no_action(village):
-    here = f"/contracts/{village.write('Z01').thread.number}/"
-    assert '<form class="panel"' not in Client().get(here, {"do": "drop"}).text
-    assert Client().post(here, {"do": "drop", "key": "k", "why": "不租了"}).status_code == 404
+    url = f"/contracts/{village.write('Z01').thread.number}/"
+    assert '<form class="panel"' not in Client().get(url, {"do": "drop"}).text
+    assert Client().post(url, {"do": "drop", "key": "k", "why": "不租了"}).status_code == 404
 
 
 def test_contracts_in_arrears_are_listed_and_exported_with_sums_as_numbers(village, keeper):
-    late = village.earlier("Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100))
+    late_contract = village.earlier("Z01", tenant="欠租户", starts_on=day(380), months=12, counts_from=day(100))
     village.earlier("Z02", tenant="按时户", starts_on=day(380), months=12)
-    rent_payments.record_rent_payment(contract=late, due=late.next_due, fen=2000_50, on=day(), **acting())
+    rent_payments.record_rent_payment(
+        contract=late_contract, due=late_contract.next_due, fen=2000_50, on=day(), **acting()
+    )
     (row,) = read_rows(keeper.get(address(village, "contracts"), {"due": "late"}).text)
+
     assert (row[1], row[2], row[-1]) == ("履行中", "欠租户", "9,999.50 元")
     assert keeper.get(address(village, "contracts"), {"due": "late", "save": "csv"}).text.endswith(",9999.5\r\n")
-    history = keeper.get(f"/contracts/{late.thread.number}/").context["history"]
-    assert [(one.title, one.text) for one in history] == [("登记 1 笔收支", "收入 2,000.5 元"), ("补录已有合同", "")]
+
+    history = keeper.get(f"/contracts/{late_contract.thread.number}/").context["history"]
+    assert [(history_item.title, history_item.text) for history_item in history] == [
+        ("登记 1 笔收支", "收入 2,000.5 元"),
+        ("补录已有合同", ""),
+    ]
 
 
 def test_fresh_arrears_of_another_village_are_not_counted_for_a_neighbours_keeper(village, keeper):
-    for one in (village, Village("LJ", "菱角村")):
-        one.earlier("Z01", starts_on=day(380), months=12, counts_from=day(100))
+    for each_village in (village, Village("LJ", "菱角村")):
+        each_village.earlier("Z01", starts_on=day(380), months=12, counts_from=day(100))
     assert [row[2:4] for row in read_rows(keeper.get("/collective/").text)] == [["1", "1"], ["1", ""]]
     assert len(read_rows(keeper.get("/collective/", {"only": "rent"}).text)) == 1
 
 
 def test_ticked_assets_get_another_state(village, keeper):
     ticked = [village.books.assets.get(code=code).uuid for code in ("Z04", "Z07")]
-    here = f"{address(village, 'assets')}?do=state&id={ticked[0]}&id={ticked[1]}"
-    assert [one.code for one in keeper.get(here).context["form"].initial["assets"]] == ["Z04", "Z07"]
-    assert keeper.post(here, {"do": "state", "key": uuid4().hex, "assets": ticked, "state": "used"}).status_code == 302
+    url = f"{address(village, 'assets')}?do=state&id={ticked[0]}&id={ticked[1]}"
+
+    assert [asset.code for asset in keeper.get(url).context["form"].initial["assets"]] == ["Z04", "Z07"]
+    assert keeper.post(url, {"do": "state", "key": uuid4().hex, "assets": ticked, "state": "used"}).status_code == 302
     assert [row[0] for row in read_rows(keeper.get(address(village, "assets"), {"use": "idle"}).text)] == ["老小学 Z10"]
-    assert keeper.get(here.replace("do=state", "do=draft")).text.count(" checked") == 2
+    assert keeper.get(url.replace("do=state", "do=draft")).text.count(" checked") == 2
 
 
 def test_the_export_of_members_is_logged_and_holds_no_account(village, keeper):
-    heads, row = keeper.get(address(village, "members"), {"q": "荷二", "save": "csv"}).text.splitlines()
-    assert ("账号" in heads, row.split(",")[:3:2]) == (False, ["荷二", "7.5"])
+    heading_line, member_line = keeper.get(address(village, "members"), {"q": "荷二", "save": "csv"}).text.splitlines()
+    assert ("账号" in heading_line, member_line.split(",")[:3:2]) == (False, ["荷二", "7.5"])
     assert list(Look.objects.values_list("subject", "field")) == [(village.people["荷二"].uuid, "portion")]
 
 
 def test_the_books_ask_for_the_account_and_then_for_its_posting(village, keeper):
     assert read_filled_button(keeper.get(address(village, "desk")).text)[0] == "公布账目"
-    row = statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
+
+    statement = statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
     button = read_filled_button(keeper.get(address(village, "desk")).text)
-    assert button == ("登记张贴", f"/statements/{row.thread.number}/?do=post")
+    assert button == ("登记张贴", f"/statements/{statement.thread.number}/?do=post")
 
 
 def test_no_list_sends_a_query_per_row(village, keeper):
     for code in ("Z01", "Z02", "Z03", "Z05"):
-        row = village.earlier(code, counts_from=day(200))
-        rent_payments.record_rent_payment(contract=row, due=row.next_due, fen=100, on=day(), **acting())
+        contract = village.earlier(code, counts_from=day(200))
+        rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=100, on=day(), **acting())
     for name in ("desk", "contracts", "assets", "money", "statements", "members", "payouts"):
         with no_query_per_row():
             assert keeper.get(address(village, name)).status_code == 200

@@ -26,35 +26,44 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
         ("2026-04-20", "2026-04-21", "2026-05-05"),
     ):
         coop.record("tax", 1_00, "2026-02-01")
-        row = coop.statement("2026-01-01", "2026-03-31", on="2026-04-03")
+        statement = coop.statement("2026-01-01", "2026-03-31", on="2026-04-03")
         with pytest.raises(Refusal, match="张贴日期"):
-            coop.post(row, refused, on="2026-04-20")
-        assert coop.post(row, accepted, on="2026-04-20").objections_on == iso(objections)
+            coop.post(statement, refused, on="2026-04-20")
+        assert coop.post(statement, accepted, on="2026-04-20").objections_on == iso(objections)
 
 
 def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
     books.create_local_finance_thresholds(
         starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **at(OPENED)
     )
-    for first, hung, objections in (
+    for first, posted_on, objections in (
         ("2026-01-01", "2026-04-09", "2026-04-24"),
         ("2026-01-02", "2026-04-10", "2026-04-17"),
     ):
-        row = coop.statement(first, "2026-03-31", on="2026-04-03")
-        assert coop.post(row, hung, on="2026-04-20").objections_on == iso(objections)
+        statement = coop.statement(first, "2026-03-31", on="2026-04-03")
+        assert coop.post(statement, posted_on, on="2026-04-20").objections_on == iso(objections)
 
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
     with pytest.raises(Refusal, match="不能早于今天"):
         books.create_local_finance_thresholds(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
+
     for day, large_days in (("2026-06-01", 9), ("2026-03-01", 7), ("2026-03-01", 8)):
         books.create_local_finance_thresholds(
             starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01")
         )
+
     days = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
+
     assert {day: LocalRule.get_in_force(iso(day)).large_days for day in days} == days
-    usual = LocalRule.get_in_force(iso("2026-02-28"))
-    assert (usual.small_fen, usual.small_years, usual.large_fen, usual.objection_days) == (0, 1, 50_000_00, 15)
+
+    default_rule = LocalRule.get_in_force(iso("2026-02-28"))
+    assert (default_rule.small_fen, default_rule.small_years, default_rule.large_fen, default_rule.objection_days) == (
+        0,
+        1,
+        50_000_00,
+        15,
+    )
 
 
 def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
@@ -78,12 +87,13 @@ def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(co
 def test_later_lines_up_to_its_last_day_are_corrections_of_a_statement(coop):
     for fen, day in ((1, "2026-03-31"), (20, "2026-04-01"), (300, "2026-07-01"), (4000, "2026-06-30")):
         coop.record("subsidy", fen, day)
-    row = coop.statement("2026-04-01", "2026-06-30", on="2026-07-02")
+    statement = coop.statement("2026-04-01", "2026-06-30", on="2026-07-02")
     for kind, fen, day in (("subsidy", 50_00, "2026-02-01"), ("tax", 6_00, "2026-06-30"), ("tax", 7, "2026-07-01")):
         coop.record(kind, fen, day)
-    assert [line.fen for line in queries.list_statement_lines(row)] == [20, 4000]
-    assert [line.fen for line in queries.list_statement_corrections(row)] == [50_00, 6_00]
-    assert "更正后结余 84.21 元" in repr(paper.build_account_notice(row, iso("2026-07-03"), ""))
+
+    assert [line.fen for line in queries.list_statement_lines(statement)] == [20, 4000]
+    assert [line.fen for line in queries.list_statement_corrections(statement)] == [50_00, 6_00]
+    assert "更正后结余 84.21 元" in repr(paper.build_account_notice(statement, iso("2026-07-03"), ""))
 
 
 def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
@@ -92,11 +102,13 @@ def test_the_opening_balance_is_written_once_unless_it_was_cancelled(coop):
         coop.record("opening", 200_00, OPENED)
     books.reverse_money_line(books=coop.books, line=line, why="记错了", **at(OPENED))
     coop.record("opening", 200_00, OPENED)
+
     assert json.loads(coop.statement(OPENED, OPENED, on=OPENED).content)["closing"] == 200_00
 
 
 def test_the_list_of_members_adds_up_the_shares_of_its_day(coop):
     for name, shares, since in (("荷大", 1000, OPENED), ("荷二", 750, "2026-03-01"), ("荷三", 500, "2026-03-02")):
         coop.member(name, shares, since)
-    row = statements.create_member_statement(books=coop.books, **at("2026-03-01"))
-    assert "成员 2 人，共 17.5 股" in repr(paper.build_member_list_notice(row, iso("2026-03-01"), ""))
+    statement = statements.create_member_statement(books=coop.books, **at("2026-03-01"))
+
+    assert "成员 2 人，共 17.5 股" in repr(paper.build_member_list_notice(statement, iso("2026-03-01"), ""))

@@ -53,59 +53,64 @@ def day(ago: int = 0) -> date:
 
 
 def file(data, name):
-    made = io.BytesIO(data)
-    made.name = name
-    return made
+    upload = io.BytesIO(data)
+    upload.name = name
+    return upload
 
 
 class Village:
     """Books that began 200 days ago with ten assets and 100,000 yuan; three adults behind one door and a child."""
 
     def __init__(self, code: str = "HT", name: str = "荷塘村", place: Place | None = None) -> None:
-        how = acting(200)
+        arguments = acting(200)
         street = Place.objects.get(path="BG/")
-        self.place = place or add_place(parent=street, kind="village", code=code, name=name, **how)
-        part = add_place(parent=self.place, kind="building", code="1", name="1 组", **how)
-        self.doors = [add_place(parent=part, kind="door", code=str(n), name=f"1-{n}", **how) for n in (1, 2)]
+        self.place = place or add_place(parent=street, kind="village", code=code, name=name, **arguments)
+        building = add_place(parent=self.place, kind="building", code="1", name="1 组", **arguments)
+        self.doors = [
+            add_place(parent=building, kind="door", code=str(number), name=f"1-{number}", **arguments)
+            for number in (1, 2)
+        ]
         self.doer = group(self.place, f"{code}:company", "unit", f"{name}实业公司")
-        self.books = books.open_account_books(place=self.place, kind="collective", name=f"{name}合作社", **how)
+        self.books = books.open_account_books(place=self.place, kind="collective", name=f"{name}合作社", **arguments)
         self.bring("assets", ASSETS, ago=200)
         books.record_income_and_spending(
-            books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **how
+            books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **arguments
         )
-        born = {
+        members_by_name = {
             "荷大": (1950, 0, 1000),
             "荷二": (1955, 0, 750),
             "塘三": (1960, 1, 1300),
             "塘小": (day().year - 9, 1, 500),
         }
         self.people = {
-            who: add_person(name=who, place=self.doors[door], birth_year=year, **how)
-            for who, (year, door, _shares) in born.items()
+            member_name: add_person(name=member_name, place=self.doors[door], birth_year=year, **arguments)
+            for member_name, (year, door, _shares) in members_by_name.items()
         }
         self.stakes = {
-            who: Stake(person=self.people[who], name=who, shares=shares, starts_on=day(900), why="股改")
-            for who, (_year, _door, shares) in born.items()
+            member_name: Stake(
+                person=self.people[member_name], name=member_name, shares=shares, starts_on=day(900), why="股改"
+            )
+            for member_name, (_year, _door, shares) in members_by_name.items()
         }
-        members.admit_members(books=self.books, rows=list(self.stakes.values()), **how)
+        members.admit_members(books=self.books, rows=list(self.stakes.values()), **arguments)
 
     def bring(self, kind: str, data: str | bytes, ago: int = 0):
         data = data.encode() if isinstance(data, str) else data
         sheet = read_spreadsheet(data)
-        how = acting(ago)
-        self.source = history.create_import_record(kind=kind, name="表", data=data, **how)
+        arguments = acting(ago)
+        self.source = history.create_import_record(kind=kind, name="表", data=data, **arguments)
         mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
         plan = import_list(
-            IMPORT_TYPES[kind], sheet, mapped, community=self.place, leave_out=True, source=self.source, **how
+            IMPORT_TYPES[kind], sheet, mapped, community=self.place, leave_out=True, source=self.source, **arguments
         )
         history.mark_import_done(self.source)
         return plan
 
     def write(self, asset: str, ago: int = 150, years: int = 3, **terms: Any) -> Contract:
         terms = {"tenant": "荷香商店", "starts_on": day(100), "yearly": 12_000_00, "months": 3, **terms}
-        row = Contract(**{"ends_on": rent.compute_term_end(terms["starts_on"], years), **terms})
+        contract = Contract(**{"ends_on": rent.compute_term_end(terms["starts_on"], years), **terms})
         return contracts.create_contracts(
-            books=self.books, contracts=[(row, [self.books.assets.get(code=asset)])], **acting(ago)
+            books=self.books, contracts=[(contract, [self.books.assets.get(code=asset)])], **acting(ago)
         )[0]
 
     def earlier(self, asset: str, **terms: Any) -> Contract:
@@ -113,28 +118,31 @@ class Village:
 
     def sit(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
-        how = acting(ago + 16)
-        number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **how).thread.number
+        arguments = acting(ago + 16)
+        number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **arguments).thread.number
         starts_at: datetime = acting(ago)["now"]
-        owners = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
-        meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owners, **how)
-        if owners:
+        owner_details = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
+        meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owner_details, **arguments)
+        if owner_details:
             meetings.add_to_meeting_roll(
-                number=number, lines=[meetings.NewRollLine("owner", name=n) for n in "甲乙丙"], **how
+                number=number,
+                lines=[meetings.NewRollLine("owner", name=owner_name) for owner_name in "甲乙丙"],
+                **arguments,
             )
-        meetings.record_notice_posted(number=number, posted_at=how["now"], where="公开栏", **how)
+
+        meetings.record_notice_posted(number=number, posted_at=arguments["now"], where="公开栏", **arguments)
         return {"number": number, "by": SYSTEM, "now": starts_at}
 
     def decide(self, row: Any, procedure: str = "member_assembly", aside: str = "", text: str = "") -> str:
         """Passed 140 days ago, in force 120 days ago; gives the resolution's number."""
-        how = self.sit(row, procedure)
-        roll = row.books.group.meetings.get(thread__number=how["number"]).roll.order_by("pk")
-        seats = {line.name: meetings.sign_in_attendee(listed=line.uuid, **how).uuid for line in roll}
-        meetings.open_meeting_sitting(**how)
+        arguments = self.sit(row, procedure)
+        roll = row.books.group.meetings.get(thread__number=arguments["number"]).roll.order_by("pk")
+        seats = {line.name: meetings.sign_in_attendee(listed=line.uuid, **arguments).uuid for line in roll}
+        meetings.open_meeting_sitting(**arguments)
         if aside:
-            meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **how)
+            meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **arguments)
         area = {"area": 300, "area_yes": 300} if procedure == "owners_major" else {}
-        return self.resolve(how, list(seats.values()), text or motions.format_draft_motion(row), **area)
+        return self.resolve(arguments, list(seats.values()), text or motions.format_draft_motion(row), **area)
 
     def resolve(self, how: dict[str, Any], seats: list[Any], text: str, **area: int) -> str:
         motion = floor.propose_motion(item=1, text=text, mover=seats[0], **how).uuid
@@ -144,12 +152,12 @@ class Village:
         number = floor.create_resolution(motion=motion, **how).thread.number
         meetings.record_agenda_item_result(order=1, text="通过", **how)
         meetings.close_meeting(**how)
-        after = how | {"number": number}
+        resolution_arguments = how | {"number": number}
         floor.add_resolution_duty(
-            owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **after
+            owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **resolution_arguments
         )
-        floor.post_resolution(where="公开栏", **after)
-        floor.put_resolution_in_force(**after | {"now": how["now"] + timedelta(days=20)})
+        floor.post_resolution(where="公开栏", **resolution_arguments)
+        floor.put_resolution_in_force(**resolution_arguments | {"now": how["now"] + timedelta(days=20)})
         return number
 
 

@@ -31,14 +31,14 @@ def room(name: str, seats: int | None, path: str = "BG/GH/") -> Facility:
 
 
 def neighbours(door: Place, many: int) -> list[Person]:
-    rows = [Person(name=name, name_key=build_name_key(name), added_at=at(-900)) for name in NAMES[:many]]
-    for row in rows:
-        row.place = door
-        row.place_path = door.path
-        row.birth_year = 1950
-    for row in Person.objects.bulk_create(rows):
-        search.index_person(row)
-    return rows
+    people = [Person(name=name, name_key=build_name_key(name), added_at=at(-900)) for name in NAMES[:many]]
+    for person in people:
+        person.place = door
+        person.place_path = door.path
+        person.birth_year = 1950
+    for person in Person.objects.bulk_create(people):
+        search.index_person(person)
+    return people
 
 
 def card(person: Person) -> Viewer:
@@ -51,14 +51,17 @@ class Class:
     def __init__(self, place, *, day=0, by=SYSTEM, kind="course", dates=1, helpers=0, seats=None, kept=0, **more):
         self.day = day
         self.by = by
-        where = more.pop("room", None)
+        facility = more.pop("room", None)
         words = more.pop("words", ActivityDescription("手机课"))
-        when = [OccasionPlan(at(day + 3 + n, 9), at(day + 3 + n, 11), where, "二楼", helpers) for n in range(dates)]
-        window = PlaceSettings(seats, kept, at(day + 1, 17), "活到老，学到老") if seats else None
-        made = planning.announce_activity(
-            kind=kind, words=words, place=place, when=when, seats=window, by=by, now=at(day, 8), **more
+        plans = [
+            OccasionPlan(at(day + 3 + offset, 9), at(day + 3 + offset, 11), facility, "二楼", helpers)
+            for offset in range(dates)
+        ]
+        seat_settings = PlaceSettings(seats, kept, at(day + 1, 17), "活到老，学到老") if seats else None
+        activity = planning.announce_activity(
+            kind=kind, words=words, place=place, when=plans, seats=seat_settings, by=by, now=at(day, 8), **more
         )
-        self.number = made.number
+        self.number = activity.number
 
     @property
     def row(self) -> Activity:
@@ -69,7 +72,7 @@ class Class:
 
     def sign(self, *people) -> list[str]:
         return sign_ups.sign_up_parties(
-            parties=[one if isinstance(one, list) else [one] for one in people], **self.how()
+            parties=[party if isinstance(party, list) else [party] for party in people], **self.how()
         )
 
     def close(self) -> Class:
@@ -84,8 +87,8 @@ class Class:
         return self
 
     def standing(self, state: str) -> list:
-        rows = self.row.sign_ups.filter(state=state, occasion=None)
-        return list(rows.select_related("person").order_by("rank", "pk"))
+        sign_up_rows = self.row.sign_ups.filter(state=state, occasion=None)
+        return list(sign_up_rows.select_related("person").order_by("rank", "pk"))
 
     def roll(self, came, order=1, **more):
         return attendance.record_attendance(

@@ -31,9 +31,9 @@ def when(starts: str, minutes: int = 120, room: Facility | None = None, helpers:
 
 
 def announce(world: World, *dates: str | OccasionPlan, now: str = NOW, **more: Any) -> Activity:
-    usual = {"kind": "course", "words": ActivityDescription("手机课"), "place": world.gh, "by": SYSTEM}
-    wanted = [when(one) if isinstance(one, str) else one for one in dates]
-    return planning.announce_activity(when=wanted, now=moment(now), **usual | more)
+    defaults = {"kind": "course", "words": ActivityDescription("手机课"), "place": world.gh, "by": SYSTEM}
+    plans = [when(start) if isinstance(start, str) else start for start in dates]
+    return planning.announce_activity(when=plans, now=moment(now), **defaults | more)
 
 
 def on(activity: Activity, now: str = NOW) -> dict[str, Any]:
@@ -43,9 +43,9 @@ def on(activity: Activity, now: str = NOW) -> dict[str, Any]:
 
 def record(activity: Activity, starts: str, minutes: int = 120, **columns: Any) -> Occasion:
     """Write a past occasion directly, for tests of sums."""
-    one = when(starts, minutes)
-    usual = {"starts_at": one.starts, "ends_at": one.ends, "changed_at": moment(NOW), "rolled_at": one.ends}
-    return Occasion.objects.create(activity=activity, order=next(_orders), **usual | columns)
+    plan = when(starts, minutes)
+    defaults = {"starts_at": plan.starts, "ends_at": plan.ends, "changed_at": moment(NOW), "rolled_at": plan.ends}
+    return Occasion.objects.create(activity=activity, order=next(_orders), **defaults | columns)
 
 
 def due_days(world: World, kind: str, now: str) -> list[str]:

@@ -58,24 +58,27 @@ UNCHECKED = {
 def test_an_association(s: Scene) -> None:
     wang = s.world.wang
     li = s.world.li
-    about = associations.AssociationProfile("腰鼓队", "culture", "arts", "一起打腰鼓")
+    profile = associations.AssociationProfile("腰鼓队", "culture", "arts", "一起打腰鼓")
     s.party("leader", wang)
     s.party("member", li)
+
     s.do(
         associations.set_filing_requirements,
         step="filed",
         terms=associations_rules.FilingRequirements(s.today, 1, 0, (), "本地办法"),
         by=s.clerk,
     )
-    row = s.do(associations.found_association, about=about, place=s.world.gh, leader=wang, by=s.worker)
-    do = partial(s.do, number=row.number, by=s.worker)
+    association = s.do(associations.found_association, about=profile, place=s.world.gh, leader=wang, by=s.worker)
+    do = partial(s.do, number=association.number, by=s.worker)
+
     do(associations.add_association_members, people=[li])
-    do(associations.update_association, about=replace(about, meets="周三"))
+    do(associations.update_association, about=replace(profile, meets="周三"))
     do(associations.request_association_filing)
     do(associations.send_back_filing_request, why="少一份章程", by=s.clerk)
     do(associations.record_association_filing, step="filed", papers=(), by=s.clerk)
+
     once_filed = {"allowed": "activity.run and association.file or leader and association.file", "by": s.clerk}
-    do(associations.update_association, about=replace(about, name="秧歌队"), **once_filed)
+    do(associations.update_association, about=replace(profile, name="秧歌队"), **once_filed)
     do(associations.suspend_or_close_association, why="天冷", for_good=False)
     do(associations.reactivate_association)
     do(associations.post_annual_account, year=s.today.year)
@@ -102,6 +105,7 @@ def announce_course(s: Scene, **more: object) -> Class:
     appoint_to_office(group=club, title="会长", person=officer, starts_on=date(2022, 1, 1), **s.system)
     for name, person in (("officer", officer), ("former officer", former), ("leader", leader), ("guest", s.world.wang)):
         s.party(name, person)
+
     return Class(s.world.gh, group=club, leader=leader, **more)
 
 
@@ -120,7 +124,7 @@ def announce_course(s: Scene, **more: object) -> Class:
 )
 def test_planning_an_activity(s: Scene) -> None:
     fair = announce_course(s, kind="festival").row
-    when = [OccasionPlan(at(5, 9), at(5, 11), spot="广场")]
+    plans = [OccasionPlan(at(5, 9), at(5, 11), spot="广场")]
     announce = partial(
         s.do,
         planning.announce_activity,
@@ -129,13 +133,13 @@ def test_planning_an_activity(s: Scene) -> None:
         place=s.world.gh,
         by=s.worker,
     )
-    announce(when=when, group=fair.group)
-    announce(when=when, allowed="activity.run")
+    announce(when=plans, group=fair.group)
+    announce(when=plans, allowed="activity.run")
     announce(when=[OccasionPlan(at(3, 9), at(3, 10), spot="三楼")], parent=fair, allowed=RUNNERS)
 
     do = partial(s.do, number=fair.number, by=s.worker)
     do(planning.update_activity, words=ActivityDescription("睦邻节"), leader=fair.leader)
-    do(dates.add_occasions_to_activity, when=when)
+    do(dates.add_occasions_to_activity, when=plans)
     do(dates.reschedule_activity_occasion, order=2, to=OccasionPlan(at(6, 9), at(6, 11), spot="广场"), why="下雨")
     do(dates.cancel_activity_occasion, order=2, why="还下雨")
     do(dates.move_or_cancel_activity_day, day=None, why="不办了")
@@ -209,10 +213,12 @@ def test_the_roll(s: Scene) -> None:
     wang = s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
     do(sign_ups.sign_up_helpers, order=1, people=[wang])
+
     s.now = at(3, 12)
     do(attendance.record_attendance, order=1, came=[wang, s.world.li])
     do(attendance.issue_course_certificates, person=s.world.li, allowed=RUNNERS)
     do(attendance.issue_course_certificates, allowed=RUNNERS)
+
     s.party("recorder", s.worker)
     do(attendance.confirm_helper_shifts, order=1, by=s.colleague)
     s.party("guest", s.world.li)
@@ -238,6 +244,7 @@ def test_a_lesson(s: Scene) -> None:
         s.do, number=s.do(lessons.create_lesson, words=words, place=s.world.gh, by=s.worker).number, by=s.worker
     )
     s.party("writer", s.worker)
+
     do(lessons.update_lesson_draft, words=replace(words, teacher="吴老师"))
     do(lessons.set_lesson_captions, data="WEBVTT\n\n00:00:01.000 --> 00:00:02.000\n不转账\n".encode())
     do(recording_uploads.receive_upload_chunk, size=1000, mark="m", offset=0, data=[b"ID3" + bytes(97)])

@@ -27,44 +27,57 @@ def world(db):
 
 def with_card(person) -> Client:
     client = Client()
-    issued = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    issued_card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+
+    assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
+
     return client
 
 
 def test_a_class_from_the_counter_to_the_certificate(world):
     desk = signed_in("gh-worker", "worker", world.gh)
     hall = room("礼堂", 30)
-    said = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
-    when = {"day": str(to_local_date(at(6))), "starts": "上午9点", "ends": "十一点"}
-    assert desk.post("/desk/activities/new/", said | when).status_code == 302
-    row = Activity.objects.get()
-    assert (row.places, row.closes_at, row.leader) == (30, at(3, 17), world.li)
-    page = f"/activities/{row.number}/"
-    keep = f"/desk/activities/{row.number}/"
-    assert "未找到“王贵方”" in desk.post(page, {"do": "come", "who": "王贵方"}).text
-    slip = desk.post(page, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"})["Location"]
-    assert ("小宝" in desk.get(slip).text, "王桂芳" in Client().get(slip).text) == (True, False)
-    assert desk.get(f"{keep}slip.pdf?{slip.partition('?')[2]}").content.startswith(b"%PDF")
+    activity_data = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
+    time_data = {"day": str(to_local_date(at(6))), "starts": "上午9点", "ends": "十一点"}
+
+    assert desk.post("/desk/activities/new/", activity_data | time_data).status_code == 302
+
+    activity = Activity.objects.get()
+    assert (activity.places, activity.closes_at, activity.leader) == (30, at(3, 17), world.li)
+
+    public_url = f"/activities/{activity.number}/"
+    desk_url = f"/desk/activities/{activity.number}/"
+    assert "未找到“王贵方”" in desk.post(public_url, {"do": "come", "who": "王贵方"}).text
+
+    slip_url = desk.post(public_url, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"})["Location"]
+    assert ("小宝" in desk.get(slip_url).text, "王桂芳" in Client().get(slip_url).text) == (True, False)
+    assert desk.get(f"{desk_url}slip.pdf?{slip_url.partition('?')[2]}").content.startswith(b"%PDF")
+
     with time_machine.travel(at(6, 12)):
         desk = signed_in("gh-colleague", "worker", world.gh)
-        roll = f"{keep}1/"
+        roll_url = f"{desk_url}1/"
         lottery.advance_due_lotteries(now=timezone.now())
-        sent = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
-        assert "以下人员尚未标记：小宝" in desk.post(roll, sent).text
-        assert desk.post(roll, sent | {"rest": "on"}).status_code == 302
-        assert sorted((one.who, one.person and one.person.guest) for one in Presence.objects.all()) == sorted(
-            [("王桂芳", False), ("小宝", True), ("李志强", False), ("过路人", None)]
+        roll_data = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
+
+        assert "以下人员尚未标记：小宝" in desk.post(roll_url, roll_data).text
+        assert desk.post(roll_url, roll_data | {"rest": "on"}).status_code == 302
+        assert sorted(
+            (presence.who, presence.person and presence.person.guest) for presence in Presence.objects.all()
+        ) == sorted([("王桂芳", False), ("小宝", True), ("李志强", False), ("过路人", None)])
+
+        stale_page = desk.post(roll_url, roll_data | {"others": ""}).text
+        assert "点名册已被他人修改" in stale_page
+        assert 'name="based_on" value="new"' in stale_page, (
+            "a second press does not replace the roll that she has not seen"
         )
-        stale = desk.post(roll, sent | {"others": ""}).text
-        assert "点名册已被他人修改" in stale
-        assert 'name="based_on" value="new"' in stale, "a second press does not replace the roll that she has not seen"
-        assert 'name="based_on" value="new"' not in desk.get(roll, {"do": "roll"}).text
-        hers = with_card(world.wang)
-        assert hers.post(page, {"do": "certify"}, follow=True).content.startswith(b"%PDF")
-        assert "手机课" in hers.get("/me/year/").text
-        checked = Client().get("/hours/proof/", {"number": Proof.objects.get().number.lower()}).text
-        assert ("与当前点名册一致" in checked, "王桂芳" in checked) == (True, False)
+        assert 'name="based_on" value="new"' not in desk.get(roll_url, {"do": "roll"}).text
+
+        pupil_client = with_card(world.wang)
+        assert pupil_client.post(public_url, {"do": "certify"}, follow=True).content.startswith(b"%PDF")
+        assert "手机课" in pupil_client.get("/me/year/").text
+
+        proof_page = Client().get("/hours/proof/", {"number": Proof.objects.get().number.lower()}).text
+        assert ("与当前点名册一致" in proof_page, "王桂芳" in proof_page) == (True, False)
 
 
 def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):
@@ -72,16 +85,18 @@ def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):
     course = Class(world.gh, day=-3, leader=world.li, dates=3)
     course.sign(world.wang)
     leader = with_card(world.li)
-    other = with_card(pupil)
+    pupil_client = with_card(pupil)
     for path in (f"/desk/activities/{course.number}/", f"/desk/activities/{course.number}/1/"):
         text = leader.get(path).text
         assert [word in text for word in ("王桂芳", "3 幢", world.wang.phone)] == [True, False, False]
-        assert other.get(path).status_code == 404
-    page = f"/activities/{course.number}/"
+        assert pupil_client.get(path).status_code == 404
+
+    public_url = f"/activities/{course.number}/"
     code = SignUp.objects.get().code
-    assert other.get(f"/desk/activities/{course.number}/slip.pdf?code={code}").status_code == 404
-    assert other.post(page, {"do": "give_back", "code": code}).status_code == 404
-    assert other.post(page, {"do": "come", "who": "李志强"}).status_code == 302
+
+    assert pupil_client.get(f"/desk/activities/{course.number}/slip.pdf?code={code}").status_code == 404
+    assert pupil_client.post(public_url, {"do": "give_back", "code": code}).status_code == 404
+    assert pupil_client.post(public_url, {"do": "come", "who": "李志强"}).status_code == 302
     assert SignUp.objects.latest("pk").person == pupil
 
 
@@ -90,28 +105,31 @@ def test_the_wall_sheet_and_the_download_show_the_draw_and_no_name(world):
     course = Class(world.gh, day=-2, seats=2)
     course.sign(*people)
     course.draw()
-    page = f"/activities/{course.number}/"
-    text = Client().get(page).text
-    lines = Client().get(f"{page}draw.txt").text.splitlines()
+    public_url = f"/activities/{course.number}/"
+    text = Client().get(public_url).text
+    lines = Client().get(f"{public_url}draw.txt").text.splitlines()
+
     assert lines[:3] == ["活到老学到老", course.row.day_code, "2"]
-    assert sorted(lines[3:]) == sorted(f"{one.code} 1 1" for one in SignUp.objects.all())
-    assert all(one.code in text and one.who not in text for one in SignUp.objects.all())
-    assert Client().get(f"{page}list.pdf").content.startswith(b"%PDF")
+    assert sorted(lines[3:]) == sorted(f"{sign_up.code} 1 1" for sign_up in SignUp.objects.all())
+    assert all(sign_up.code in text and sign_up.who not in text for sign_up in SignUp.objects.all())
+    assert Client().get(f"{public_url}list.pdf").content.startswith(b"%PDF")
 
 
 def test_a_subscribed_calendar_follows_a_move(world):
     course = Class(world.gh)
 
     def event():
-        (found,) = Calendar.from_ical(Client().get("/calendar.ics").content).walk("VEVENT")
-        return str(found["uid"]), found["sequence"], found["dtstart"].dt
+        (calendar_event,) = Calendar.from_ical(Client().get("/calendar.ics").content).walk("VEVENT")
+        return str(calendar_event["uid"]), calendar_event["sequence"], calendar_event["dtstart"].dt
 
     uid, sequence, _starts = event()
     dates.reschedule_activity_occasion(
         order=1, to=OccasionPlan(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1)
     )
+
     assert event()[::2] == (uid, at(5, 14))
     assert event()[1] > sequence
+
     month = f"{to_local_date(Occasion.objects.get().starts_at):%Y-%m}"
     assert [
         "手机课" in Client().get("/calendar/", {"month": month, "place": p}).text for p in ("BG/GH/", "BG/YX/")
@@ -120,32 +138,45 @@ def test_a_subscribed_calendar_follows_a_move(world):
 
 def test_a_course_leads_to_its_published_lessons(world):
     course = Class(world.gh)
-    how = {"by": world.worker, "now": at(0, 9)}
-    shown, _draft = (
+    as_worker = {"by": world.worker, "now": at(0, 9)}
+    published_number, _draft = (
         lessons.create_lesson(
-            words=lessons.LessonContent(title, "先开机。", course=course.row), place=world.gh, **how
+            words=lessons.LessonContent(title, "先开机。", course=course.row), place=world.gh, **as_worker
         ).number
         for title in ("怎么发语音", "还没写完的")
     )
-    lessons.submit_lesson_for_review(number=shown, **how)
-    lessons.publish_lesson(number=shown, **how | {"by": world.clerk})
+    lessons.submit_lesson_for_review(number=published_number, **as_worker)
+    lessons.publish_lesson(number=published_number, **as_worker | {"by": world.clerk})
     page = Client().get(f"/activities/{course.number}/").text
-    assert f'href="/lessons/{shown}/"' in page
+
+    assert f'href="/lessons/{published_number}/"' in page
     assert "还没写完的" not in page
 
 
 def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(world):
     course = Class(world.gh, helpers=2)
     desk = signed_in("gh-worker", "worker", world.gh)
-    page = f"/activities/{course.number}/"
-    keep = f"/desk/activities/{course.number}/"
-    assert "还缺 2 人" in desk.get(page).text
-    assert desk.post(page, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
-    assert "还缺 1 人" in desk.get(page).text
-    tea = {"do": "money", "planned": "yes", "kind": "food", "what": "茶叶", "fen": "30", "day": to_local_date(at(3))}
-    assert desk.post(keep, tea).status_code == 302
-    assert "预算 ¥30.00" in desk.get(page).text
+    public_url = f"/activities/{course.number}/"
+    desk_url = f"/desk/activities/{course.number}/"
+
+    assert "还缺 2 人" in desk.get(public_url).text
     assert (
-        desk.post(keep, {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}).status_code == 302
+        desk.post(public_url, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
     )
-    assert "预算 ¥30.00" not in desk.get(page).text
+    assert "还缺 1 人" in desk.get(public_url).text
+
+    tea_expense = {
+        "do": "money",
+        "planned": "yes",
+        "kind": "food",
+        "what": "茶叶",
+        "fen": "30",
+        "day": to_local_date(at(3)),
+    }
+    assert desk.post(desk_url, tea_expense).status_code == 302
+    assert "预算 ¥30.00" in desk.get(public_url).text
+    assert (
+        desk.post(desk_url, {"do": "counter", "line": course.row.thread.money.get().uuid, "why": "不买"}).status_code
+        == 302
+    )
+    assert "预算 ¥30.00" not in desk.get(public_url).text

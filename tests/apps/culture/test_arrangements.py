@@ -40,9 +40,9 @@ def hall(world):
 
 @pytest.fixture
 def course(world, hall):
-    made = Class(world.gh, room=hall, dates=2)
-    made.sign(world.wang)
-    return made
+    new_course = Class(world.gh, room=hall, dates=2)
+    new_course.sign(world.wang)
+    return new_course
 
 
 def tasks(world, now=None) -> list[str]:
@@ -52,17 +52,20 @@ def tasks(world, now=None) -> list[str]:
 
 def change(hall, hour: float, **facts) -> None:
     hall.refresh_from_db()
-    said = facilities.FacilityDetails(**{name: getattr(hall, name) for name in facilities.EDITABLE_FIELDS})
-    facilities.update_facility(facility=hall, said=replace(said, **facts), by=SYSTEM, now=at(0, hour))
+    details = facilities.FacilityDetails(**{name: getattr(hall, name) for name in facilities.EDITABLE_FIELDS})
+    facilities.update_facility(facility=hall, said=replace(details, **facts), by=SYSTEM, now=at(0, hour))
 
 
 def test_a_closed_room_is_said_once_and_so_is_that_it_is_open_again(world, hall, course):
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
+
     assert tasks(world) == ["手机课 · 场地已停用"]
     assert ring(world.wang, at(0, 11)) == [CLOSED]
+
     course.sign(world.li)
     assert tasks(world, at(1, 9)) == ["手机课 · 场地已停用"]
-    assert [waiting_for(one, at(1, 9)) for one in (world.wang, world.li)] == [[], [CLOSED]]
+    assert [waiting_for(person, at(1, 9)) for person in (world.wang, world.li)] == [[], [CLOSED]]
+
     facilities.reopen_facility(facility=hall, by=SYSTEM, now=at(1, 10))
     assert tasks(world, at(1, 11)) == tasks(world, at(1, 12)) == []
     assert waiting_for(world.wang, at(1, 12)) == ["“手机课”：活动室已恢复使用，活动照常在此举办。"]
@@ -71,7 +74,7 @@ def test_a_closed_room_is_said_once_and_so_is_that_it_is_open_again(world, hall,
 
 def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, course):
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
-    for order, left in ((1, ["手机课 · 场地已停用"]), (2, [])):
+    for order, remaining_tasks in ((1, ["手机课 · 场地已停用"]), (2, [])):
         tasks(world)
         dates.reschedule_activity_occasion(
             order=order,
@@ -79,7 +82,8 @@ def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, cours
             why="换地方",
             **course.how(0, 11),
         )
-        assert tasks(world) == left
+        assert tasks(world) == remaining_tasks
+
     assert CLOSED not in waiting_for(world.wang, at(0, 12))
 
 
@@ -87,12 +91,15 @@ def test_new_hours_matter_only_for_a_date_that_lay_within_the_old_ones(world, ha
     change(hall, 7, hours="每天 8:00-10:00")
     Class(world.gh, room=hall)
     change(hall, 9, hours="每天 14:00-17:00")
+
     assert tasks(world) == []
+
     change(hall, 9.5, hours="每天 8:00-17:00")
     Class(world.gh, day=1, room=hall)
     for hour, hours in ((33, "每天 13:00-17:00"), (34, "每天 10:00-17:00")):
         change(hall, hour, hours=hours)
         assert tasks(world, at(1, 11)) == ["手机课 · 开放时间已调整，届时场地不开放"]
+
     change(hall, 35.5, hours="每天 9:00-11:00")
     assert tasks(world, at(1, 12)) == []
 
@@ -102,11 +109,14 @@ def test_who_might_find_the_door_locked_is_warned_once_and_hears_when_it_is_open
     Class(world.gh, room=hall, dates=2).sign(world.wang)
     change(hall, 10, hours="每天 14:00-17:00")
     tasks(world)
+
     assert ring(world.wang, at(0, 11)) == [
         "“手机课”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     ]
+
     tasks(world, at(1, 9))
     assert waiting_for(world.wang, at(1, 9)) == []
+
     change(hall, 34, hours="每天 8:00-17:00")
     tasks(world, at(1, 11))
     assert waiting_for(world.wang, at(1, 11)) == ["“手机课”：活动室到时候开门，请按最近通知的时间来。"]
@@ -117,11 +127,14 @@ def test_a_smaller_room_is_news_only_when_those_with_a_place_do_not_fit(world, h
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     SignUp.objects.update(state=SignUp.State.IN)
     change(hall, 9.5, capacity=2)
+
     assert tasks(world, at(0, 9.5)) == ["手机课 · 场地容量不足"]
     assert not any("无法容纳" in text for text in ring(world.wang, at(0, 9.5)))
+
     change(hall, 10, capacity=1)
     tasks(world)
     assert ring(world.wang, at(0, 11)) == ["“手机课”：活动室无法容纳所有报名者，社区正在协调。前往前请先致电社区。"]
+
     change(hall, 11.5, capacity=3)
     assert tasks(world, at(0, 12)) == []
     assert waiting_for(world.wang, at(0, 12)) == ["“手机课”：活动室座位已足够，有名额的居民均可参加。"]
@@ -130,9 +143,12 @@ def test_a_smaller_room_is_news_only_when_those_with_a_place_do_not_fit(world, h
 def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course):
     course.sign(world.li)
     change(hall, 10, capacity=1)
+
     assert tasks(world) == ["手机课 · 场地容量不足"]
+
     arrangement_checks.mark_setback_handled(setback=Setback.objects.get(), by=world.worker, now=at(0, 11))
     assert (tasks(world), Notification.objects.count()) == ([], 2)
+
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 11))
     assert tasks(world) == ["手机课 · 场地已停用"]
 
@@ -141,47 +157,53 @@ def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     course = Class(world.gh, seats=3)
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
     lottery.change_activity_seat_counts(places=1, kept=0, **course.how())
+
     assert tasks(world) == ["手机课 · 名额少于同行报名人数"]
     assert "请分开报名" in waiting_for(world.li, at(0, 11))[0]
 
 
 def test_ending_the_office_of_a_leader_asks_for_another(world):
-    how = {"by": SYSTEM, "now": at(0, 8)}
-    club = create_group(key="GH:club", kind="association", name="老年学堂", place=world.gh, **how)
-    office = appoint_to_office(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **how)
+    as_system = {"by": SYSTEM, "now": at(0, 8)}
+    club = create_group(key="GH:club", kind="association", name="老年学堂", place=world.gh, **as_system)
+    office = appoint_to_office(group=club, title="会长", person=world.li, starts_on=date(2020, 1, 1), **as_system)
     Class(world.gh, group=club, leader=world.li)
-    assert [one.title for _watch, one in arrangement_checks.list_dependent_arrangements([office], at(0, 9))] == [
-        "手机课"
-    ]
+
+    assert [
+        arrangement.title for _watch, arrangement in arrangement_checks.list_dependent_arrangements([office], at(0, 9))
+    ] == ["手机课"]
     assert tasks(world) == []
-    end_office_term(office=office, **how)
+
+    end_office_term(office=office, **as_system)
     assert tasks(world) == ["手机课 · 带队人已卸任或不在本地"]
-    appoint_to_office(group=club, title="顾问", person=world.li, starts_on=to_local_date(at(1)), **how)
+
+    appoint_to_office(group=club, title="顾问", person=world.li, starts_on=to_local_date(at(1)), **as_system)
     assert tasks(world) == []
 
 
 def test_the_forms_of_a_room_name_what_depends_on_it(world, hall, course):
     client = signed_in("office-1", "office", world.street)
-    page = f"/desk/nearby/facilities/{hall.uuid}/"
-    for path in (f"{page}close/", f"{page}?do=close"):
+    facility_url = f"/desk/nearby/facilities/{hall.uuid}/"
+
+    for path in (f"{facility_url}close/", f"{facility_url}?do=close"):
         assert "相关安排（1）" in client.get(path).text
-    assert "手机课 · 场地已停用" in client.post(f"{page}close/", follow=True).text
+    assert "手机课 · 场地已停用" in client.post(f"{facility_url}close/", follow=True).text
     assert waiting_for(world.wang, timezone.now()) == [CLOSED]
     assert "原定场地已停用" in client.get(f"/activities/{course.number}/").text
-    task = f"/desk/setbacks/{Setback.objects.get().uuid}/"
-    assert CLOSED in client.get(task).text
-    assert client.post(task, {"do": "handled"})["Location"] == "/desk/"
+
+    task_url = f"/desk/setbacks/{Setback.objects.get().uuid}/"
+    assert CLOSED in client.get(task_url).text
+    assert client.post(task_url, {"do": "handled"})["Location"] == "/desk/"
     assert tasks(world) == []
 
 
 def test_a_quiet_check_asks_the_same_number_of_queries_however_much_is_arranged(world, hall, course):
-    with statements() as few:
+    with statements() as few_statements:
         arrangement_checks.check_arrangements(now=at(0, 11))
     for day in (5, 10, 15):
         Class(world.gh, day=day, room=hall, seats=3).sign(world.li)
-    with statements() as many:
+    with statements() as many_statements:
         arrangement_checks.check_arrangements(now=at(0, 11))
-    assert len(many) == len(few)
+    assert len(many_statements) == len(few_statements)
 
 
 @pytest.mark.parametrize("step", ["move", "cancel"])
@@ -189,9 +211,12 @@ def test_changing_the_date_of_a_festival_alone_names_the_parts_that_stay(world, 
     festival = Class(world.gh, kind="festival", dates=2, words=ActivityDescription("睦邻节"))
     Class(world.gh, kind="outing", parent=festival.row, words=ActivityDescription("百家宴"))
     worker = signed_in("gh-worker", "worker", world.gh)
-    first, second = (worker.get(f"/desk/activities/{festival.number}/{n}/?do={step}").text for n in (1, 2))
-    assert "整天改期或取消" in first
-    assert ("百家宴" in first, "百家宴" in second) == (True, False)
+    first_page, second_page = (
+        worker.get(f"/desk/activities/{festival.number}/{order}/?do={step}").text for order in (1, 2)
+    )
+
+    assert "整天改期或取消" in first_page
+    assert ("百家宴" in first_page, "百家宴" in second_page) == (True, False)
 
 
 def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
@@ -205,6 +230,7 @@ def test_the_class_hears_of_a_new_leader_once_and_not_that_one_is_sought(world):
     name_leader("马兰")
     name_leader("周青")
     assert ring(world.wang, at(0, 12)) == ["“手机课”：老师或带队人已调整，活动已安排妥当。"]
+
     name_leader("周青")
     assert waiting_for(world.wang, at(0, 12)) == []
 
@@ -236,11 +262,14 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
     festival, _banquet = fair
     worker = signed_in("gh-worker", "worker", world.gh)
     form = {"do": step, "day": to_local_date(at(10)), "starts": "09:00", "ends": "11:00", "spot": "二楼", "why": "下雨"}
+
     assert LEFT in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
     assert tasks(world) == [LEFT]
     assert LEFT.partition(" · ")[2] in worker.get(f"/desk/setbacks/{Setback.objects.get().uuid}/").text
+
     warning = f"“百家宴”：“睦邻节”有变动，{name_day(3)}的本项目是否举办尚未确定。前往前请先致电社区。"
     assert ring(world.wang, at(0, 11)) == [warning]
+
     move_to(festival, 3)
     assert tasks(world, at(0, 12)) == []
     assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常举办，请按最新通知的时间参加。"]
@@ -249,10 +278,13 @@ def test_a_part_left_behind_is_a_task_and_its_people_are_warned(world, fair, ste
 def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     festival, banquet = fair
     move_to(festival, 10)
+
     assert tasks(world) == [LEFT]
+
     move_to(banquet, 10)
     assert tasks(world, at(0, 12)) == []
     assert ["改在" in text for text in ring(world.wang, at(0, 12))] == [True]
+
     dates.move_or_cancel_activity_day(
         day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13)
     )
@@ -264,6 +296,7 @@ def test_a_part_that_is_arranged_for_a_day_without_its_festival_is_left_alone(wo
     move_to(festival, 10)
     move_to(banquet, 3, hour=10)
     Class(world.gh, day=1, kind="outing", parent=festival.row, words=ActivityDescription("彩排"))
+
     assert tasks(world, at(1, 9)) == []
 
 
@@ -281,16 +314,19 @@ def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
 def test_a_part_outside_the_new_hours_of_its_festival_is_a_task(world, fair, starts, ends, flagged):
     set_hours(fair[0], starts, ends)
     assert tasks(world) == [OUTSIDE] * flagged
-    assert [row.cause for row in Setback.objects.all()] == ["festival_hours"] * flagged
+    assert [setback.cause for setback in Setback.objects.all()] == ["festival_hours"] * flagged
 
 
 def test_who_comes_to_a_part_hears_of_the_new_hours_and_that_they_were_put_back(world, fair):
     festival, _banquet = fair
     form = {"do": "move", "day": to_local_date(at(3)), "starts": "14:00", "ends": "16:00", "spot": "二楼", "why": "冷"}
     worker = signed_in("gh-worker", "worker", world.gh)
+
     assert OUTSIDE in worker.post(f"/desk/activities/{festival.number}/1/", form, follow=True).text
+
     warning = f"“百家宴”：“睦邻节”时间有调整，{name_day(3)}的本项目具体时间尚未确定。前往前请先致电社区。"
     assert ring(world.wang, at(0, 11)) == [warning]
+
     set_hours(festival, 9, 11)
     assert tasks(world, at(0, 12)) == []
     assert ring(world.wang, at(0, 12)) == [f"“百家宴”：{name_day(3)}照常举办，请按最新通知的时间参加。"]
@@ -314,16 +350,21 @@ def test_a_part_that_moved_to_another_day_before_its_festival_is_still_watched(w
     festival, banquet = fair
     move_to(banquet, 10)
     move_to(festival, 10)
+
     assert tasks(world) == []
+
     set_hours(festival, 14, 16, day=10)
     assert tasks(world) == [OUTSIDE]
+
     set_hours(banquet, 14, 16, day=10)
     assert tasks(world) == []
 
 
 def test_a_setback_stored_without_a_cause_is_migrated_and_stays_handled(world, fair):
     move_to(fair[0], 10)
+
     assert tasks(world) == [LEFT]
+
     Setback.objects.update(cause="", handled_at=at(0, 11))
     migration = import_module("mulin.core.notifications.migrations.0005_festival_causes")
     migration.name_festival_cause(apps, SimpleNamespace(connection=connection))

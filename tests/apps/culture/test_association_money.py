@@ -1,4 +1,4 @@
-"""Only its page decides who writes an association's money: `core.records.money` asks nobody."""
+"""Only the association's page decides who records its money, because `core.records.money` checks no permissions."""
 
 from contextlib import suppress
 from uuid import uuid4
@@ -21,11 +21,12 @@ def test_only_staff_and_officers_record_and_cancel_a_sum():
     club = town.make(Association, kind="culture", group=town.club, state="filed")
     address = reverse("culture:association_keep", args=[club.thread.number])
     for role, viewer in town.viewers.items():
-        wrong = town.make(Money, thread=club.thread, kind="dues", fen=500, incoming=True)
-        pay = {"do": "pay", "kind": "goods", "fen": "12.5", "day": "2026-03-01", "what": role}
-        for form in (pay, {"do": "counter", "line": str(wrong.uuid), "why": role}):
+        mistaken_line = town.make(Money, thread=club.thread, kind="dues", fen=500, incoming=True)
+        payment_form = {"do": "pay", "kind": "goods", "fen": "12.5", "day": "2026-03-01", "what": role}
+        for form in (payment_form, {"do": "counter", "line": str(mistaken_line.uuid), "why": role}):
             with suppress(Http404):
                 send_request(viewer, address, form | {"key": uuid4().hex})
+
     assert set(Money.objects.exclude(what="").values_list("what", "fen", "incoming")) == {
         (role, fen, incoming)
         for role in ("worker", "secretary", "office", "leader")

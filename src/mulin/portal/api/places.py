@@ -25,17 +25,17 @@ from mulin.portal.api.endpoints import ApiResult, api_endpoint
 )
 def list_places_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district and all its communities and villages, unpaginated."""
-    rows = Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
+    places = Place.objects.filter(kind__in=[Kind.STREET, *COMMUNITIES]).order_by("path")
     items = [
         {
-            "path": row.path,
-            "kind": row.kind,
-            "name": row.name,
-            "name_en": row.name_en,
-            "phone": row.phone,
-            "lat": None if row.lat_e7 is None else row.lat_e7 / E7,
-            "lon": None if row.lon_e7 is None else row.lon_e7 / E7,
+            "path": place.path,
+            "kind": place.kind,
+            "name": place.name,
+            "name_en": place.name_en,
+            "phone": place.phone,
+            "lat": None if place.lat_e7 is None else place.lat_e7 / E7,
+            "lon": None if place.lon_e7 is None else place.lon_e7 / E7,
         }
-        for row in gate.filter_visible(rows, ANONYMOUS, "export")
+        for place in gate.filter_visible(places, ANONYMOUS, "export")
     ]
     return ApiResult({"items": items})

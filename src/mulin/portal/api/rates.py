@@ -33,8 +33,8 @@ def _serialize_rate_with_interval(rate: Rate) -> dict[str, Any]:
     return {"n": rate.n, "silent": rate.silent, "share": share}
 
 
-def _serialize_performance_rates(found: RateSet) -> dict[str, Any]:
-    return {name: _serialize_rate_with_interval(rate) for name, rate in found._asdict().items()}
+def _serialize_performance_rates(rates: RateSet) -> dict[str, Any]:
+    return {name: _serialize_rate_with_interval(rate) for name, rate in rates._asdict().items()}
 
 
 @api_endpoint(
@@ -47,14 +47,16 @@ def _serialize_performance_rates(found: RateSet) -> dict[str, Any]:
 def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
     today = to_local_date(now)
-    span = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), given["months"]))
-    narrow = RateScope(span, place=given.get("place", ""))
-    least = get_minimum_sample_size(today)
-    by_place = compute_rates_by_group("community", narrow, now=now, least=least)
+    months = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), given["months"]))
+    scope = RateScope(months, place=given.get("place", ""))
+    minimum_sample = get_minimum_sample_size(today)
+    rates_by_place = compute_rates_by_group("community", scope, now=now, least=minimum_sample)
     value = {
-        "months": [f"{month // 100}-{month % 100:02}" for month in span],
-        "least": least,
-        **_serialize_performance_rates(compute_performance_rates(narrow, now=now, least=least)),
-        "places": [{"place": path, **_serialize_performance_rates(found)} for path, found in sorted(by_place.items())],
+        "months": [f"{month // 100}-{month % 100:02}" for month in months],
+        "least": minimum_sample,
+        **_serialize_performance_rates(compute_performance_rates(scope, now=now, least=minimum_sample)),
+        "places": [
+            {"place": path, **_serialize_performance_rates(rates)} for path, rates in sorted(rates_by_place.items())
+        ],
     }
     return ApiResult(value)

@@ -34,26 +34,29 @@ BEFORE = Parameter(
 )
 def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return one page of register entries, newest first; their sequence numbers have no gaps."""
-    rows = list_register_entries()
+    entries = list_register_entries()
     limit = given["limit"]
     if "cursor" in given:
-        rows = rows.filter(seq__lt=given["cursor"])
-    found = list(rows[:limit])
-    lines = parse_entry_rows(found)
-    told = get_public_actor_names({line.actor for line in lines})
+        entries = entries.filter(seq__lt=given["cursor"])
+
+    page_entries = list(entries[:limit])
+    lines = parse_entry_rows(page_entries)
+    actor_names = get_public_actor_names({line.actor for line in lines})
     items = [
         {
-            "seq": row.seq,
-            "at": format_local_timestamp(row.at),
-            "number": row.thread.number,
-            "kind": row.thread.kind,
-            "verb": row.verb,
-            "who": told.get(line.actor) or get_resident_label(line),
-            "what": describe_entry(row.thread.kind, line)[0],
-            "previous": row.previous,
-            "hash": row.hash,
+            "seq": entry.seq,
+            "at": format_local_timestamp(entry.at),
+            "number": entry.thread.number,
+            "kind": entry.thread.kind,
+            "verb": entry.verb,
+            "who": actor_names.get(line.actor) or get_resident_label(line),
+            "what": describe_entry(entry.thread.kind, line)[0],
+            "previous": entry.previous,
+            "hash": entry.hash,
         }
-        for row, line in zip(found, lines, strict=True)
+        for entry, line in zip(page_entries, lines, strict=True)
     ]
-    more = build_next_page_url(PATH, given, found[-1].seq) if found and found[-1].seq > 1 else None
-    return ApiResult({"items": items, "next": more})
+    next_url = (
+        build_next_page_url(PATH, given, page_entries[-1].seq) if page_entries and page_entries[-1].seq > 1 else None
+    )
+    return ApiResult({"items": items, "next": next_url})

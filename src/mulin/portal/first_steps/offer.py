@@ -37,8 +37,10 @@ def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:
         return None
     if not get_feature_switches().should_show_link(step.url, request):
         return None
+
     vars(request)["first_step_shown"] = True
     if step.is_open_to(request.viewer):
         return FirstStepHint(step, "")
+
     roles = (", " if is_english_active() else "、").join(step.list_roles())
     return FirstStepHint(step, _("请先由%(roles)s完成设置或登记。") % {"roles": roles})

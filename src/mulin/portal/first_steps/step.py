@@ -39,5 +39,5 @@ class FirstStep:
         """List the names of the roles that may take the suggested action."""
         admission = vars(resolve(reverse(self.to)).func)["admission"]
         roles = [role for role in ROLES.values() if set(self.verbs) <= set(role.verbs)]
-        admitted = {admission.verb, admission.or_verb}
-        return [str(role.name) for role in roles if not admission.verb or admitted & set(role.verbs)]
+        admitting_verbs = {admission.verb, admission.or_verb}
+        return [str(role.name) for role in roles if not admission.verb or admitting_verbs & set(role.verbs)]

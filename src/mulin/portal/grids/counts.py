@@ -53,9 +53,9 @@ def get_grid_count_key(path: str, grid: Grid | None) -> Area:
 
 def build_grid_resident_selection(area: Area) -> Selection:
     """Return the query that selects the residents of a grid, or of the part of a community in no grid."""
-    home, grid = area
-    within = (Condition("community", (home,)),) if grid == NO_GRID else ()
-    return Selection((*within, Condition("grid", (grid,))))
+    community_path, grid_uuid = area
+    community_conditions = (Condition("community", (community_path,)),) if grid_uuid == NO_GRID else ()
+    return Selection((*community_conditions, Condition("grid", (grid_uuid,))))
 
 
 class GridCounts:
@@ -72,7 +72,7 @@ class GridCounts:
     @property
     def questions(self) -> list[CountColumn]:
         """List the table columns of resident counts that the viewer may see."""
-        return [one for one in COUNT_COLUMNS if self.viewer.can_somewhere(one.verb)]
+        return [column for column in COUNT_COLUMNS if self.viewer.can_somewhere(column.verb)]
 
     def _get_grid_key_for_place_path(self, path: str) -> Area:
         if path not in self._areas:  # every column asks about the same doors
@@ -82,23 +82,24 @@ class GridCounts:
     @cached_property
     def _grids_below(self) -> dict[str, set[Area]]:
         """Map each place to the grids inside it, in any of which a resident registered only there may live."""
-        found = defaultdict(set)
+        areas_by_path = defaultdict(set)
         for path, grid in self.map.by_path.items():
-            for above in list_path_prefixes(path)[:-1]:
-                found[above].add(get_grid_count_key(path, grid))
-        return found
+            for ancestor_path in list_path_prefixes(path)[:-1]:
+                areas_by_path[ancestor_path].add(get_grid_count_key(path, grid))
+        return areas_by_path
 
     def _count_residents_by_grid(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
-        result = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
-        met = Counter[Area]()
+        selected = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
+        counted = Counter[Area]()
         uncounted = Counter[Area]()
-        for rows, counter in ((result.people, met), (result.uncounted, uncounted)):
-            for path, number in rows.order_by().values_list("place_path").annotate(Count("pk")):
+        for residents, counter in ((selected.people, counted), (selected.uncounted, uncounted)):
+            for path, resident_count in residents.order_by().values_list("place_path").annotate(Count("pk")):
                 own_area = self._get_grid_key_for_place_path(path)
-                counter[own_area] += number
+                counter[own_area] += resident_count
                 for area in self._grids_below.get(path, ()):
-                    uncounted[area] += number if area != own_area else 0
-        return met, uncounted
+                    uncounted[area] += resident_count if area != own_area else 0
+
+        return counted, uncounted
 
     def build_cell(self, question: CountColumn, area: Area) -> Cell:
         """Return a grid's count as a link, with a note of how many residents could not be counted."""
@@ -112,12 +113,12 @@ class GridCounts:
 
     @cached_property
     def _households(self) -> Counter[Area]:
-        rows = Selection().run(self.viewer, self.now, among=self.among).people
-        homes = rows.order_by().values_list("place_path", "household", "place", "place__kind").distinct()
+        residents = Selection().run(self.viewer, self.now, among=self.among).people
+        homes = residents.order_by().values_list("place_path", "household", "place", "place__kind").distinct()
         return Counter(
             self._get_grid_key_for_place_path(path)
-            for path, home, door, kind in homes
-            if build_household_key(home, door, kind)
+            for path, household_id, place_id, kind in homes
+            if build_household_key(household_id, place_id, kind)
         )
 
     def build_household_cell(self, area: Area) -> Cell:
@@ -126,10 +127,10 @@ class GridCounts:
 
     @cached_property
     def _matters(self) -> Counter[Area]:
-        rows = Matter.objects.filter(
+        open_matters = Matter.objects.filter(
             self.viewer.build_scope_filter("voice.read"), match_matter_state("running", self.now)
         )
-        return Counter(map(self._get_grid_key_for_place_path, rows.values_list("place_path", flat=True)))
+        return Counter(map(self._get_grid_key_for_place_path, open_matters.values_list("place_path", flat=True)))
 
     def build_matter_cell(self, area: Area) -> Cell:
         """Return a grid's number of open matters as a link."""

@@ -58,41 +58,47 @@ class GridForm(TokenForm):
     def __init__(self, *args: Any, community: Place, today: date, grid: Grid | None = None) -> None:
         super().__init__(*args)
         self.community = community
-        rows = Place.objects.filter(path__below=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
+
+        places_above_doors = (
+            Place.objects.filter(path__below=community.path).exclude(kind=Kind.DOOR).exclude(pk=community.pk)
+        )
         places = sorted(
-            rows.select_related("parent").defer("shape"), key=lambda place: build_natural_sort_key(place.path)
+            places_above_doors.select_related("parent").defer("shape"),
+            key=lambda place: build_natural_sort_key(place.path),
         )
         self.offered = {str(place.uuid): place for place in places}
         self.linked_doors: dict[str, Place] = {}
+
         workers = list_grid_worker_candidates([community.path], today)[community.path]
-        known = GridMap()
+        grid_map = GridMap()
         cast("forms.ChoiceField", self.fields["worker"]).choices = [("", _("暂不指定")), *workers.items()]
         cast("forms.ChoiceField", self.fields["places"]).choices = [
-            (uuid, self._format_place_choice_label(place, known.by_path.get(place.path), grid))
+            (uuid, self._format_place_choice_label(place, grid_map.by_path.get(place.path), grid))
             for uuid, place in self.offered.items()
         ]
+
         self.initial = self._build_initial_values(grid) if grid else {"name": self._suggest_unused_grid_name()}
 
-    def _format_place_choice_label(self, place: Place, named_by: Grid | None, grid: Grid | None) -> str:
-        inside = place.parent and place.parent != self.community
-        label = f"{place.parent} {place.title}" if inside else place.title
+    def _format_place_choice_label(self, place: Place, assigned_grid: Grid | None, grid: Grid | None) -> str:
+        is_nested = place.parent and place.parent != self.community
+        label = f"{place.parent} {place.title}" if is_nested else place.title
         if place.kind != Kind.BUILDING:
             label = gettext("%(place)s（全部）") % {"place": label}
-        if named_by and named_by != grid:
-            return gettext("%(place)s，现属%(grid)s") % {"place": label, "grid": get_grid_title(named_by)}
+        if assigned_grid and assigned_grid != grid:
+            return gettext("%(place)s，现属%(grid)s") % {"place": label, "grid": get_grid_title(assigned_grid)}
         return label
 
     def _suggest_unused_grid_name(self) -> str:
-        taken = set(Grid.objects.filter(community=self.community).values_list("name_key", flat=True))
-        return next(f"第{n}网格" for n in range(1, len(taken) + 2) if str(n) not in taken)
+        taken_keys = set(Grid.objects.filter(community=self.community).values_list("name_key", flat=True))
+        return next(f"第{number}网格" for number in range(1, len(taken_keys) + 2) if str(number) not in taken_keys)
 
     def _build_initial_values(self, grid: Grid) -> dict[str, Any]:
         places = sorted(
             Place.objects.filter(grid_link__grid=grid), key=lambda place: build_natural_sort_key(place.path)
         )
-        doors = HomeAddressFormatter()
-        written = [(doors.format_address(place), place) for place in places if place.kind == Kind.DOOR]
-        self.linked_doors = dict(written)
+        formatter = HomeAddressFormatter()
+        doors_with_addresses = [(formatter.format_address(place), place) for place in places if place.kind == Kind.DOOR]
+        self.linked_doors = dict(doors_with_addresses)
         return {
             "name": grid.name,
             "worker": grid.worker,
@@ -105,17 +111,24 @@ class GridForm(TokenForm):
     def clean_doors(self) -> list[Place]:
         """Resolve each typed flat number to a registered place."""
         texts = dict.fromkeys(filter(None, map(str.strip, _BETWEEN_DOORS.split(self.cleaned_data["doors"]))))
-        found = {
+        places_by_text = {
             text: self.linked_doors.get(text) or find_place_by_address(self.community.path, text[:120])
             for text in texts
         }
-        if missing := [text[:40] for text, place in found.items() if place is None]:
-            said = gettext("未找到以下门牌：%(doors)s。请核对；不同小区楼号相同时，请在前面加上小区名称。")
-            raise forms.ValidationError(said % {"doors": gettext("、").join(missing[:10])})
-        return [place for place in found.values() if place]
+
+        if unknown_doors := [text[:40] for text, place in places_by_text.items() if place is None]:
+            message = gettext("未找到以下门牌：%(doors)s。请核对；不同小区楼号相同时，请在前面加上小区名称。")
+            raise forms.ValidationError(message % {"doors": gettext("、").join(unknown_doors[:10])})
+
+        return [place for place in places_by_text.values() if place]
 
     def read_values(self) -> dict[str, Any]:
         """Return the cleaned arguments shared by the actions that add and edit a grid."""
-        data = self.cleaned_data
-        places = [*(self.offered[uuid] for uuid in data["places"]), *data["doors"]]
-        return {"name": data["name"], "worker": data["worker"], "phone": data["phone"], "places": places}
+        cleaned_data = self.cleaned_data
+        places = [*(self.offered[uuid] for uuid in cleaned_data["places"]), *cleaned_data["doors"]]
+        return {
+            "name": cleaned_data["name"],
+            "worker": cleaned_data["worker"],
+            "phone": cleaned_data["phone"],
+            "places": places,
+        }

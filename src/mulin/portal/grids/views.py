@@ -89,11 +89,15 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     grids = list_grids(viewer)
-    homes = list(dict.fromkeys(grid.place_path for grid in grids))
-    rows = [GridRow(home, grid) for home in homes for grid in (*(one for one in grids if one.place_path == home), None)]
+    community_paths = list(dict.fromkeys(grid.place_path for grid in grids))
+    rows = [
+        GridRow(path, grid)
+        for path in community_paths
+        for grid in (*(one for one in grids if one.place_path == path), None)
+    ]
     within = Q(pk__in=[])
-    for home in set(homes) & (set(request.GET.getlist("community")) - {""} or set(homes)):
-        within |= Q(place_path__below=home)
+    for path in set(community_paths) & (set(request.GET.getlist("community")) - {""} or set(community_paths)):
+        within |= Q(place_path__below=path)
     counts = GridCounts(viewer, now, list_current_residents().filter(within))
     workers = get_grid_worker_names(grids, to_local_date(now))
 
@@ -102,15 +106,15 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
             return Cell(_("未划入网格"), href=build_grid_resident_selection((row.home, NO_GRID)).url, style="soft")
         return Cell(get_grid_title(row.grid), href=reverse("grid", args=[row.grid.uuid]))
 
-    choices = [(home, get_community_title(home)) for home in homes]
+    community_choices = [(path, get_community_title(path)) for path in community_paths]
     listing = Listing(
         title=TITLE,
         subtitle=_("“不详”指缺少出生日期或门牌、无法统计的居民") if grids else "",
         rows=rows,
-        filters=[ChoiceFilter("community", _("社区"), choices, "home")] if len(homes) > 1 else [],
+        filters=[ChoiceFilter("community", _("社区"), community_choices, "home")] if len(community_paths) > 1 else [],
         columns=[
             Column(gettext_lazy("网格"), build_grid_name_cell),
-            Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(homes) > 1),
+            Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(community_paths) > 1),
             Column(gettext_lazy("网格员"), lambda row: _build_grid_worker_name_cell(row.grid, workers)),
             *(
                 _build_grid_count_table_column(label, build)
@@ -131,27 +135,29 @@ def create_grid(request: Request) -> HttpResponse:
     viewer = request.viewer
     now = timezone.now()
     subject = ActionSubject(title=TITLE, url=reverse("grids"))
+
     communities = list_permitted_communities(viewer, MANAGE)
-    asked = request.GET.get("community", "")
-    found = [one for one in communities if asked in {"", one.path}]
-    if asked and not found:
+    requested_path = request.GET.get("community", "")
+    candidates = [community for community in communities if requested_path in {"", community.path}]
+    if requested_path and not candidates:
         raise Http404
-    if len(found) != 1:
-        choose = Action(
+
+    if len(candidates) != 1:
+        choose_community = Action(
             _("新增网格"),
             lambda form: reverse("grid-new", query={"community": form.cleaned_data["community"].path}),
             partial(CommunityForm, communities=communities),
             success="",
             button=_("下一步"),
         )
-        return serve_action(request, subject, choose)
+        return serve_action(request, subject, choose_community)
 
     def save_new_grid(form: GridForm) -> str:
         key = form.cleaned_data["key"]
-        grid = actions.create_grid(community=found[0], key=key, by=viewer, now=now, **form.read_values())
+        grid = actions.create_grid(community=candidates[0], key=key, by=viewer, now=now, **form.read_values())
         return reverse("grid", args=[grid.uuid])
 
-    build_form = partial(GridForm, community=found[0], today=to_local_date(now))
+    build_form = partial(GridForm, community=candidates[0], today=to_local_date(now))
     return serve_action(request, subject, Action(_("新增网格"), save_new_grid, build_form, note=NOTE, button=_("保存")))
 
 
@@ -197,13 +203,14 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
         return reverse("grids")
 
     build_form = partial(GridForm, community=grid.community, today=to_local_date(now), grid=grid)
-    removal = _("楼栋和居民信息保留，但不再属于该网格。按该网格筛选的视图需重新保存。此操作不可撤销。")
-    changes = {
+    removal_note = _("楼栋和居民信息保留，但不再属于该网格。按该网格筛选的视图需重新保存。此操作不可撤销。")
+    edit_actions = {
         "edit": Action(
             _("编辑网格"), save_grid_changes, build_form, note=NOTE, button=_("保存"), icon="pencil-line", edits=True
         ),
-        "remove": Action(_("删除网格"), delete_shown_grid, note=removal, success=_("已删除。"), icon="trash-2"),
+        "remove": Action(_("删除网格"), delete_shown_grid, note=removal_note, success=_("已删除。"), icon="trash-2"),
     }
+
     record = Record(
         title=get_grid_title(grid),
         url=request.path,
@@ -211,7 +218,8 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
         template="grids/grid.html",
         context=build_grid_page_context,
     )
-    residents = Link(_("住户名单"), build_grid_resident_selection(area).url, "users-round")
+
+    residents_link = Link(_("住户名单"), build_grid_resident_selection(area).url, "users-round")
     links = [Link(_("本网格待办"), reverse("tasks", query={"grid": grid.uuid}), "layout-list")]
     may_change = gate.has_permission(viewer, MANAGE, grid)
-    return serve_record(request, record, changes if may_change else {}, next_step=residents, links=links)
+    return serve_record(request, record, edit_actions if may_change else {}, next_step=residents_link, links=links)

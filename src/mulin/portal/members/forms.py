@@ -20,7 +20,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal
 from mulin.core.workbench.pasting import PasteForm
 
-USUAL = "usual"  # the choice for a member who can come
+USUAL = "usual"  # the choice for a member who attends as usual
 
 
 class AddMembersForm(PasteForm):
@@ -110,7 +110,7 @@ class MembershipForm(forms.Form):
 
         others = membership.group.memberships.filter(ends_on=None).exclude(pk=membership.pk)
         self.others = {str(other.person.uuid): other for other in others.select_related("person").order_by("pk")}
-        choices = [(key, other.person.name) for key, other in self.others.items()]
+        choices = [(person_uuid, other.person.name) for person_uuid, other in self.others.items()]
         cast("forms.ChoiceField", self.fields["lesson_bringer"]).choices = [("", _("无")), *choices]
 
     def build_details(self) -> MembershipDetails:

@@ -90,17 +90,17 @@ def build_member_panel_context(request: Request, group: Group, today: date) -> d
         if row.status:
             rows_by_tab[row.membership.status].append(row)
 
-    chosen = request.GET.get("members", "")
+    chosen_tab = request.GET.get("members", "")
     labels = {"": _("全部"), **dict(Membership.Status.choices), FORMER: _("已退出")}
     tabs = [
-        (f"{label} {len(rows_by_tab[tab])}", f"?members={tab}#members", tab == chosen)
+        (f"{label} {len(rows_by_tab[tab])}", f"?members={tab}#members", tab == chosen_tab)
         for tab, label in labels.items()
         if rows_by_tab[tab]
     ]
     return {
         "member_count": len(rows_by_tab[""]),
         "member_tabs": tabs if len(tabs) > 1 or rows_by_tab[FORMER] else [],
-        "members": Paginator(rows_by_tab[chosen], PAGE_SIZE).get_page(request.GET.get("members_page")),
+        "members": Paginator(rows_by_tab[chosen_tab], PAGE_SIZE).get_page(request.GET.get("members_page")),
         "may_edit_members": member_actions.may_edit_member_list(request.viewer, group) and not group.ended_on,
     }
 
@@ -146,14 +146,16 @@ def _build_add_members_action(request: Request, group: Group, subject: ActionSub
             preview = AddMembersForm(group=group, viewer=viewer, pasted=text, initial=initial)
             return render_action(request, subject, action, "add_members", preview)
 
-        added = member_actions.add_group_members(
+        added_members = member_actions.add_group_members(
             group=group,
             members=form.list_new_members(),
             since=form.cleaned_data["since"],
             by=viewer,
             now=timezone.now(),
         )
-        messages.success(request, ngettext("已添加 %(n)s 人。", "已添加 %(n)s 人。", len(added)) % {"n": len(added)})
+        messages.success(
+            request, ngettext("已添加 %(n)s 人。", "已添加 %(n)s 人。", len(added_members)) % {"n": len(added_members)}
+        )
         return None
 
     action = Action(
@@ -193,7 +195,7 @@ def build_member_actions(request: Request, group: Group, subject: ActionSubject)
         return actions
 
     membership = _get_requested_membership(request, group)
-    name = {"name": membership.person.name}
+    placeholders = {"name": membership.person.name}
 
     def save_membership(form: MembershipForm) -> None:
         member_actions.update_membership(
@@ -205,7 +207,7 @@ def build_member_actions(request: Request, group: Group, subject: ActionSubject)
         )
 
     actions["member"] = Action(
-        _("编辑成员：%(name)s") % name,
+        _("编辑成员：%(name)s") % placeholders,
         save_membership,
         partial(MembershipForm, membership=membership),
         buttons="portal/members/edit_buttons.html",
@@ -213,7 +215,7 @@ def build_member_actions(request: Request, group: Group, subject: ActionSubject)
         edits=True,
     )
     actions["delete_member"] = Action(
-        _("删除成员：%(name)s") % name,
+        _("删除成员：%(name)s") % placeholders,
         lambda _form: member_actions.delete_mistaken_membership(membership=membership, by=viewer, now=timezone.now()),
         note=_("仅用于误添加的人员。退出或转出的，请在“编辑”中填写日期。"),
         success=_("已删除。"),

@@ -32,17 +32,18 @@ from mulin.core.workbench.action_pages import get_requested_action
 def _count_open_work_of_features(practices: list[Practice], place: Place, by: Viewer, now: datetime) -> dict[str, Any]:
     """Count the given features' unfinished work: all open tasks by type, active care pairs and loans."""
     # A stand-in with every permission at the place sees everybody's tasks; only counts are shown.
-    anybody = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
-    counts = Counter(task.kind.name for task in tasks.list_open_tasks(anybody, now=now))
+    stand_in = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
+    counts = Counter(task.kind.name for task in tasks.list_open_tasks(stand_in, now=now))
     kinds = [
         kind for kind in tasks.list_task_types() if counts[kind.name] and find_owning_feature(kind.name) in practices
     ]
+
     loans = Loan.objects.filter(station__place_path__startswith=place.path, state="out")
     pairs = Pair.objects.filter(person__place_path__startswith=place.path, state=Pair.State.ACTIVE)
     return {
-        "pairs": pairs.count() if any(one.code == "care" for one in practices) else 0,
+        "pairs": pairs.count() if any(practice.code == "care" for practice in practices) else 0,
         "tasks": [(kind.title, counts[kind.name], tasks.is_always_listed_task(kind)) for kind in kinds],
-        "loans": loans.count() if any(one.code == "sharing" for one in practices) else 0,
+        "loans": loans.count() if any(practice.code == "sharing" for practice in practices) else 0,
     }
 
 
@@ -52,7 +53,8 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
     now = timezone.now()
     if practice is None or practice.always or name not in {"on", "off"}:
         raise Http404
-    affected = list_features_switched_together(practice, on=on)
+
+    affected_features = list_features_switched_together(practice, on=on)
     switch = partial(switch_feature, code=practice.code, place=place, on=on, by=request.viewer, now=now)
     action = Action(
         (_("启用“%(name)s”") if on else _("停用“%(name)s”")) % {"name": practice.title},
@@ -62,8 +64,8 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
     )
 
     def build_feature_switch_context() -> dict[str, Any]:
-        running = {} if on else _count_open_work_of_features(affected, place, request.viewer, now)
-        return {"practice": practice, "others": affected[1:], "on": on, "place": place, **running}
+        open_work = {} if on else _count_open_work_of_features(affected_features, place, request.viewer, now)
+        return {"practice": practice, "others": affected_features[1:], "on": on, "place": place, **open_work}
 
     return serve_action(
         request,
@@ -79,16 +81,21 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
 def show_feature_switches(request: Request) -> HttpResponse:
     """Show every switchable feature with its purpose, prerequisites and where it is on."""
     places = list(list_permitted_places(request.viewer, VERB))
-    place = next((one for one in places if request.GET.get("place", "") in {"", one.code}), None)
+    place = next((candidate for candidate in places if request.GET.get("place", "") in {"", candidate.code}), None)
     if place is None:
         raise Http404
+
     url = reverse("practices", query={"place": place.code})
-    if (name := get_requested_action(request)) or request.method == "POST":
-        return _serve_feature_switch_form(request, place, url, name)
+    if (action_name := get_requested_action(request)) or request.method == "POST":
+        return _serve_feature_switch_form(request, place, url, action_name)
+
     switches = get_feature_switches()
-    below = [one for one in places if one.parent_id == place.pk]
+    child_places = [child for child in places if child.parent_id == place.pk]
     rows = []
     for practice in list_switchable_features():
         on = switches.is_on(practice.code, place.path)
-        rows.append((practice, on, [one.title for one in below if switches.is_on(practice.code, one.path) != on]))
+        rows.append(
+            (practice, on, [one.title for one in child_places if switches.is_on(practice.code, one.path) != on])
+        )
+
     return render(request, "portal/practices.html", {"places": places, "place": place, "rows": rows, "url": url})

@@ -69,8 +69,10 @@ def _measure_word_in_text(word: str, text: str) -> float:
         return 1
     if word.isascii():
         return 0
-    covered = {at + offset for at in range(len(word) - 1) if word[at : at + 2] in text for offset in (0, 1)}
-    return len(covered) / len(word)
+    covered_positions = {
+        start + offset for start in range(len(word) - 1) if word[start : start + 2] in text for offset in (0, 1)
+    }
+    return len(covered_positions) / len(word)
 
 
 def _has_words_in_name(listing: Listing, words: Sequence[str]) -> bool:
@@ -82,17 +84,17 @@ def _measure_fit(question: Reading, listing: Listing) -> float:
     unknown_fit = 0.0
     if question.unknown:
         text = normal(" ".join(listing.names))
-        matched = sum(_measure_word_in_text(word, text) * len(word) for word in question.unknown)
-        unknown_fit = matched / sum(map(len, question.unknown))
+        matched_length = sum(_measure_word_in_text(word, text) * len(word) for word in question.unknown)
+        unknown_fit = matched_length / sum(map(len, question.unknown))
     if not question.subjects:
         return unknown_fit
 
     unknown_weight = UNKNOWN_WORD_WEIGHT if question.unknown else 0
-    shared: float = len(question.subjects & listing.subjects)
-    if not shared:  # 开证明 is no name of 居住证明, but comes close
+    shared_subjects: float = len(question.subjects & listing.subjects)
+    if not shared_subjects:  # 开证明 is not a name of 居住证明, but comes close
         subject_words = [word for word in question.keywords if len(word) > 1 and word not in question.unknown]
-        shared = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
-    return (shared + unknown_weight * unknown_fit) / (len(question.subjects) + unknown_weight)
+        shared_subjects = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
+    return (shared_subjects + unknown_weight * unknown_fit) / (len(question.subjects) + unknown_weight)
 
 
 def _is_about_more(question: Reading, listing: Listing) -> bool:
@@ -118,20 +120,28 @@ def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple
     if best_fit < LEAST_FIT or (best_fit == LEAST_FIT and not question.subjects):
         return [], False
 
-    best = [listing for fit, listing in fits if fit == best_fit]
-    best = _prefer(best, [listing for listing in best if not _is_about_more(question, listing)])
+    best_listings = [listing for fit, listing in fits if fit == best_fit]
+    best_listings = _prefer(
+        best_listings, [listing for listing in best_listings if not _is_about_more(question, listing)]
+    )
     if question.intents & {Intent.PHONE, Intent.HOURS}:
-        best = _prefer(best, [listing for listing in best if listing.section != Section.ERRANDS])
-        helpful = {listing.heading for listing in best if _has_what_was_asked(question, listing)}
-        best = _prefer(best, [listing for listing in best if listing.heading in helpful])
+        best_listings = _prefer(
+            best_listings, [listing for listing in best_listings if listing.section != Section.ERRANDS]
+        )
+        helpful_headings = {listing.heading for listing in best_listings if _has_what_was_asked(question, listing)}
+        best_listings = _prefer(
+            best_listings, [listing for listing in best_listings if listing.heading in helpful_headings]
+        )
     if question.steps:
-        same_step = [listing for listing in best if any(question.steps & name.steps for name in listing.readings)]
-        best = _prefer(best, same_step)
+        same_step = [
+            listing for listing in best_listings if any(question.steps & reading.steps for reading in listing.readings)
+        ]
+        best_listings = _prefer(best_listings, same_step)
 
-    best.sort(key=lambda listing: not any(word in listing.title for word in question.keywords))
+    best_listings.sort(key=lambda listing: not any(word in listing.title for word in question.keywords))
     if question.subjects:
-        return best, question.subjects <= best[0].subjects
-    return best, best_fit == 1
+        return best_listings, question.subjects <= best_listings[0].subjects
+    return best_listings, best_fit == 1
 
 
 def _serves(listing: Listing, path: str) -> bool:
@@ -158,9 +168,9 @@ def _list_routed_bodies(
     """Return the bodies to which reports of a category go at some places, or in an estate within them."""
     routes = list_assignment_routes_in_force(to_local_date(now))
     estates = {route.place_path for route in routes if route.place_path.startswith(tuple(paths))}
-    chosen = [choose_assignment_route(routes, path, category) for path in {*paths, *estates}]
-    keys = {route.unit for route in chosen if route}
-    return [listing for listing in listings if listing.section == Section.UNITS and listing.key in keys]
+    chosen_routes = [choose_assignment_route(routes, path, category) for path in {*paths, *estates}]
+    unit_keys = {route.unit for route in chosen_routes if route}
+    return [listing for listing in listings if listing.section == Section.UNITS and listing.key in unit_keys]
 
 
 def _list_by_subject(subjects: set[str], listings: Sequence[Listing]) -> list[Listing]:
@@ -178,18 +188,22 @@ def _list_by_subject(subjects: set[str], listings: Sequence[Listing]) -> list[Li
 def _list_whom_to_ask(
     question: Reading, text: str, paths: Sequence[str], listings: Sequence[Listing], now: datetime
 ) -> list[Listing]:
-    """Return who sees to a question's subject: by the routes of reports, by custom, or else the committee."""
+    """Return who is responsible for a question's subject: by the routes of reports, by custom, or else the
+    committee.
+    """
     handlers = {handler for subject in question.subjects for handler in SUBJECTS[subject].handlers}
-    responsible = _list_by_subject(handlers, listings)
+    responsible_bodies = _list_by_subject(handlers, listings)
 
     # A route covers a whole category, and would send a question about gas to the waterworks.
     if handlers <= {PROPERTY} and (category := _choose_category(question, text)):
-        responsible = list(dict.fromkeys([*_list_routed_bodies(category, paths, listings, now), *responsible]))
+        responsible_bodies = list(
+            dict.fromkeys([*_list_routed_bodies(category, paths, listings, now), *responsible_bodies])
+        )
 
-    unserved = [path for path in paths if not any(_serves(listing, path) for listing in responsible)]
+    unserved_paths = [path for path in paths if not any(_serves(listing, path) for listing in responsible_bodies)]
     committees = _list_by_subject({COMMITTEE}, listings)
-    responsible += [listing for listing in committees if listing.path in map(get_community_path, unserved)]
-    return responsible or _list_by_subject({OFFICE}, listings)
+    responsible_bodies += [listing for listing in committees if listing.path in map(get_community_path, unserved_paths)]
+    return responsible_bodies or _list_by_subject({OFFICE}, listings)
 
 
 def _build_row(listing: Listing) -> AnswerRow:
@@ -199,17 +213,19 @@ def _build_row(listing: Listing) -> AnswerRow:
 
 
 def _build_card(heading: str, detail: str, listings: Sequence[Listing], home: str) -> AnswerCard:
-    near = [listing for listing in listings if home and _serves(listing, home)]
-    ordered = [*near, *(listing for listing in listings if listing not in near)]
-    rows = [_build_row(listing) for listing in ordered[:MOST_ROWS]]
-    shown = min(len(near) or SHOWN_ROWS, SHOWN_ROWS)
-    return AnswerCard(heading, detail, rows[:shown], rows[shown:])
+    home_listings = [listing for listing in listings if home and _serves(listing, home)]
+    ordered_listings = [*home_listings, *(listing for listing in listings if listing not in home_listings)]
+    rows = [_build_row(listing) for listing in ordered_listings[:MOST_ROWS]]
+    shown_count = min(len(home_listings) or SHOWN_ROWS, SHOWN_ROWS)
+    return AnswerCard(heading, detail, rows[:shown_count], rows[shown_count:])
 
 
 def _build_cards(listings: Sequence[Listing], home: str) -> list[AnswerCard]:
     """Return a card for each heading: those with something at home first, and errands before places."""
     groups: dict[tuple[str, str], list[Listing]] = {}
-    for listing in sorted(listings, key=lambda row: (not _serves(row, home), list(Section).index(row.section))):
+    for listing in sorted(
+        listings, key=lambda listing: (not _serves(listing, home), list(Section).index(listing.section))
+    ):
         groups.setdefault((listing.heading, listing.detail), []).append(listing)
     return [_build_card(heading, detail, group, home) for (heading, detail), group in groups.items()]
 
@@ -251,32 +267,34 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
     if home:
         listings = [listing for listing in listings if _serves(listing, home) or not listing.serves_own_place_only]
 
-    best, is_direct = _find_best_listings(question, listings)
-    if COMMITTEE in question.subjects and not any(_has_what_was_asked(question, listing) for listing in best):
-        best += [listing for listing in _list_by_subject({COUNTER}, listings) if _has_what_was_asked(question, listing)]
+    best_listings, is_direct = _find_best_listings(question, listings)
+    if COMMITTEE in question.subjects and not any(_has_what_was_asked(question, listing) for listing in best_listings):
+        best_listings += [
+            listing for listing in _list_by_subject({COUNTER}, listings) if _has_what_was_asked(question, listing)
+        ]
 
-    is_referral = not best
-    if best:
-        cards = _build_cards(best, home)
-        is_direct = is_direct and any(_has_what_was_asked(question, listing) for listing in best)
+    is_referral = not best_listings
+    if best_listings:
+        cards = _build_cards(best_listings, home)
+        is_direct = is_direct and any(_has_what_was_asked(question, listing) for listing in best_listings)
     elif question.intents or question.subjects:
         paths = [home] if home else [place.path for place in place_names.communities]
-        nearby = [listing for listing in listings if _serves(listing, home)]
-        best = _list_whom_to_ask(question, text, paths, nearby, now)
-        cards = [_build_card(_("咨询方式"), "", best, home)] if best else []
+        home_listings = [listing for listing in listings if _serves(listing, home)]
+        best_listings = _list_whom_to_ask(question, text, paths, home_listings, now)
+        cards = [_build_card(_("咨询方式"), "", best_listings, home)] if best_listings else []
     else:
         return Answer(question)
 
-    is_complete = len(cards) <= MOST_CARDS and len(best) <= MOST_ROWS
-    communities = {get_community_path(listing.path) for listing in best if listing.path.count("/") > 1}
-    covered = {listing.section for listing in best if not is_referral}
-    if question.is_question:  # the other listings with her words were weighed, and lost
-        covered |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
+    is_complete = len(cards) <= MOST_CARDS and len(best_listings) <= MOST_ROWS
+    communities = {get_community_path(listing.path) for listing in best_listings if listing.path.count("/") > 1}
+    covered_sections = {listing.section for listing in best_listings if not is_referral}
+    if question.is_question:  # the other listings with the question's words were considered and fitted less well
+        covered_sections |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
     return Answer(
         question,
         cards[:MOST_CARDS],
         is_direct,
         is_referral,
-        frozenset(section.value for section in covered if cards and is_complete),
+        frozenset(section.value for section in covered_sections if cards and is_complete),
         depends_on_community=len(communities) > 1 and not named_place,
     )

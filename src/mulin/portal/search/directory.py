@@ -109,14 +109,14 @@ class PlaceNames:
     """The names of the sub-district, its communities and their estates, as people write them in a question."""
 
     def __init__(self) -> None:
-        rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES, Kind.COMPOUND, Kind.HAMLET))
-        self.places = list(rows.defer("shape").order_by("path"))
+        places = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES, Kind.COMPOUND, Kind.HAMLET))
+        self.places = list(places.defer("shape").order_by("path"))
         self.communities = [place for place in self.places if place.kind in COMMUNITIES]
         self._short_names = {place.path: _PLACE_SUFFIX.sub("", place.name) for place in self.communities}
 
     def _map_spellings_to_paths(self) -> dict[str, str]:
         """Return the place of each spelling; where several share one, their community, or else none."""
-        paths: dict[str, set[str]] = {}
+        paths_by_spelling: dict[str, set[str]] = {}
         for place in self.places:
             if place.kind == Kind.STREET:
                 continue
@@ -124,12 +124,12 @@ class PlaceNames:
             if place.kind in COMMUNITIES and not parse_listed_name(place.name[:2]).subjects:
                 spellings.add(place.name[:2])
             for spelling in filter(None, spellings):
-                paths.setdefault(normal(spelling), set()).add(place.path)
+                paths_by_spelling.setdefault(normal(spelling), set()).add(place.path)
 
         return {
-            spelling: min(sharing, key=len)
-            for spelling, sharing in paths.items()
-            if len(spelling) > 1 and len({get_community_path(path) for path in sharing}) == 1
+            spelling: min(spelling_paths, key=len)
+            for spelling, spelling_paths in paths_by_spelling.items()
+            if len(spelling) > 1 and len({get_community_path(path) for path in spelling_paths}) == 1
         }
 
     def split_off_place(self, question: str) -> tuple[str, str]:
@@ -150,7 +150,7 @@ class PlaceNames:
 
 def list_bodies(place_names: PlaceNames) -> list[Listing]:
     """Return the organisations that the public may ring; a duty telephone stands in for a committee's own."""
-    rows = Group.objects.filter(ended_on=None).exclude(kind=GroupKind.ASSOCIATION).exclude(answers=False, phone="")
+    groups = Group.objects.filter(ended_on=None).exclude(kind=GroupKind.ASSOCIATION).exclude(answers=False, phone="")
     listings = [
         Listing(
             section=Section.UNITS,
@@ -163,18 +163,22 @@ def list_bodies(place_names: PlaceNames) -> list[Listing]:
             hours=group.hours,
             key=str(group.uuid),
         )
-        for group in gate.filter_visible(rows, ANONYMOUS, "search").order_by("place_path", "pk")
+        for group in gate.filter_visible(groups, ANONYMOUS, "search").order_by("place_path", "pk")
     ]
 
     for place in place_names.places:
         if place.kind not in (Kind.STREET, *COMMUNITIES):
             continue
+
         kind = GroupKind.OFFICE if place.kind == Kind.STREET else GroupKind.COMMITTEE
         subject = _SUBJECT_OF_KIND[kind]
-        own = [at for at, body in enumerate(listings) if (body.path, body.category) == (place.path, subject)]
-        for at in own:
-            listings[at] = replace(listings[at], phone=listings[at].phone or place.phone)
-        if place.phone and not own:
+        own_positions = [
+            position for position, body in enumerate(listings) if (body.path, body.category) == (place.path, subject)
+        ]
+        for position in own_positions:
+            listings[position] = replace(listings[position], phone=listings[position].phone or place.phone)
+
+        if place.phone and not own_positions:
             listings.append(
                 Listing(
                     section=Section.UNITS,
@@ -228,9 +232,9 @@ def list_places_and_errands(place_names: PlaceNames, now: datetime) -> Iterator[
 
 
 def list_home_services(now: datetime) -> Iterator[Listing]:
-    """Yield those who come to the house."""
-    rows = HomeService.objects.filter(build_in_force_filter(to_local_date(now))).order_by("place_path", "pk")
-    for service in gate.filter_visible(rows, ANONYMOUS, "search"):
+    """Yield the services that come to a resident's home."""
+    services = HomeService.objects.filter(build_in_force_filter(to_local_date(now))).order_by("place_path", "pk")
+    for service in gate.filter_visible(services, ANONYMOUS, "search"):
         yield Listing(
             section=Section.HOME_SERVICES,
             heading=_("上门服务"),
@@ -244,13 +248,13 @@ def list_home_services(now: datetime) -> Iterator[Listing]:
 
 
 def list_contacts(subjects: frozenset[str]) -> Sequence[Listing]:
-    """Return the public contacts in the roles that a question names; there are too many to load for every one."""
+    """Return the public contacts in the roles that a question names; there are too many to load them all each time."""
     roles = [role for role, subject in _SUBJECT_OF_ROLE.items() if subject in subjects]
     if not roles:
         return []
 
-    rows = Contact.objects.filter(role__in=roles, ends_on=None).order_by("place_path", "pk")
-    contacts = list(gate.filter_visible(rows, ANONYMOUS, "search"))
+    stored_contacts = Contact.objects.filter(role__in=roles, ends_on=None).order_by("place_path", "pk")
+    contacts = list(gate.filter_visible(stored_contacts, ANONYMOUS, "search"))
     if Contact.Role.GRID in roles:
         contacts += list_grid_workers_as_contacts(Grid.objects.order_by("pk"))
 

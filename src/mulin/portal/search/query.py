@@ -78,7 +78,7 @@ def search_all_sources(
     sources: Sequence[SearchSource], viewer: Viewer, words: str, *, most: int, home: str = ""
 ) -> dict[str, list[SearchResult]]:
     """Return the first `most` search results of each source, keyed by section code."""
-    found: dict[str, list[SearchResult]] = {}
+    results_by_section: dict[str, list[SearchResult]] = {}
     switches = get_feature_switches()
     for source in sources:
         if (not source.verb or viewer.can_somewhere(source.verb)) and switches.is_enabled_for(
@@ -87,5 +87,6 @@ def search_all_sources(
             for cells in _fetch_search_result_rows(source, source.find(viewer, words), most=most, home=home):
                 result = _build_search_result(source, cells)
                 if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
-                    found.setdefault(source.code, []).append(result)
-    return found
+                    results_by_section.setdefault(source.code, []).append(result)
+
+    return results_by_section

@@ -36,7 +36,7 @@ from mulin.portal.search.question import list_subject_words, parse_everyday_word
 NUMBER = "thread__number"
 NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
 _LATIN = re.compile("[0-9A-Za-z]")
-SHORTEST_TELLING_WORD = 3  # a shorter word turns up in many a text that is about something else
+SHORTEST_TELLING_WORD = 3  # a shorter word appears in many texts that are about something else
 MOST_UNITS = 3  # words that fit more units name a kind of unit, not a firm
 KINDS_WITH_OWN_SOURCE = (
     "voice",
@@ -86,49 +86,53 @@ def build_valid_today_filter() -> Q:
 
 def search_facilities(viewer: Viewer, words: str) -> QuerySet[Facility]:
     """Search facilities by name, telephone or the need they serve, such as a pharmacy."""
-    needs = Need.objects.filter(
+    need_codes = Need.objects.filter(
         build_valid_today_filter(), _build_words_or_phone_filter(words, "name", "name_en")
     ).values("code")
-    rows = Facility.objects.filter(build_valid_today_filter()).alias(bare=phones.build_phone_digits_expression("phone"))
-    named = _build_words_or_phone_filter(words, "name", "name_en", "phone", phone="phone")
-    return gate.filter_visible(rows.filter(named | Q(need__in=needs)), viewer, "search")
+    facilities = Facility.objects.filter(build_valid_today_filter()).alias(
+        bare=phones.build_phone_digits_expression("phone")
+    )
+    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "name_en", "phone", phone="phone")
+    return gate.filter_visible(facilities.filter(matches_name_or_phone | Q(need__in=need_codes)), viewer, "search")
 
 
 def search_services_at_facilities(viewer: Viewer, words: str) -> QuerySet[Errand]:
-    there = gate.filter_visible(Facility.objects.filter(build_valid_today_filter()), viewer, "search")
+    facilities = gate.filter_visible(Facility.objects.filter(build_valid_today_filter()), viewer, "search")
     return Errand.objects.filter(
-        _build_words_or_phone_filter(words, "name", "name_en", "other_names", "papers", "papers_en"), facility__in=there
+        _build_words_or_phone_filter(words, "name", "name_en", "other_names", "papers", "papers_en"),
+        facility__in=facilities,
     )
 
 
 def search_notices_by_subject(_viewer: Viewer, words: str) -> QuerySet[Article]:
     """Search the published notices for a question's subjects, by any of their everyday words."""
     subjects = parse_everyday_words(words).subjects
-    rows = list_published_articles("", timezone.now(), kinds=[ArticleKind.NOTICE])
+    notices = list_published_articles("", timezone.now(), kinds=[ArticleKind.NOTICE])
     for subject in subjects:
         mentions = Q(pk__in=[])
         for word in list_subject_words(subject):
             mentions |= Q(title__contains=word)
             if len(word) >= SHORTEST_TELLING_WORD:
                 mentions |= Q(blocks__contains=word)
-        rows = rows.filter(mentions)
-    return rows if subjects else rows.none()
+        notices = notices.filter(mentions)
+
+    return notices if subjects else notices.none()
 
 
 def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:
     """Search public contacts by name, telephone or role, such as grid worker."""
     roles = [code for code, name in Contact.Role.choices if str(name).lower() == words.lower()]
-    rows = Contact.objects.filter(ends_on=None).alias(bare=phones.build_phone_digits_expression("phone"))
+    contacts = Contact.objects.filter(ends_on=None).alias(bare=phones.build_phone_digits_expression("phone"))
     return gate.filter_visible(
-        rows.filter(_build_words_or_phone_filter(words, "name", "phone", phone="phone") | Q(role__in=roles)),
+        contacts.filter(_build_words_or_phone_filter(words, "name", "phone", phone="phone") | Q(role__in=roles)),
         viewer,
         "search",
     )
 
 
 def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
-    rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
-    return index.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref))
+    entries = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
+    return index.filter_by_search(entries, DIARY, words, marks=get_author_search_tags(viewer.ref))
 
 
 def search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
@@ -139,13 +143,13 @@ def search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 
 def search_matters_in_other_communities(viewer: Viewer, words: str) -> QuerySet[Matter]:
     """Search the public matters outside a staff member's own communities."""
-    own = viewer.build_scope_filter("voice.read")
-    return search_matters(viewer, words).exclude(own) if own else Matter.objects.none()
+    own_scope = viewer.build_scope_filter("voice.read")
+    return search_matters(viewer, words).exclude(own_scope) if own_scope else Matter.objects.none()
 
 
 def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
     """Search units by telephone or name, also in shortened form (桂花物业) or with a legal form added."""
-    rows = (
+    units = (
         Group.objects.filter(ended_on=None)
         .exclude(kind=GroupKind.ASSOCIATION)
         .alias(bare=phones.build_phone_digits_expression("phone"))
@@ -153,7 +157,7 @@ def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
     named = _build_words_or_phone_filter(
         words, "name", "name_en", "phone", phone="phone"
     ) | _build_words_or_phone_filter(broaden_search_question(words), "name")
-    return gate.filter_visible(rows.filter(named), viewer, "search")
+    return gate.filter_visible(units.filter(named), viewer, "search")
 
 
 def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
@@ -161,10 +165,14 @@ def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
 
 
 def search_matters_by_responsible_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
-    units = list(search_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
-    rows = Matter.objects.exclude(phase=Phase.MERGED).filter(holder__in=units if len(units) <= MOST_UNITS else [])
-    own = ExpressionWrapper(viewer.build_scope_filter("voice.read") or Value(value=True), output_field=BooleanField())
-    return gate.filter_visible(rows, viewer, "search").annotate(own=own)
+    unit_ids = list(search_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
+    matters = Matter.objects.exclude(phase=Phase.MERGED).filter(
+        holder__in=unit_ids if len(unit_ids) <= MOST_UNITS else []
+    )
+    is_own = ExpressionWrapper(
+        viewer.build_scope_filter("voice.read") or Value(value=True), output_field=BooleanField()
+    )
+    return gate.filter_visible(matters, viewer, "search").annotate(own=is_own)
 
 
 def list_threads_without_own_search() -> QuerySet[Thread]:

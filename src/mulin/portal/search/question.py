@@ -108,10 +108,12 @@ def _split_into_words(text: str) -> Iterator[str]:
                 and _find_word_at(run, position + len(word) - 1) in _SUBJECT_OF
             ):
                 word = ""
+
             if word:
                 yield from filter(None, (run[unknown_from:position], word))
                 unknown_from = position + len(word)
             position += len(word) or 1
+
         if unknown_from < len(run):
             yield run[unknown_from:]
 

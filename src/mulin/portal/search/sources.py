@@ -54,8 +54,8 @@ from mulin.portal.search.querysets import (
 )
 
 
-def _make_result_url_builder(name: str) -> Callable[[Cells], str]:
-    return lambda row: reverse(name, args=[row["key"]])
+def _make_result_url_builder(url_name: str) -> Callable[[Cells], str]:
+    return lambda row: reverse(url_name, args=[row["key"]])
 
 
 def _build_community_url(row: Cells) -> str:

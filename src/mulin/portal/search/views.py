@@ -54,7 +54,7 @@ MAX_PAGES = 50
 STRAY_PUNCTUATION = " \t\r\n\u3000。，、；？！“”"  # what a dictation or a copied sentence leaves around the words
 PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number, with its running number
 EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业电话"), _("灯坏了找谁"), _("居住证怎么办"))
-# These hold what was once discussed or decided, which answers no question about how to get something done.
+# These sections hold past discussions and decisions, which do not say how to get something done.
 RECORD_SECTIONS = frozenset(["meetings", "surveys", "contracts", "others", "clubs", "items"])
 PLACE_FIELDS = ("place__kind", "place__name", "place__name_en")
 MATTER_FIELDS = ("title", "description", "opened_at", "thread__number", "holder__name", "holder__name_en")
@@ -69,7 +69,7 @@ class SearchHit:
     head: Sequence[ExcerptPart]
     text: Sequence[ExcerptPart] = ()
     beside: Sequence[str] = ()
-    person: Person | None = None  # whom 拨打 beside it rings
+    person: Person | None = None  # the person whom the 拨打 button beside the result calls
     phone: str = ""
 
 
@@ -92,10 +92,12 @@ def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
-def _build_matter_search_hit(row: Matter, words: Sequence[str]) -> SearchHit:
-    beside = (row.thread.number, row.holder.title, day(row.opened_at))
-    url = reverse("voice:matter_desk", args=[row.thread.number])
-    return SearchHit(url, build_search_excerpt(row.title, words), build_search_excerpt(row.details, words), beside)
+def _build_matter_search_hit(matter: Matter, words: Sequence[str]) -> SearchHit:
+    details = (matter.thread.number, matter.holder.title, day(matter.opened_at))
+    url = reverse("voice:matter_desk", args=[matter.thread.number])
+    return SearchHit(
+        url, build_search_excerpt(matter.title, words), build_search_excerpt(matter.details, words), details
+    )
 
 
 def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
@@ -107,6 +109,7 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
         )
         if rung.exists():
             return rung.order_by("-heard_at", "-pk")
+
     marks = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
     found = search_index.filter_by_search(rows, voice_search.VOICE, words, marks=marks)
     typed = normalize_input(words) or words
@@ -117,27 +120,30 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
         named |= Q(thread__number__icontains=typed)
     if (called := Voice.objects.filter(named, viewer.build_scope_filter("voice.read", lookup="below"))).exists():
         found = rows.filter(Q(pk__in=called.values("pk")) | Q(pk__in=found.values("pk"))).order_by("-heard_at", "-pk")
+
     return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
-def _build_voice_search_hit(row: Voice, words: Sequence[str]) -> SearchHit:
-    said = voice_search.join_search_text(row.words.text, row.where, *(one.words.text for one in row.corrections.all()))
-    beside = (row.get_state_display(), row.get_channel_display(), str(row.place.title), day(row.heard_at))
-    url = reverse("voice:voice_desk", args=[row.thread.number])
-    return SearchHit(url, [ExcerptPart(row.thread.number, found=False)], build_search_excerpt(said, words), beside)
+def _build_voice_search_hit(voice: Voice, words: Sequence[str]) -> SearchHit:
+    text = voice_search.join_search_text(
+        voice.words.text, voice.where, *(correction.words.text for correction in voice.corrections.all())
+    )
+    details = (voice.get_state_display(), voice.get_channel_display(), str(voice.place.title), day(voice.heard_at))
+    url = reverse("voice:voice_desk", args=[voice.thread.number])
+    return SearchHit(url, [ExcerptPart(voice.thread.number, found=False)], build_search_excerpt(text, words), details)
 
 
 def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
     return people.search_people(words, viewer=viewer, newest=True).only("uuid", "name", "phone", *PLACE_FIELDS)
 
 
-def _build_person_search_hit(row: Person, words: Sequence[str]) -> SearchHit:
+def _build_person_search_hit(person: Person, words: Sequence[str]) -> SearchHit:
     return SearchHit(
-        reverse("people:person", args=[row.uuid]),
-        build_search_excerpt(row.name, words),
+        reverse("people:person", args=[person.uuid]),
+        build_search_excerpt(person.name, words),
         (),
-        (str(row.place.title),),
-        person=row,
+        (str(person.place.title),),
+        person=person,
     )
 
 
@@ -163,18 +169,20 @@ def _find_url_for_register_number(words: str, viewer: Viewer, *, works: bool) ->
         number = parse_register_number(words)
     except BadNumber:
         return ""
+
     if works and Matter.objects.filter(viewer.build_scope_filter("voice.read"), thread__number=number).exists():
         return reverse("voice:matter_desk", args=[number])
     if works and gate.filter_visible(Voice.objects.filter(thread__number=number), viewer, "search").exists():
         return reverse("voice:voice_desk", args=[number])
     if works and gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "desk").exists():
         return reverse("surveys:desk", args=[number])
+
     thread = Thread.objects.filter(number=number).first()
     return get_thread_link(thread) if thread else ""
 
 
 def _list_search_word_spellings(words: str) -> list[str]:
-    return [way for ways in parse_search_question(words) for way in ways]
+    return [spelling for spellings in parse_search_question(words) for spelling in spellings]
 
 
 def _run_staff_search_for_section(
@@ -182,12 +190,12 @@ def _run_staff_search_for_section(
 ) -> SectionResults:
     # One extra row shows whether there are more, without a count query.
     rows = list(section.find(viewer, words)[start : start + count + 1])
-    marked = _list_search_word_spellings(words)
-    return SectionResults(section, [section.show(row, marked) for row in rows[:count]], len(rows) > count)
+    spellings = _list_search_word_spellings(words)
+    return SectionResults(section, [section.show(row, spellings) for row in rows[:count]], len(rows) > count)
 
 
 def _get_visitor_community_path(request: Request) -> str:
-    """Return the path of the community where the visitor says she lives, else works or lives; "" if unknown."""
+    """Return the path of the community that the visitor chose, else works or lives in; "" if unknown."""
     for community in list_cached_communities():
         if community.code == request.GET.get("community"):
             return community.path
@@ -200,47 +208,51 @@ def _get_visitor_community_path(request: Request) -> str:
 def _search_sources_into_result_sections(
     sources: Sequence[SearchSource], request: Request, words: str, start: int, count: int
 ) -> list[SectionResults]:
-    found = search_all_sources(
+    results_by_code = search_all_sources(
         sources, request.viewer, words, most=start + count + 1, home=_get_visitor_community_path(request)
     )
-    marked = _list_search_word_spellings(words)
-    shown = []
+    spellings = _list_search_word_spellings(words)
+    sections = []
     for code, source in {source.code: source for source in sources}.items():
-        rows = found.get(code, [])[start:]
+        results = results_by_code.get(code, [])[start:]
         hits = [
             SearchHit(
-                row.url,
-                build_search_excerpt(row.head, marked),
-                build_search_excerpt(row.text, marked),
-                row.beside,
-                phone=row.phone,
+                result.url,
+                build_search_excerpt(result.head, spellings),
+                build_search_excerpt(result.text, spellings),
+                result.beside,
+                phone=result.phone,
             )
-            for row in rows[:count]
+            for result in results[:count]
         ]
-        shown.append(SectionResults(source, hits, len(rows) > count))
-    return shown
+        sections.append(SectionResults(source, hits, len(results) > count))
+
+    return sections
 
 
 def _search_all_sections(
     sections: Sequence[StaffSearchSection], sources: Sequence[SearchSource], request: Request, words: str
 ) -> list[SectionResults]:
-    shown = [
+    staff_results = [
         _run_staff_search_for_section(section, request.viewer, words, 0, RESULTS_PER_SECTION) for section in sections
     ]
     return [
         one
-        for one in (*shown, *_search_sources_into_result_sections(sources, request, words, 0, RESULTS_PER_SECTION))
+        for one in (
+            *staff_results,
+            *_search_sources_into_result_sections(sources, request, words, 0, RESULTS_PER_SECTION),
+        )
         if one.hits
     ]
 
 
-def _keep_hits_about_the_words(shown: Sequence[SectionResults]) -> list[SectionResults]:
-    """Keep the hits that have a search word in their heading; a long text may have any word by the way."""
-    narrowed = [
+def _keep_hits_about_the_words(all_results: Sequence[SectionResults]) -> list[SectionResults]:
+    """Keep the hits that have a search word in their heading; a long text may contain any word by chance."""
+    narrowed_results = [
         replace(results, hits=[hit for hit in results.hits if any(part.found for part in hit.head)])
-        for results in shown
+        for results in all_results
     ]
-    return [results for results in narrowed if results.hits]
+    return [results for results in narrowed_results if results.hits]
 
 
 def _search_with_retries(
@@ -251,44 +263,45 @@ def _search_with_retries(
     question: Reading,
 ) -> tuple[list[SectionResults], str]:
     """Search for the words as typed, else once more in a looser form; return the results and the words used."""
-    if shown := _search_all_sections(sections, sources, request, words):
-        return shown, words
+    if results := _search_all_sections(sections, sources, request, words):
+        return results, words
 
     is_question = bool(question.keywords) and question.is_question
-    looser = " ".join(question.keywords) if is_question else broaden_search_question(words)
-    if parse_search_question(looser) == parse_search_question(words):
-        looser = broaden_search_question(words)
-    if parse_search_question(looser) == parse_search_question(words):
+    looser_words = " ".join(question.keywords) if is_question else broaden_search_question(words)
+    if parse_search_question(looser_words) == parse_search_question(words):
+        looser_words = broaden_search_question(words)
+    if parse_search_question(looser_words) == parse_search_question(words):
         return [], words
 
-    shown = _search_all_sections(sections, sources, request, looser)
-    return _keep_hits_about_the_words(shown) if is_question and not sections else shown, looser
+    results = _search_all_sections(sections, sources, request, looser_words)
+    return _keep_hits_about_the_words(results) if is_question and not sections else results, looser_words
 
 
 def _fit_results_to_answer(
-    shown: Sequence[SectionResults], answer: Answer, request: Request, words: str
+    all_results: Sequence[SectionResults], answer: Answer, request: Request, words: str
 ) -> list[SectionResults]:
-    """Leave out what repeats a resident's answer or is beside it, and add the notices on its subject."""
+    """Drop the sections that repeat a resident's answer or are irrelevant to it, and add notices on its subject."""
     question = answer.question
-    left_out = answer.covered
+    excluded_codes = answer.covered
     if answer.cards and question.is_question:
-        shown = _keep_hits_about_the_words(shown)
-        left_out |= RECORD_SECTIONS
+        all_results = _keep_hits_about_the_words(all_results)
+        excluded_codes |= RECORD_SECTIONS
     if answer.cards and question.intents & {Intent.PHONE, Intent.HOURS, Intent.WHO, Intent.TROUBLE}:
-        left_out |= {"articles"}  # notices come back below; stories stay out
+        excluded_codes |= {"articles"}  # notices come back below; stories stay out
     if answer.is_direct and question.intents & {Intent.PHONE, Intent.HOURS}:
-        left_out |= {"matters", "held", "activities", "lessons"}
-    shown = [results for results in shown if results.section.code not in left_out]
+        excluded_codes |= {"matters", "held", "activities", "lessons"}
 
-    if question.subjects and not any(results.section.code == NOTICES_BY_SUBJECT.code for results in shown):
+    all_results = [results for results in all_results if results.section.code not in excluded_codes]
+
+    if question.subjects and not any(results.section.code == NOTICES_BY_SUBJECT.code for results in all_results):
         (notices,) = _search_sources_into_result_sections([NOTICES_BY_SUBJECT], request, words, 0, RESULTS_PER_SECTION)
         if notices.hits:
-            shown.insert(0, replace(notices, more=False))
-    return shown
+            all_results.insert(0, replace(notices, more=False))
+    return all_results
 
 
 def _find_danger_advice(words: str, home: str) -> DangerAdvice | None:
-    """Return whom to ring if the words tell of a danger; somebody in a hurry types into the first box she sees."""
+    """Return whom to call if the words describe a danger; people in a hurry type into the first box they see."""
     danger = detect_danger(words)
     if danger is None:
         return None
@@ -302,56 +315,63 @@ def show_search_results(request: Request) -> HttpResponse:
     """Show search results: the first few of each kind, or a page of one kind."""
     viewer = request.viewer
     words = request.GET.get("q", "").replace("\x00", "").strip(STRAY_PUNCTUATION)[:60]
-    works = viewer.can_somewhere("voice.read")
-    straight = _find_url_for_register_number(words, viewer, works=works) if words else ""
-    if straight:
-        return redirect(straight)
-    sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if works else []
-    sources = FOR_STAFF if works else FOR_ALL
-    if phones.parse_phone_search(words):  # somebody rings: who is it?
+    is_staff = viewer.can_somewhere("voice.read")
+    direct_url = _find_url_for_register_number(words, viewer, works=is_staff) if words else ""
+    if direct_url:
+        return redirect(direct_url)
+
+    sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if is_staff else []
+    sources = FOR_STAFF if is_staff else FOR_ALL
+    if phones.parse_phone_search(words):  # probably an incoming call, so residents come first
         sections = sorted(sections, key=lambda section: section.code != "people")
-    own = next((section for section in sections if section.code == request.GET.get("kind")), None)
-    others = [source for source in sources if source.code == request.GET.get("kind")]
-    asked = request.GET.get("page", "")
-    number = min(max(int(asked), 1), MAX_PAGES) if asked.isdecimal() and len(asked) < 4 else 1
-    meant = words
+
+    staff_section = next((section for section in sections if section.code == request.GET.get("kind")), None)
+    chosen_sources = [source for source in sources if source.code == request.GET.get("kind")]
+    page_text = request.GET.get("page", "")
+    page_number = min(max(int(page_text), 1), MAX_PAGES) if page_text.isdecimal() and len(page_text) < 4 else 1
+
+    searched_words = words
     answer = None
     home = _get_visitor_community_path(request)
-    community = next((one for one in list_cached_communities() if one.path == home), None)
+    community = next((candidate for candidate in list_cached_communities() if candidate.path == home), None)
     if not normal(words):
-        shown = []
-    elif own:
-        shown = [_run_staff_search_for_section(own, viewer, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE)]
-    elif others:
-        shown = _search_sources_into_result_sections(
-            others, request, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
+        results = []
+    elif staff_section:
+        results = [
+            _run_staff_search_for_section(
+                staff_section, viewer, words, (page_number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
+            )
+        ]
+    elif chosen_sources:
+        results = _search_sources_into_result_sections(
+            chosen_sources, request, words, (page_number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
         )
     else:
         question = parse_everyday_words(words)
-        shown, meant = _search_with_retries(sections, sources, request, words, question)
+        results, searched_words = _search_with_retries(sections, sources, request, words, question)
         # Staff mostly look for a person or a record, and get an answer only when they ask a question.
-        if not works or question.intents or (question.subjects and not shown):
+        if not is_staff or question.intents or (question.subjects and not results):
             answer = answer_question(words, viewer=viewer, home=community.path if community else "", now=timezone.now())
-        if answer and answer.is_referral and shown and not (question.subjects and question.is_question):
-            answer = Answer(question)  # she looked for a word or a name, and found it
-        if answer and not works:
-            shown = _fit_results_to_answer(shown, answer, request, words)
+        if answer and answer.is_referral and results and not (question.subjects and question.is_question):
+            answer = Answer(question)  # the visitor looked up a word or a name, and found it
+        if answer and not is_staff:
+            results = _fit_results_to_answer(results, answer, request, words)
 
     has_answer = bool(answer and answer.cards)
     may_choose_community = answer and (answer.depends_on_community or (has_answer and "community" in request.GET))
     context = {
         "words": words,
-        "meant": meant,
-        "none": normal(words) and not (shown or has_answer),
+        "meant": searched_words,
+        "none": normal(words) and not (results or has_answer),
         "answer": answer,
-        "advice": None if works else _find_danger_advice(words, home),
+        "advice": None if is_staff else _find_danger_advice(words, home),
         "home": home,
         "community_code": community.code if community else "",
-        "communities": list_cached_communities() if may_choose_community and not works else [],
+        "communities": list_cached_communities() if may_choose_community and not is_staff else [],
         "examples": EXAMPLE_QUESTIONS,
-        "shown": shown,
-        "chosen": bool(own or others),
-        "number": number,
-        "deepest": number == MAX_PAGES,
+        "shown": results,
+        "chosen": bool(staff_section or chosen_sources),
+        "number": page_number,
+        "deepest": page_number == MAX_PAGES,
     }
-    return render(request, "portal/search.html" if works else "portal/search_all.html", context)
+    return render(request, "portal/search.html" if is_staff else "portal/search_all.html", context)

@@ -40,12 +40,12 @@ class LoweringFinder(AppDirectoriesFinder):
 
     def list(self, ignore_patterns: Iterable[str] | None) -> Iterator[tuple[str, Any]]:
         """Yield every static file with its storage, building the rewritten style sheets on the way."""
-        built = FileSystemStorage(settings.MULIN_STYLES)
-        seen = set()
+        built_storage = FileSystemStorage(settings.MULIN_STYLES)
+        seen_paths = set()
         for path, storage in super().list(ignore_patterns):
             if not path.endswith(".css"):
                 yield path, storage
-            elif path not in seen:  # the first app wins, as for every other file
-                seen.add(path)
+            elif path not in seen_paths:  # the first app wins, as for every other file
+                seen_paths.add(path)
                 _write_transpiled_stylesheet(storage.path(path))
-                yield path, built
+                yield path, built_storage

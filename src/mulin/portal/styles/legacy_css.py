@@ -41,19 +41,19 @@ def transpile_css(css: str) -> str:
 
 
 def _transpile_css_block(css: str, scope: _Scope) -> str:
-    out = []
+    chunks = []
     for prelude, body in parse_css_rules(css):
         keyword, _, condition = prelude.partition(" ")
         if keyword == "@layer":
-            out.append(_transpile_css_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
+            chunks.append(_transpile_css_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
         elif body is None:
-            out.append(f"{prelude};\n")
+            chunks.append(f"{prelude};\n")
         elif keyword in {"@media", "@supports", "@container"}:
-            out.append(_wrap_in_braces(prelude, _transpile_css_block(body, scope)))
+            chunks.append(_wrap_in_braces(prelude, _transpile_css_block(body, scope)))
             if keyword == "@container":
-                out.append(_wrap_in_braces(NO_CONTAINERS, _convert_to_media_queries(condition, body, scope)))
+                chunks.append(_wrap_in_braces(NO_CONTAINERS, _convert_to_media_queries(condition, body, scope)))
         elif keyword.startswith("@"):
-            out.append(_wrap_in_braces(prelude, body))
+            chunks.append(_wrap_in_braces(prelude, body))
         else:
             selectors = [
                 plain for one in split_css_top_level(prelude, ",") for plain in _expand_css_is_pseudo_class(one)
@@ -62,11 +62,12 @@ def _transpile_css_block(css: str, scope: _Scope) -> str:
             declarations = [
                 old for name, _, value in pairs for old in _to_legacy_css_declarations(name.strip(), value.strip())
             ]
-            out += [
+            chunks += [
                 _format_css_rule(selectors, declarations, scope),
                 *_build_css_fallback_rules(selectors, declarations, scope),
             ]
-    return "".join(out)
+
+    return "".join(chunks)
 
 
 def _wrap_in_braces(prelude: str, body: str) -> str:
@@ -75,12 +76,13 @@ def _wrap_in_braces(prelude: str, body: str) -> str:
 
 def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
     """Turn container-width rules into screen-width rules, since on a phone a card fills the screen."""
-    out = []
+    chunks = []
     for size, rem in REM.items():
         parts = re.split(r"([\d.]+)r?em", condition)
+        # The split puts the captured widths at the odd positions.
         parts[1::2] = [f"{round(float(width) * rem) + MARGINS}px" for width in parts[1::2]]
-        out.append(_wrap_in_braces(f"@media {''.join(parts)}", _transpile_css_block(css, replace(scope, size=size))))
-    return "".join(out)
+        chunks.append(_wrap_in_braces(f"@media {''.join(parts)}", _transpile_css_block(css, replace(scope, size=size))))
+    return "".join(chunks)
 
 
 def _expand_css_is_pseudo_class(selector: str) -> list[str]:
@@ -98,8 +100,9 @@ def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope
         if scope.size:
             on_root = element.startswith(("[data-size", "[data-density", ":root"))
             element = f'[data-size="{scope.size}"]{"" if on_root else " "}{element}'
-        weighted = element + ":not(#_)" * scope.weight + colons + pseudo
-        groups.setdefault(tuple(NEWER_SELECTOR.findall(selector)), []).append(weighted)
+        weighted_selector = element + ":not(#_)" * scope.weight + colons + pseudo
+        groups.setdefault(tuple(NEWER_SELECTOR.findall(selector)), []).append(weighted_selector)
+
     body = ";".join(f"{name}:{value}" for name, value in declarations)
     return "".join(_wrap_in_braces(",".join(group), body) for group in groups.values())
 
@@ -111,42 +114,56 @@ def _to_legacy_css_declarations(name: str, value: str) -> Declarations:
             (old, f"{plain} !important")
             for old, plain in _to_legacy_css_declarations(name, value.removesuffix("!important").strip())
         ]
+
     if logical := LOGICAL.fullmatch(name):
         box, axis, end = logical.groups()
         values = [value] if box == "border" else split_css_top_level(value, " ")
         first, last = (f"{box}-{side}".removeprefix("inset-") for side in SIDES[axis])
         return [(last if end == "end" else first, value)] if end else [(first, values[0]), (last, values[-1])]
+
     if name == "inset":
         values = split_css_top_level(value, " ")
-        around = [*values, values[1]] if len(values) == 3 else values * 4
-        return list(zip(("top", "right", "bottom", "left"), around, strict=False))
+        side_values = [*values, values[1]] if len(values) == 3 else values * 4
+        return list(zip(("top", "right", "bottom", "left"), side_values, strict=False))
+
     if name in {"align-items", "align-self", "align-content", "justify-content"} and value in {"start", "end"}:
         return [(name, f"flex-{value}")]
+
     return [(f"-webkit-{name}", value), (name, value)] if name in PREFIXED else [(name, value)]
 
 
 def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, scope: _Scope) -> Iterator[str]:
-    said = dict(declarations)
-    selectors = [one for one in selectors if not NEWER_SELECTOR.search(one)]
+    values_by_name = dict(declarations)
+    selectors = [selector for selector in selectors if not NEWER_SELECTOR.search(selector)]
     if not selectors:
         return
+
     for name, value in declarations:
         if find_css_function(value, MIN_MAX):
             yield _wrap_in_braces(NO_MIN_MAX, _build_css_min_max_fallback(selectors, name, value, scope))
-    if said.get("overflow-wrap") == "anywhere":
+
+    if values_by_name.get("overflow-wrap") == "anywhere":
         yield _wrap_in_braces(NO_ANYWHERE, _format_css_rule(selectors, [("word-break", "break-word")], scope))
+
     for selector in selectors:
-        if said.get("display", "").endswith("flex"):
-            scope.flex[selector] = said.get("flex-wrap") == "wrap" or said.get("flex-direction") == "column"
-        if "gap" in said and selector in scope.flex and not said.get("display", "").endswith("grid"):
+        if values_by_name.get("display", "").endswith("flex"):
+            scope.flex[selector] = (
+                values_by_name.get("flex-wrap") == "wrap" or values_by_name.get("flex-direction") == "column"
+            )
+        if (
+            "gap" in values_by_name
+            and selector in scope.flex
+            and not values_by_name.get("display", "").endswith("grid")
+        ):
             yield _wrap_in_braces(
-                NO_FLEX_GAP, _replace_flex_gap_with_margins(selector, split_css_top_level(said["gap"], " "), scope)
+                NO_FLEX_GAP,
+                _replace_flex_gap_with_margins(selector, split_css_top_level(values_by_name["gap"], " "), scope),
             )
 
 
 def _replace_css_min_max_with_length(value: str) -> str:
-    while found := find_css_function(value, MIN_MAX):
-        before, arguments, after = found
+    while call := find_css_function(value, MIN_MAX):
+        before, arguments, after = call
         value = before + next((one for one in arguments if not one.endswith("%")), arguments[0]) + after
     return value
 
@@ -156,19 +173,22 @@ def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, sco
     css = _format_css_rule(selectors, [(name, _replace_css_min_max_with_length(value))], scope)
     match find_css_function(value, r"\bmin"):
         case (before, ["100%", length], after):
-            narrow = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
-            css += _convert_to_media_queries(f"(max-width:{_replace_css_min_max_with_length(length)})", narrow, scope)
+            narrow_rule = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
+            css += _convert_to_media_queries(
+                f"(max-width:{_replace_css_min_max_with_length(length)})", narrow_rule, scope
+            )
     return css
 
 
 def _replace_flex_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
     """Replace a CSS flex gap by margins, also on an icon or input that is followed only by bare text."""
-    followed = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
+    spaced_children = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
     css = _format_css_rule([selector], [("gap", "0")], scope) + _format_css_rule(
-        followed, [("margin-right", gap[-1])], scope
+        spaced_children, [("margin-right", gap[-1])], scope
     )
     if scope.flex[selector] and gap[0] != "0":
         css += _format_css_rule(
             [f"{selector}>*"], [(f"margin-{side}", f"calc({gap[0]}/2)") for side in SIDES["block"]], scope
         )
+
     return css

@@ -11,14 +11,14 @@ TOKEN = re.compile(rf"{STRING}|\\.|[()\[\]{{}};, ]")
 
 def collapse_css_whitespace(css: str) -> str:
     """Replace CSS comments and runs of whitespace by one space, leaving strings alone."""
-    return re.sub(rf"({STRING})|(?:/\*.*?\*/|\s)+", lambda found: found[1] or " ", css, flags=re.DOTALL)
+    return re.sub(rf"({STRING})|(?:/\*.*?\*/|\s)+", lambda match: match[1] or " ", css, flags=re.DOTALL)
 
 
-def _find_delimiters_outside_brackets(text: str, marks: str) -> Iterator[int]:
+def _find_delimiters_outside_brackets(text: str, delimiters: str) -> Iterator[int]:
     depth = 0
     for token in TOKEN.finditer(text):
         depth -= token[0] in ")]}"
-        if depth == 0 and token[0] in marks:
+        if depth == 0 and token[0] in delimiters:
             yield token.start()
         depth += token[0] in "([{"
     if depth:
@@ -36,20 +36,20 @@ def parse_css_rules(css: str) -> Iterator[tuple[str, str | None]]:
     """Yield each CSS rule as its prelude and block; a statement such as `@import` has no block."""
     start = 0
     prelude = ""
-    for at in _find_delimiters_outside_brackets(css, "{};"):
-        part = css[start:at].strip()
-        start = at + 1
-        if css[at] == "{":
+    for position in _find_delimiters_outside_brackets(css, "{};"):
+        part = css[start:position].strip()
+        start = position + 1
+        if css[position] == "{":
             prelude = part
         else:
-            yield (prelude, part) if css[at] == "}" else (part, None)
+            yield (prelude, part) if css[position] == "}" else (part, None)
 
 
 def find_css_function(text: str, name: str) -> tuple[str, list[str], str] | None:
     """Find the first CSS function matching a pattern; return the text before, its arguments and the text after."""
-    found = re.search(rf"{name}(?=\()", text)
-    if found is None:
+    match = re.search(rf"{name}(?=\()", text)
+    if match is None:
         return None
-    rest = text[found.end() :]
+    rest = text[match.end() :]
     end = next(_find_delimiters_outside_brackets(rest, ")"))
-    return text[: found.start()], split_css_top_level(rest[1:end], ","), rest[end + 1 :]
+    return text[: match.start()], split_css_top_level(rest[1:end], ","), rest[end + 1 :]

@@ -78,8 +78,8 @@ TAG_ICONS = {"late": "triangle-alert", "soon": "clock", "now": "hourglass", "don
 @register.simple_block_tag
 def tag(content: SafeString, state: str = "") -> SafeString:
     """Render a status badge, with an icon for known states so that colour is never the only cue."""
-    drawn = icon(TAG_ICONS[state]) if state in TAG_ICONS else ""
-    return mark_safe(f'<span class="tag" data-state="{conditional_escape(state)}">{drawn}{content}</span>')
+    state_icon = icon(TAG_ICONS[state]) if state in TAG_ICONS else ""
+    return mark_safe(f'<span class="tag" data-state="{conditional_escape(state)}">{state_icon}{content}</span>')
 
 
 @register.simple_block_tag
@@ -123,13 +123,24 @@ def day(value: date | datetime | None, when: str = "") -> str:
     """Format a date as 11月24日, with the year if it differs or on "year"; "weekday" adds 星期二."""
     if not value:
         return ""
-    that = _get_displayed_date(value)
+
+    local_date = _get_displayed_date(value)
     if when == "weekday":
-        return f"{weekday(that)} {day(that)}" if is_english_active() else f"{day(that)} {weekday(that)}"
-    year = when == "year" or that.year != _get_displayed_date(timezone.now()).year
+        return (
+            f"{weekday(local_date)} {day(local_date)}"
+            if is_english_active()
+            else f"{day(local_date)} {weekday(local_date)}"
+        )
+
+    shows_year = when == "year" or local_date.year != _get_displayed_date(timezone.now()).year
     if is_english_active():
-        return dateformat.format(that, "j M Y" if year else "j M")
-    return f"{that.year}年{that.month}月{that.day}日" if year else f"{that.month}月{that.day}日"
+        return dateformat.format(local_date, "j M Y" if shows_year else "j M")
+
+    return (
+        f"{local_date.year}年{local_date.month}月{local_date.day}日"
+        if shows_year
+        else f"{local_date.month}月{local_date.day}日"
+    )
 
 
 @register.filter
@@ -137,8 +148,10 @@ def weekday(value: date | datetime | None) -> str:
     """Return the name of a date's weekday in the active language, such as 星期二."""
     if not value:
         return ""
-    that = _get_displayed_date(value)
-    return dateformat.format(that, "l") if is_english_active() else "星期" + "一二三四五六日"[that.weekday()]
+    local_date = _get_displayed_date(value)
+    return (
+        dateformat.format(local_date, "l") if is_english_active() else "星期" + "一二三四五六日"[local_date.weekday()]
+    )
 
 
 @register.filter
@@ -167,6 +180,7 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     """Describe the time left or overdue (还有 3 天, 晚了 2 天); on the due day, in hours and minutes if timed."""
     if not value:
         return ""
+
     days = (_get_displayed_date(value) - _get_displayed_date(now)).days
     if days > 0:
         return ngettext("还有 %(days)d 天", "还有 %(days)d 天", days) % {"days": days}
@@ -175,6 +189,7 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     if isinstance(value, datetime) and isinstance(now, datetime) and not _is_last_minute_of_day(value):
         gap = int((value - now).total_seconds()) // 60 or 1  # the last minute is not nothing
         return _("还有 %(time)s") % {"time": minutes(gap)} if gap >= 0 else _("逾期 %(time)s") % {"time": minutes(-gap)}
+
     return _("今天到期")
 
 
@@ -214,12 +229,14 @@ def minutes(value: int | None) -> str:
     """Format minutes as hours and minutes (1 小时 30 分钟), with no line break before a unit."""
     if value is None:
         return ""
+
     hours, rest = divmod(abs(value), 60)
     parts = []
     if hours:
         parts.append(ngettext("%(n)d 小时", "%(n)d 小时", hours) % {"n": hours})
     if rest or not hours:
         parts.append(ngettext("%(n)d 分钟", "%(n)d 分钟", rest) % {"n": rest})
+
     return ("−" if value < 0 else "") + " ".join(part.replace(" ", "\u00a0") for part in parts)
 
 
@@ -279,8 +296,10 @@ def label(columns: Sequence[Any], position: int) -> Any:
 def numbers(text: str) -> SafeString:
     """Escape a text and turn each register number in it into a link."""
     escaped = conditional_escape(text)
-    find = reverse("search")
-    return mark_safe(NUMBER.sub(lambda one: f'<a class="nowrap" href="{find}?q={one[0]}">{one[0]}</a>', escaped))
+    search_url = reverse("search")
+    return mark_safe(
+        NUMBER.sub(lambda match: f'<a class="nowrap" href="{search_url}?q={match[0]}">{match[0]}</a>', escaped)
+    )
 
 
 @register.filter

@@ -42,7 +42,7 @@ def _find_takedown_url(context: template.Context, number: str) -> str:
     if numbering.PATTERN.fullmatch(number):
         return reverse("takedown", args=[number])
 
-    # A page of copies, such as a newspaper, names the thread that they stand under.
+    # A page that shows copies of texts, such as a newspaper, names the thread that they belong to.
     if "takedown_threads" in context and (thread := context["takedown_threads"].first()):
         return reverse("takedown", args=[thread.number])
 

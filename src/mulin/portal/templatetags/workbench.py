@@ -29,11 +29,15 @@ def saved_views(context: template.Context, asked: ListRequest) -> list[tuple[Sav
 @register.filter
 def corrected_days(row: Model | None) -> list[tuple[str, str, datetime]]:
     """List each correction of a record's dates as a sentence, with who made it and when."""
-    rows = list(day_corrections.list_date_corrections(row)) if row else []
-    names = actor_names.get_public_actor_names(one.by for one in rows) if rows else {}
+    corrections = list(day_corrections.list_date_corrections(row)) if row else []
+    names = actor_names.get_public_actor_names(correction.by for correction in corrections) if corrections else {}
     return [
-        (day_corrections.describe_date_correction(one.label, one.was, one.value), names.get(one.by, ""), one.at)
-        for one in rows
+        (
+            day_corrections.describe_date_correction(correction.label, correction.was, correction.value),
+            names.get(correction.by, ""),
+            correction.at,
+        )
+        for correction in corrections
     ]
 
 

@@ -45,46 +45,49 @@ class RecurringMatter(NamedTuple):
 
 def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[Appointment]:
     """List today's meetings, sittings, lessons, activities and visits in the viewer's places, by time."""
-    own = {
+    appointments = {
         (item.task.at, item.task.text): Appointment(item.task.at, item.text, item.task.url)
         for item in items
         if item.task.at and item.task.due == item.today
     }
     for path in {grant.path for grant in viewer.grants if grant.verb == "voice.read"}:
         within = path if len(list_path_prefixes(path)) > 1 else ""
-        for one in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
-            if one.at and not one.off:
+        for event in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
+            if event.at and not event.off:
                 # The viewer's own task leads to the staff page of the meeting.
-                href = known.href if (known := own.get((one.at, one.title))) else one.url
-                note = " · ".join(filter(None, (one.kind, one.where)))
-                own[one.at, one.title] = Appointment(one.at, one.title, href, note)
-    return sorted([*own.values(), *_list_todays_visits(viewer, now)])
+                href = known.href if (known := appointments.get((event.at, event.title))) else event.url
+                note = " · ".join(filter(None, (event.kind, event.where)))
+                appointments[event.at, event.title] = Appointment(event.at, event.title, href, note)
+
+    return sorted([*appointments.values(), *_list_todays_visits(viewer, now)])
 
 
 def _list_todays_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
     """Yield today's care visits under the helper's name, so that onlookers cannot see who is visited."""
     if not viewer.can_somewhere("care.work"):
         return
+
     today = to_local_date(now)
-    rows = Visit.objects.filter(
+    todays_visits = Visit.objects.filter(
         pair__in=select_managed_pairs(viewer), starts_at__gte=start_of_day(today), starts_at__lt=end_of_day(today)
     )
-    rows = rows.filter(state__in=[Visit.State.PLANNED, Visit.State.BEGUN]).order_by("starts_at", "pk")
-    visits = list(rows.values_list("starts_at", "pair__helper__person__name", "pair__uuid"))
+    todays_visits = todays_visits.filter(state__in=[Visit.State.PLANNED, Visit.State.BEGUN]).order_by("starts_at", "pk")
+    visits = list(todays_visits.values_list("starts_at", "pair__helper__person__name", "pair__uuid"))
     if len(visits) > MAX_VISITS_LISTED:
         href = reverse("care:visits", query={"from": today, "to": today, "state": ["planned", "begun"]})
         yield Appointment(
             visits[0][0], ngettext("帮扶走访 %(n)s 户", "帮扶走访 %(n)s 户", len(visits)) % {"n": len(visits)}, href
         )
         return
-    for at, helper, pair in visits:
-        yield Appointment(at, _("帮扶走访"), reverse("care:pair", args=[pair]), helper)
+
+    for at, helper_name, pair_uuid in visits:
+        yield Appointment(at, _("帮扶走访"), reverse("care:pair", args=[pair_uuid]), helper_name)
 
 
 def list_repeatedly_reported_matters(viewer: Viewer, now: datetime) -> list[RecurringMatter]:
     """List the matters reported more than once in the last two weeks, most reported first."""
-    here = viewer.build_scope_filter("voice.read", "matter__place_path")
-    links = VoiceLink.objects.filter(here, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
-    counted = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
-    rows = counted.order_by("-n", "-matter__thread__number")[:TOPICS]
-    return get_cached_count(lambda: [RecurringMatter(*row) for row in rows], "topics", here, now=now)
+    scope = viewer.build_scope_filter("voice.read", "matter__place_path")
+    links = VoiceLink.objects.filter(scope, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))
+    report_counts = links.values_list("matter__thread__number", "matter__title").annotate(n=Count("pk")).filter(n__gt=1)
+    rows = report_counts.order_by("-n", "-matter__thread__number")[:TOPICS]
+    return get_cached_count(lambda: [RecurringMatter(*row) for row in rows], "topics", scope, now=now)

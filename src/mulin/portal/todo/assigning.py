@@ -57,8 +57,10 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
     colleagues = list_possible_assignees([item.task for item in items], viewer, today, now)
     names = {colleague.ref: colleague.name for colleague in colleagues}
 
-    away = load_absences(today).stand_ins
-    choices = [(ref, _("%(name)s（请假中）") % {"name": name} if ref in away else name) for ref, name in names.items()]
+    absent_refs = load_absences(today).stand_ins
+    choices = [
+        (ref, _("%(name)s（请假中）") % {"name": name} if ref in absent_refs else name) for ref, name in names.items()
+    ]
     if any(item.hand.taken for item in items):
         choices.append((NOBODY, _("取消指派")))
 
@@ -78,14 +80,14 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
 
 
 def describe_new_assignments(items: Sequence[TaskItem]) -> str:
-    """Return the notice of the tasks that were assigned to the viewer since she last looked, or ""."""
+    """Return the notice of the tasks assigned to the viewer since the last look at the page, or ""."""
     new_items = [item for item in items if item.hand.is_news]
     if not new_items:
         return ""
 
-    first = new_items[0]
+    first_item = new_items[0]
     if len(new_items) == 1:
-        return _("%(name)s指派给您：%(task)s") % {"name": first.hand.assigned_by, "task": first.label}
+        return _("%(name)s指派给您：%(task)s") % {"name": first_item.hand.assigned_by, "task": first_item.label}
     names = _("、").join(dict.fromkeys(item.hand.assigned_by for item in new_items))
     return _("%(name)s指派给您 %(n)s 项待办。") % {"name": names, "n": len(new_items)}
 
@@ -104,4 +106,5 @@ def describe_own_absences(viewer: Viewer, today: date) -> list[str]:
             notices.append(_("%(first)s至%(last)s，您的待办由%(stand_in)s代办。") % details)
         else:
             notices.append(_("%(first)s至%(last)s，由您代办%(absent)s的待办。") % details)
+
     return notices

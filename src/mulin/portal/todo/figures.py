@@ -36,34 +36,41 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
     """List at most five key figures for the to-do page, chosen by the viewer's role."""
     if viewer.can_somewhere("voice.read"):
         return _list_dashboard_matter_counts(viewer, now)
-    own = []
+
+    role_figures = []
     if not viewer.grants:
-        own = [
+        role_figures = [
             _build_dashboard_count_of_task_type(items, _("待签收"), "voice.unit_accept"),
             _build_dashboard_count_of_task_type(items, _("待承诺时限"), "voice.unit_promise"),
             _build_dashboard_count_of_task_type(items, _("待办结"), "voice.unit_deliver"),
         ]
+
     if viewer.can_somewhere("voice.judge"):
-        own.append(
+        role_figures.append(
             DashboardFigure(
                 _("待回访居民"), voices.list_voices_awaiting_evaluation(viewer).count(), reverse("voice:calls")
             )
         )
+
     if viewer.can_somewhere("care.confirm") and get_feature_switches().is_enabled_for("care.confirm", viewer):
-        own.append(
+        role_figures.append(
             _build_dashboard_count_of_task_type(items, _("待核实走访"), "care.confirm")._replace(
                 href=reverse("care:confirming")
             )
         )
+
     if viewer.can_somewhere("system.run"):
-        own.append(_build_dashboard_count_of_task_type(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True))
-    by_deadline = [
+        role_figures.append(
+            _build_dashboard_count_of_task_type(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True)
+        )
+
+    deadline_figures = [
         _build_dashboard_count_of_task_filter(items, _("7 天内到期"), "week"),
         _build_dashboard_count_of_task_filter(items, _("今天到期"), "today"),
         _build_dashboard_count_of_task_filter(items, _("已逾期"), "late")._replace(warm=True),
     ]
     # Drop the least pressing deadline figures, so that there are at most five in all.
-    return own + by_deadline[max(0, len(own) - 2) :]
+    return role_figures + deadline_figures[max(0, len(role_figures) - 2) :]
 
 
 def _build_dashboard_count_of_task_type(items: Sequence[TaskItem], label: str, kind: str) -> DashboardFigure:
@@ -80,11 +87,12 @@ def _build_dashboard_count_of_task_filter(items: Sequence[TaskItem], label: str,
 
 def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
     today = to_local_date(now)
-    here = viewer.build_scope_filter("voice.read", lookup="below")
-    found = voices.list_unhandled_voices(viewer).aggregate(
+    scope = viewer.build_scope_filter("voice.read", lookup="below")
+
+    counts = voices.list_unhandled_voices(viewer).aggregate(
         waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=start_of_day(today)))
     )
-    found |= Matter.objects.filter(here, phase__in=[*LIVE, *JUDGING]).aggregate(
+    counts |= Matter.objects.filter(scope, phase__in=[*LIVE, *JUDGING]).aggregate(
         oldest=Min("due_at", filter=build_state_condition("late", now)),
         done=Count("pk", filter=Q(phase=Phase.DONE)),
         **{
@@ -92,39 +100,50 @@ def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
             for state in ("running", "late", "week", "judging")
         },
     )
-    solved = Matter.objects.filter(here, outcome=Outcome.SOLVED, closed_at__gte=start_of_day(today.replace(day=1)))
-    return found | {"solved": solved.exclude(phase=Phase.MERGED).count()}
+
+    solved_matters = Matter.objects.filter(
+        scope, outcome=Outcome.SOLVED, closed_at__gte=start_of_day(today.replace(day=1))
+    )
+    return counts | {"solved": solved_matters.exclude(phase=Phase.MERGED).count()}
 
 
 def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
     today = to_local_date(now)
-    n = get_cached_count(
+    counts = get_cached_count(
         lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now
     )
     # A deadline at midnight belongs to the day before, hence the second.
-    longest = (today - to_local_date(n["oldest"] - timedelta(seconds=1))).days if n["oldest"] else 0
+    longest_delay = (today - to_local_date(counts["oldest"] - timedelta(seconds=1))).days if counts["oldest"] else 0
 
     def build_matter_list_url(**query: object) -> str:
         return reverse("voice:desk", query=query)
 
     return [
-        DashboardFigure(_("待受理诉求"), n["waiting"], reverse("voice:pile"), _("今天新增 %(n)s") % {"n": n["new"]}),
         DashboardFigure(
-            _("在办事项"), n["running"], build_matter_list_url(state="running"), _("本周到期 %(n)s") % {"n": n["week"]}
+            _("待受理诉求"), counts["waiting"], reverse("voice:pile"), _("今天新增 %(n)s") % {"n": counts["new"]}
+        ),
+        DashboardFigure(
+            _("在办事项"),
+            counts["running"],
+            build_matter_list_url(state="running"),
+            _("本周到期 %(n)s") % {"n": counts["week"]},
         ),
         DashboardFigure(
             _("逾期事项"),
-            n["late"],
+            counts["late"],
             build_matter_list_url(state="late"),
-            ngettext("最长 %(n)s 天", "最长 %(n)s 天", longest) % {"n": longest} if longest else "",
+            ngettext("最长 %(n)s 天", "最长 %(n)s 天", longest_delay) % {"n": longest_delay} if longest_delay else "",
             warm=True,
         ),
         DashboardFigure(
-            _("待回访事项"), n["judging"], build_matter_list_url(state="judging"), _("已办结 %(n)s") % {"n": n["done"]}
+            _("待回访事项"),
+            counts["judging"],
+            build_matter_list_url(state="judging"),
+            _("已办结 %(n)s") % {"n": counts["done"]},
         ),
         DashboardFigure(
             _("本月已解决"),
-            n["solved"],
+            counts["solved"],
             build_matter_list_url(state="solved", closed_from=today.replace(day=1)),
             _("经居民确认"),
         ),

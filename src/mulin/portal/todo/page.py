@@ -54,10 +54,11 @@ def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> 
     grids = GridListing(request, "people.read", "task__place")
     if not request.viewer.can_somewhere("people.edit") or not grids.is_one_community:
         return []
+
     counts = grids.count_rows(items)
-    narrowed = {"view": view} if view else {}
+    view_query = {"view": view} if view else {}
     return [
-        (name, counts[uuid], reverse("tasks", query={"grid": uuid} | narrowed))
+        (name, counts[uuid], reverse("tasks", query={"grid": uuid} | view_query))
         for uuid, name in build_grid_choices(grids.grids)
     ]
 
@@ -69,20 +70,22 @@ def show_todo_page(request: Request) -> HttpResponse:
     now = timezone.now()
     if not (viewer.grants or viewer.groups):
         return redirect("home")
+
     items = list_task_items(viewer, now)
     tabs = {"mine": _("我的")} if viewer.grants else {}
     tabs |= {"": get_all_tasks_tab_label(viewer), "late": _("逾期")}
     view = request.GET.get("view", "")
     view = view if view in tabs else ""
-    folded = group_tasks_into_rows(filter_tasks_by_named_preset(items, view))
+    all_rows = group_tasks_into_rows(filter_tasks_by_named_preset(items, view))
     # Urgent rows do not count against the limit.
-    rows = folded if "all" in request.GET else folded[: MAX_ROWS + sum(row.kind.urgent for row in folded)]
+    rows = all_rows if "all" in request.GET else all_rows[: MAX_ROWS + sum(row.kind.urgent for row in all_rows)]
     add_place_and_resident_to_tasks(
         [row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile]
     )
     for row in rows:
         row.first.assign_url = "" if row.is_pile else assigning.build_assignment_url(row.first, viewer, "today")
-    reads = viewer.can_somewhere("voice.read")
+
+    may_read_voices = viewer.can_somewhere("voice.read")
     appointments = agenda.list_todays_appointments(viewer, items, now)
     context = {
         "greeting": _format_greeting(viewer, now),
@@ -94,18 +97,18 @@ def show_todo_page(request: Request) -> HttpResponse:
         "new_assignments": assigning.describe_new_assignments(items),
         "absences": assigning.describe_own_absences(viewer, to_local_date(now)) if viewer.grants else [],
         "has_buttons": viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows),
-        "rows_left": sum(len(row.items) for row in folded[len(rows) :]),
+        "rows_left": sum(len(row.items) for row in all_rows[len(rows) :]),
         "by_community": works_in_several_communities(viewer),
         "grids": _count_tasks_by_grid(request, filter_tasks_by_named_preset(items, view), view),
         "appointments": appointments,
-        "next_appointment": next((one for one in appointments if one.at >= now), None),
-        "reads": reads,
-        "topics": agenda.list_repeatedly_reported_matters(viewer, now) if reads else [],
+        "next_appointment": next((appointment for appointment in appointments if appointment.at >= now), None),
+        "reads": may_read_voices,
+        "topics": agenda.list_repeatedly_reported_matters(viewer, now) if may_read_voices else [],
         "topic_days": agenda.TOPIC_DAYS,
         "steers": viewer.can_somewhere("matter.steer"),
         "records": viewer.can_somewhere("voice.record"),
         "manages": viewer.can_somewhere("access.manage"),
-        "shortcuts": list_menu_shortcuts(viewer) if reads else [],
-        "stacks": voices.list_batches_with_unprinted_receipts(viewer) if reads else [],
+        "shortcuts": list_menu_shortcuts(viewer) if may_read_voices else [],
+        "stacks": voices.list_batches_with_unprinted_receipts(viewer) if may_read_voices else [],
     }
     return render(request, "todo/page.html", context)

@@ -59,7 +59,7 @@ class TaskItem:
     person: Person | None = None
     where: str = ""
     community: str = ""
-    assign_url: str = ""  # set where the viewer is offered to assign the task
+    assign_url: str = ""  # set if the viewer may assign the task
 
     @property
     def token(self) -> str:
@@ -98,7 +98,9 @@ class TaskItem:
 
     @property
     def awaits_viewer(self) -> bool:
-        """Return whether the task is the viewer's, or is nobody's yet and not for a level that she only supervises."""
+        """Return whether the task is the viewer's, or is unhandled and not at a level that the viewer only
+        supervises.
+        """
         return self.is_mine or not (self.has_handler or self.hand.supervised)
 
     @property
@@ -129,19 +131,25 @@ class TaskItem:
     def deadline(self) -> Cell:
         """Return a table cell that states the task's deadline in a few words."""
         task = self.task
-        left = (self.task.due - self.today).days
+        days_left = (self.task.due - self.today).days
         if task.kind.urgent:
             return Cell(
                 _("立即"),
                 style="late",
-                note=ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -left) % {"n": -left} if left < 0 else "",
+                note=ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}
+                if days_left < 0
+                else "",
             )
-        if left < 0:
-            return Cell(ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -left) % {"n": -left}, style="late")
+
+        if days_left < 0:
+            return Cell(ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}, style="late")
         if task.ends and self.is_late:
             return build_hours_late_cell(task.ends, self.now)
-        day = {0: _("今天"), 1: _("明天")}.get(left) or format_short_date(task.due, self.today)
-        return Cell(f"{day} {to_local_time(task.at):%H:%M}" if task.at else day, style="" if left else "soon")
+
+        day_text = {0: _("今天"), 1: _("明天")}.get(days_left) or format_short_date(task.due, self.today)
+        return Cell(
+            f"{day_text} {to_local_time(task.at):%H:%M}" if task.at else day_text, style="" if days_left else "soon"
+        )
 
 
 TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
@@ -161,8 +169,8 @@ def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
     """List all of the viewer's open tasks with their assignees, urgent ones first."""
     tasks = records_tasks.list_open_tasks(viewer, now=now)
     today = to_local_date(now)
-    known = task_assignment.find_task_assignees(tasks, viewer, today, now)
-    return [TaskItem(task, known[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
+    assignees = task_assignment.find_task_assignees(tasks, viewer, today, now)
+    return [TaskItem(task, assignees[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
 
 
 def add_place_and_resident_to_tasks(
@@ -170,32 +178,34 @@ def add_place_and_resident_to_tasks(
 ) -> None:
     """Add the place and community to task items, and the resident to those that are `named`."""
     paths = {path for item in items if item.task.place for path in list_path_prefixes(item.task.place)}
-    # A door says who is meant, so it is shown only beside a name.
-    rows = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).defer("shape")
-    titles = name_places(rows)
+    # A door identifies a person, so it is shown only beside a name.
+    places = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).defer("shape")
+    titles = name_places(places)
     for item in items:
-        above = list_path_prefixes(item.task.place) if item.task.place else []
-        item.where = next((titles[path] for path in reversed(above) if path in titles), "")
+        enclosing_paths = list_path_prefixes(item.task.place) if item.task.place else []
+        item.where = next((titles[path] for path in reversed(enclosing_paths) if path in titles), "")
         item.community = titles.get(item.community_path, "")
+
     _add_task_residents_and_log_access([item for item in named if item.task.person], viewer, now)
 
 
 def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
-    rows = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
-    people = {person.uuid: person for person in gate.filter_visible(rows, viewer, "read")} if items else {}
+    residents = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
+    people = {person.uuid: person for person in gate.filter_visible(residents, viewer, "read")} if items else {}
     doors = name_places(person.place for person in people.values())
-    seen = defaultdict[str, set[UUID]](set)
+    subjects_by_field = defaultdict[str, set[UUID]](set)
     for item in items:
         if person := people.get(UUID(item.task.person)):
             item.person = person
             item.where = doors[person.place.path]
-            seen[item.task.kind.sensitive].add(person.uuid)
-    for field, subjects in seen.items():
+            subjects_by_field[item.task.kind.sensitive].add(person.uuid)
+
+    for field, subjects in subjects_by_field.items():
         write_access_log_rows(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)
 
 
-def _format_first_item_with_count(first: str, count: int, several: str) -> str:
-    return several % {"first": first, "n": count} if first and count > 1 else first
+def _format_first_item_with_count(first: str, count: int, template: str) -> str:
+    return template % {"first": first, "n": count} if first and count > 1 else first
 
 
 @dataclass(frozen=True)
@@ -236,18 +246,18 @@ class TaskRow:
     @property
     def where(self) -> str:
         """Return the place of the row's tasks; if there are several, the first and their number."""
-        places = len({item.task.place for item in self.items})
-        if places > 1 and self.first.where == self.first.community:
-            return ngettext("%(n)s 处", "%(n)s 处", places) % {"n": places}
-        if places > 1 and self.first.where:
-            return _("%(first)s 另 %(more)s 处") % {"first": self.first.where, "more": places - 1}
+        place_count = len({item.task.place for item in self.items})
+        if place_count > 1 and self.first.where == self.first.community:
+            return ngettext("%(n)s 处", "%(n)s 处", place_count) % {"n": place_count}
+        if place_count > 1 and self.first.where:
+            return _("%(first)s 另 %(more)s 处") % {"first": self.first.where, "more": place_count - 1}
         return self.first.where
 
     @property
     def community(self) -> str:
         """Return the community of the row's tasks, or the number of communities."""
-        communities = len({item.community_path for item in self.items})
-        return _("%(n)s 个社区") % {"n": communities} if communities > 1 else self.first.community
+        community_count = len({item.community_path for item in self.items})
+        return _("%(n)s 个社区") % {"n": community_count} if community_count > 1 else self.first.community
 
     @property
     def is_mine(self) -> bool:
@@ -295,4 +305,5 @@ def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:
             piles[kind.name].items.append(item)
         else:
             rows.append(piles.setdefault(kind.name, TaskRow([item])))
+
     return rows
