@@ -77,9 +77,8 @@ def _get_archive_class_title(appraisal: Appraisal) -> str:
 @declare_page_access(verb=archive_disposal.VERB)
 def list_archive_classes(request: Request) -> HttpResponse:
     """List the classes of archives with their retention periods, or the disposal lists."""
-    archive_periods = [
-        period for period in retention.list_retention_periods(on=to_local_date(timezone.now())) if period.kept.archive
-    ]
+    today = to_local_date(timezone.now())
+    archive_periods = [period for period in retention.list_retention_periods(on=today) if period.kept.archive]
     listing = Listing(
         title=TITLE,
         subtitle=_("到期档案须经一人鉴定、另一人批准后才会销毁。销毁清单永久保存。"),
@@ -139,11 +138,10 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
             ),
         },
     )
-    limit_note = (
-        _("每份清单最多 %(most)s 件，其余请另行提请。") % {"most": archive_disposal.MOST}
-        if expired_count > archive_disposal.MOST
-        else ""
-    )
+
+    limit_note = ""
+    if expired_count > archive_disposal.MOST:
+        limit_note = _("每份清单最多 %(most)s 件，其余请另行提请。") % {"most": archive_disposal.MOST}
 
     action = Action(
         _("提请销毁"),
@@ -168,13 +166,8 @@ def _build_archive_disposal_timeline(appraisal: Appraisal) -> list[TimelineItem]
         )
     ]
     if appraisal.agreed is not None:
-        timeline.append(
-            TimelineItem(
-                appraisal.decided_at,
-                pgettext("history", "批准销毁") if appraisal.agreed else pgettext("history", "退回"),
-                actor_names.get(appraisal.decided_by, ""),
-            )
-        )
+        decision = pgettext("history", "批准销毁") if appraisal.agreed else pgettext("history", "退回")
+        timeline.append(TimelineItem(appraisal.decided_at, decision, actor_names.get(appraisal.decided_by, "")))
 
     if appraisal.agreed and appraisal.ended_at:
         destroyed_text = ngettext("已销毁 %(n)s 件。", "已销毁 %(n)s 件。", appraisal.gone) % {"n": appraisal.gone}

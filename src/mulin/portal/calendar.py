@@ -65,127 +65,152 @@ class CalendarEvent:
     leisure: bool = False  # an activity: nothing is decided there
 
 
-def _meeting_to_event(row: Meeting, within: str) -> CalendarEvent:
-    assert row.starts_at is not None  # noqa: S101  only called meetings are asked for
-    named = within or row.room.startswith(row.place.name[:2])  # the room says itself where it is
+def _meeting_to_event(meeting: Meeting, within: str) -> CalendarEvent:
+    assert meeting.starts_at is not None  # noqa: S101  only called meetings are asked for
+    # The place's name is left out on a community's own calendar, and if the room's name already begins with it.
+    is_place_clear = within or meeting.room.startswith(meeting.place.name[:2])
+    where = meeting.room if meeting.room and is_place_clear else f"{meeting.place.title} {meeting.room}".strip()
     return CalendarEvent(
-        day=to_local_date(row.starts_at),
-        title=row.title,
-        kind=str(row.get_kind_display()),
-        at=row.starts_at,
-        where=row.room if row.room and named else f"{row.place.title} {row.room}".strip(),
-        url=reverse("deliberation:meeting", args=[row.thread.number]),
-        off=row.state in CALLED_OFF_STATES,
+        day=to_local_date(meeting.starts_at),
+        title=meeting.title,
+        kind=str(meeting.get_kind_display()),
+        at=meeting.starts_at,
+        where=where,
+        url=reverse("deliberation:meeting", args=[meeting.thread.number]),
+        off=meeting.state in CALLED_OFF_STATES,
     )
 
 
-def _survey_to_event(row: Survey) -> CalendarEvent:
-    url = reverse("surveys:survey", args=[row.thread.number])
-    return CalendarEvent(row.last_day, row.title, _("问卷截止"), where=row.place.title, url=url)
+def _survey_to_event(survey: Survey) -> CalendarEvent:
+    url = reverse("surveys:survey", args=[survey.thread.number])
+    return CalendarEvent(survey.last_day, survey.title, _("问卷截止"), where=survey.place.title, url=url)
 
 
-def _election_to_event(row: Election) -> CalendarEvent:
-    url = reverse("election:election", args=[row.thread.number])
-    off = row.phase == Election.Phase.CANCELLED
-    return CalendarEvent(to_local_date(row.starts_at), str(row), _("选举"), row.starts_at, row.room, url, off)
-
-
-def _activity_to_event(row: culture_calendar.CalendarOccasion) -> CalendarEvent:
-    kind = str(row.kind.title)
-    url = reverse("culture:activity", args=[row.number])
-    if row.times > 1:
-        kind = _("%(kind)s，本月 %(n)s 次") % {"kind": kind, "n": row.times}
+def _election_to_event(election: Election) -> CalendarEvent:
+    url = reverse("election:election", args=[election.thread.number])
+    is_cancelled = election.phase == Election.Phase.CANCELLED
     return CalendarEvent(
-        to_local_date(row.starts), row.title, kind, row.starts, row.where, url, row.cancelled, leisure=True
+        to_local_date(election.starts_at),
+        str(election),
+        _("选举"),
+        election.starts_at,
+        election.room,
+        url,
+        is_cancelled,
+    )
+
+
+def _activity_to_event(occasion: culture_calendar.CalendarOccasion) -> CalendarEvent:
+    kind = str(occasion.kind.title)
+    url = reverse("culture:activity", args=[occasion.number])
+    if occasion.times > 1:
+        kind = _("%(kind)s，本月 %(n)s 次") % {"kind": kind, "n": occasion.times}
+    return CalendarEvent(
+        to_local_date(occasion.starts),
+        occasion.title,
+        kind,
+        occasion.starts,
+        occasion.where,
+        url,
+        occasion.cancelled,
+        leisure=True,
     )
 
 
 def _list_surveys_closing_between(viewer: Viewer, first: date, last: date, within: str) -> QuerySet[Survey]:
     """List the visible surveys whose last day is from `first` up to, but not including, `last`."""
-    rows = Survey.objects.alias(ends_on=Least("closes_on", Coalesce(TruncDate("closed_at"), "closes_on")))
-    rows = rows.filter(ends_on__gte=first, ends_on__lt=last, place_path__below=within)
-    return gate.filter_visible(rows, viewer, "list").select_related("thread", "place").order_by("ends_on", "pk")
+    surveys = Survey.objects.alias(ends_on=Least("closes_on", Coalesce(TruncDate("closed_at"), "closes_on")))
+    surveys = surveys.filter(ends_on__gte=first, ends_on__lt=last, place_path__below=within)
+    return gate.filter_visible(surveys, viewer, "list").select_related("thread", "place").order_by("ends_on", "pk")
 
 
 def _list_holidays_and_workdays(first: date, last: date) -> Iterator[CalendarEvent]:
     """Yield the days off and the working weekends in a range; the last row for a day wins."""
-    rows = CalendarDay.objects.filter(day__gte=first, day__lt=last).order_by("pk")
-    for row in {row.day: row for row in rows}.values():
-        yield CalendarEvent(row.day, _(row.name) if row.name else "", _("上班") if row.works else _("放假"))
+    calendar_days = CalendarDay.objects.filter(day__gte=first, day__lt=last).order_by("pk")
+    latest_by_day = {calendar_day.day: calendar_day for calendar_day in calendar_days}
+    for calendar_day in latest_by_day.values():
+        title = _(calendar_day.name) if calendar_day.name else ""
+        kind = _("上班") if calendar_day.works else _("放假")
+        yield CalendarEvent(calendar_day.day, title, kind)
 
 
-def _exclude_events_of_disabled_features(found: list[CalendarEvent], within: str) -> list[CalendarEvent]:
+def _exclude_events_of_disabled_features(events: list[CalendarEvent], within: str) -> list[CalendarEvent]:
     switches = get_feature_switches()
-    return [one for one in found if not one.url or switches.is_url_enabled(one.url, ANONYMOUS, within)]
+    return [event for event in events if not event.url or switches.is_url_enabled(event.url, ANONYMOUS, within)]
 
 
 def _list_non_activity_events(viewer: Viewer, first: date, last: date, within: str) -> list[CalendarEvent]:
     """List all calendar events except activities; they are few, and some are not public."""
+    start = start_of_day(first)
+    end = start_of_day(last)
     return [
         *_list_holidays_and_workdays(first, last),
-        *map(_election_to_event, elections.list_elections_between(start_of_day(first), start_of_day(last), within)),
+        *map(_election_to_event, elections.list_elections_between(start, end, within)),
         *map(_survey_to_event, _list_surveys_closing_between(viewer, first, last, within)),
         *(
-            _meeting_to_event(row, within)
-            for row in meetings.list_meetings_between(viewer, start_of_day(first), start_of_day(last), within=within)
+            _meeting_to_event(meeting, within)
+            for meeting in meetings.list_meetings_between(viewer, start, end, within=within)
         ),
     ]
 
 
 def _list_activity_events(first: date, last: date, within: str, now: datetime) -> list[CalendarEvent]:
-    return [
-        _activity_to_event(row)
-        for row in culture_calendar.list_occasions_between(
-            start_of_day(first), start_of_day(last), now=now, within=within
-        )
-    ]
+    occasions = culture_calendar.list_occasions_between(start_of_day(first), start_of_day(last), now=now, within=within)
+    return [_activity_to_event(occasion) for occasion in occasions]
 
 
 def list_events_on_day(viewer: Viewer, day: date, *, within: str, now: datetime) -> list[CalendarEvent]:
     """List the meetings, elections and activities of one day."""
-    first = start_of_day(day)
-    last = start_of_day(day + A_DAY)
+    start = start_of_day(day)
+    end = start_of_day(day + A_DAY)
     return [
-        *map(_election_to_event, elections.list_elections_between(first, last, within)),
-        *(_meeting_to_event(row, within) for row in meetings.list_meetings_between(viewer, first, last, within=within)),
+        *map(_election_to_event, elections.list_elections_between(start, end, within)),
+        *(
+            _meeting_to_event(meeting, within)
+            for meeting in meetings.list_meetings_between(viewer, start, end, within=within)
+        ),
         *_list_activity_events(day, day + A_DAY, within, now),
     ]
 
 
-def _get_event_sort_key(one: CalendarEvent) -> tuple[date, bool, datetime | None]:
-    return one.day, one.at is not None, one.at
+def _get_event_sort_key(event: CalendarEvent) -> tuple[date, bool, datetime | None]:
+    return event.day, event.at is not None, event.at
 
 
 def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False) -> list[CalendarEvent]:
     """List a few public events of the next two months; `above` adds the sub-district's own meetings."""
     today = to_local_date(now)
     until = today + SOON
-    called = meetings.list_meetings_between(
+    called_meetings = meetings.list_meetings_between(
         ANONYMOUS, now - GOING_ON, start_of_day(until), within="" if above else within
     )
     if above and within:
-        called = called.filter(Q(place_path__startswith=within) | Q(place_path=within.partition("/")[0] + "/"))
-    found = [_meeting_to_event(row, within) for row in called[:FEW]]
-    running = _list_surveys_closing_between(ANONYMOUS, today, until, within).filter(closed_at=None)
-    closing = get_cached_rows(f"closing.{within}{today}", lambda: list(running[:FEW]))
-    found += [_survey_to_event(row) for row in closing]
-    on = get_cached_rows(
+        subdistrict_path = within.partition("/")[0] + "/"
+        called_meetings = called_meetings.filter(Q(place_path__startswith=within) | Q(place_path=subdistrict_path))
+
+    events = [_meeting_to_event(meeting, within) for meeting in called_meetings[:FEW]]
+    open_surveys = _list_surveys_closing_between(ANONYMOUS, today, until, within).filter(closed_at=None)
+    closing_surveys = get_cached_rows(f"closing.{within}{today}", lambda: list(open_surveys[:FEW]))
+    events += [_survey_to_event(survey) for survey in closing_surveys]
+    occasions = get_cached_rows(
         f"on.{within}{today}",
         lambda: culture_calendar.list_next_occasions(now, start_of_day(until), within=within, most=FEW),
     )
-    # meetings have the first claim on the list, but there is always room for one activity
-    found = sorted(found, key=_get_event_sort_key)[:FEW]
-    found += [_activity_to_event(row) for row in on if row.ends > now][: max(1, FEW - len(found))]
-    return sorted(_exclude_events_of_disabled_features(found, within), key=_get_event_sort_key)
+
+    # Meetings and surveys come first, but there is always room for one activity.
+    events = sorted(events, key=_get_event_sort_key)[:FEW]
+    activity_events = [_activity_to_event(occasion) for occasion in occasions if occasion.ends > now]
+    events += activity_events[: max(1, FEW - len(events))]
+    return sorted(_exclude_events_of_disabled_features(events, within), key=_get_event_sort_key)
 
 
 def _parse_month_or_current(text: str, today: date) -> date:
     """Return the first day of the requested month, or of the current month if the text is invalid."""
     try:
-        asked = date.fromisoformat(f"{text}-01")
+        month = date.fromisoformat(f"{text}-01")
     except ValueError:
         return today.replace(day=1)
-    return min(max(asked, EARLIEST_MONTH), LATEST_MONTH)
+    return min(max(month, EARLIEST_MONTH), LATEST_MONTH)
 
 
 def _find_requested_place(request: Request, places: list[Place]) -> Place | None:
@@ -200,28 +225,30 @@ def show_month_calendar(request: Request) -> HttpResponse:
     places = list(list_communities())
     first = _parse_month_or_current(request.GET.get("month", ""), today)
     place = _find_requested_place(request, places)
-    after = shift_month(first, 1)
+    next_month = shift_month(first, 1)
     within = place.path if place else ""
-    business = _list_non_activity_events(request.viewer, first, after, within)
+    non_activity_events = _list_non_activity_events(request.viewer, first, next_month, within)
 
     def render_month() -> SafeString:
-        found = sorted(
-            _exclude_events_of_disabled_features(
-                business + _list_activity_events(first, after, within, timezone.now()), within
-            ),
-            key=_get_event_sort_key,
-        )
-        days = [(day, list(there)) for day, there in groupby(found, key=attrgetter("day"))]
-        over = [row for row in days if row[0] < today] if first <= today < after else []
-        return render_to_string("portal/calendar_month.html", {"days": days[len(over) :], "over": over, "today": today})
+        events = non_activity_events + _list_activity_events(first, next_month, within, timezone.now())
+        events = _exclude_events_of_disabled_features(events, within)
+        events.sort(key=_get_event_sort_key)
 
+        days = [(day, list(day_events)) for day, day_events in groupby(events, key=attrgetter("day"))]
+        past_days = []
+        if first <= today < next_month:
+            past_days = [(day, day_events) for day, day_events in days if day < today]
+
+        month_context = {"days": days[len(past_days) :], "over": past_days, "today": today}
+        return render_to_string("portal/calendar_month.html", month_context)
+
+    # The key includes the visible events, so only visitors who may see the same ones share a fragment.
+    cache_key = f"calendar.{first}.{within}.{today}.{non_activity_events!r}"
     context = {
-        "month": get_cached_fragment(
-            f"calendar.{first}.{within}.{today}.{business!r}", render_month
-        ),  # shared by all who may see the same
+        "month": get_cached_fragment(cache_key, render_month),
         "first": first,
         "before": first - A_DAY,
-        "after": after,
+        "after": next_month,
         "places": places,
         "place": place,
         "feed": request.build_absolute_uri(reverse("calendar-feed")),
@@ -229,30 +256,38 @@ def show_month_calendar(request: Request) -> HttpResponse:
     return render(request, "portal/calendar.html", context)
 
 
-def _build_survey_ical_event(row: Survey) -> FeedEvent:
+def _build_survey_ical_event(survey: Survey) -> FeedEvent:
     """Return a survey's last day as an all-day feed event."""
-    one = _survey_to_event(row)
-    summary = _("%(kind)s：%(title)s") % {"kind": one.kind, "title": one.title}
-    return FeedEvent(number=row.thread.number, starts=one.day, summary=summary, location=one.where, path=one.url)
-
-
-def _build_election_ical_event(row: Election) -> FeedEvent:
-    one = _election_to_event(row)
-    number = row.thread.number
+    event = _survey_to_event(survey)
+    summary = _("%(kind)s：%(title)s") % {"kind": event.kind, "title": event.title}
     return FeedEvent(
-        number=number, starts=row.starts_at, summary=one.title, location=one.where, path=one.url, cancelled=one.off
+        number=survey.thread.number, starts=event.day, summary=summary, location=event.where, path=event.url
+    )
+
+
+def _build_election_ical_event(election: Election) -> FeedEvent:
+    event = _election_to_event(election)
+    number = election.thread.number
+    return FeedEvent(
+        number=number,
+        starts=election.starts_at,
+        summary=event.title,
+        location=event.where,
+        path=event.url,
+        cancelled=event.off,
     )
 
 
 @declare_page_access(everybody=True, program=True)
 def serve_calendar_feed(request: Request) -> HttpResponse:
     """Return the iCalendar feed of the sub-district or one community, the same for every caller."""
-    asked = request.GET.get("place", "")
+    requested_path = request.GET.get("place", "")
     now = timezone.now()
     place = _find_requested_place(request, list(list_communities()))
-    if asked and place is None:
+    if requested_path and place is None:
         raise Http404
-    home = place or find_subdistrict()
+
+    named_place = place or find_subdistrict()
     within = place.path if place else ""
     since = now - PAST_EVENTS_PERIOD
     events = [
@@ -263,7 +298,9 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
         *map(_build_election_ical_event, elections.list_elections_between(since, start_of_day(LATEST_MONTH), within)),
         *culture_calendar.list_calendar_feed_events(since, within=within),
     ]
+
     switches = get_feature_switches()
     events = [event for event in events if switches.is_url_enabled(event.path, ANONYMOUS, within)]
-    title = _("%(place)s日历") % {"place": home.title if home else ""}
+
+    title = _("%(place)s日历") % {"place": named_place.title if named_place else ""}
     return allow_public_caching(serve_feed(request, events, title=title, file="calendar.ics"), 900)

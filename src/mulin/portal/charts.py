@@ -29,7 +29,7 @@ class BarSegment:
     value: int
 
 
-def compute_bar_segments(values: Sequence[int], most: int) -> list[BarSegment]:
+def compute_bar_segments(values: Sequence[int], full_value: int) -> list[BarSegment]:
     """Lay out a bar's segments end to end, `most` filling the width, without rounding gaps or overlaps."""
     edges = [0]
     for value in values:
@@ -38,7 +38,7 @@ def compute_bar_segments(values: Sequence[int], most: int) -> list[BarSegment]:
         edges.append(edges[-1] + value)
 
     # Round the edges, not the widths, so that rounding errors do not add up.
-    scaled_edges = [edge * WIDTH // most if most else 0 for edge in edges]
+    scaled_edges = [edge * WIDTH // full_value if full_value else 0 for edge in edges]
     return [
         BarSegment(left, right - left, series, value)
         for series, ((left, right), value) in enumerate(zip(pairwise(scaled_edges), values, strict=True), start=1)
@@ -48,14 +48,8 @@ def compute_bar_segments(values: Sequence[int], most: int) -> list[BarSegment]:
 def render_bar_chart(caption: Text, rows: Sequence[tuple[Text, int]], *, unit: Text = "") -> SafeString:
     """Render a bar with its figure for each row, the longest filling the width."""
     largest_value = max((value for _, value in rows), default=0)
-    return render_to_string(
-        "charts/bars.html",
-        {
-            "caption": caption,
-            "rows": [(label, compute_bar_segments([value], largest_value)[0]) for label, value in rows],
-            "unit": unit,
-        },
-    )
+    bars = [(label, compute_bar_segments([value], largest_value)[0]) for label, value in rows]
+    return render_to_string("charts/bars.html", {"caption": caption, "rows": bars, "unit": unit})
 
 
 def render_stacked_bar_chart(

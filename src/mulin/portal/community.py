@@ -97,26 +97,29 @@ def _list_place_contacts(path: str) -> QuerySet[Contact]:
 
 def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
     """List a place's public contacts, the committee first; those sharing a telephone are grouped."""
-    found: dict[str, PhoneContact] = {}
-    for (_pk, name, english, phone, hours), rows in groupby(
-        _list_organisations_with_phones(path, today), key=lambda row: row[:5]
-    ):
+    contacts_by_phone: dict[str, PhoneContact] = {}
+    # There is one row for each office; its first five columns describe the organisation.
+    rows_by_organisation = groupby(_list_organisations_with_phones(path, today), key=lambda row: row[:5])
+    for (_pk, name, name_en, phone, hours), office_rows in rows_by_organisation:
         people = [
-            (holder, _(office)) for *_rest, office, holder, left, merged in rows if holder and not (left or merged)
+            (holder, _(office))
+            for *_organisation, office, holder, left_on, merged_into in office_rows
+            if holder and not (left_on or merged_into)
         ]
-        if phone in found:
-            people.insert(0, ("", choose_localized_name(name, english)))
-        found.setdefault(phone, PhoneContact(choose_localized_name(name, english), phone, hours, [])).people.extend(
-            people
-        )
-
-    for one in _list_place_contacts(path):
-        if one.phone in found:
-            found[one.phone].people.append((one.name, str(one.get_role_display())))
+        title = choose_localized_name(name, name_en)
+        if phone in contacts_by_phone:
+            contacts_by_phone[phone].people.extend([("", title), *people])
         else:
-            found[one.phone] = PhoneContact(one.name, one.phone, one.hours, [("", str(one.get_role_display()))])
+            contacts_by_phone[phone] = PhoneContact(title, phone, hours, people)
 
-    return list(found.values())
+    for contact in _list_place_contacts(path):
+        role = str(contact.get_role_display())
+        if contact.phone in contacts_by_phone:
+            contacts_by_phone[contact.phone].people.append((contact.name, role))
+        else:
+            contacts_by_phone[contact.phone] = PhoneContact(contact.name, contact.phone, contact.hours, [("", role)])
+
+    return list(contacts_by_phone.values())
 
 
 def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
@@ -159,13 +162,18 @@ def list_latest_printed_newspaper(within: str) -> list[Issue]:
 def list_latest_publications(now: datetime, *, within: str) -> list[Article | Issue]:
     """List a place's latest articles and its last newspaper together, newest first."""
     switches = get_feature_switches()
-    found: list[Article | Issue] = (
-        [*list_latest_articles(now, within=within)] if switches.is_on_within("notices", within) else []
-    )
-    found += list_latest_printed_newspaper(within) if switches.is_on_within("newspaper", within) else []
-    return sorted(
-        found, key=lambda one: one.day if isinstance(one, Issue) else to_local_date(one.publish_at or now), reverse=True
-    )
+    publications: list[Article | Issue] = []
+    if switches.is_on_within("notices", within):
+        publications += list_latest_articles(now, within=within)
+    if switches.is_on_within("newspaper", within):
+        publications += list_latest_printed_newspaper(within)
+
+    def get_publication_day(publication: Article | Issue) -> date:
+        if isinstance(publication, Issue):
+            return publication.day
+        return to_local_date(publication.publish_at or now)
+
+    return sorted(publications, key=get_publication_day, reverse=True)
 
 
 def _render_common_home_page_sections(place: CommunitySummary | None, now: datetime, *, own_page: bool) -> SafeString:
@@ -195,20 +203,21 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
     """Build the context shared by the sub-district's and a community's home page; `place` is the community."""
     now = timezone.now()
     subdistrict = find_subdistrict()
-    path = place.path if place else subdistrict.path if subdistrict else ""
+    home_place = place or subdistrict
+    path = home_place.path if home_place else ""
+
     photo = find_home_photo(path)
-    photo_place = place or subdistrict
+    photo_place = home_place
     if photo is None and place and subdistrict and not own_page:  # a resident's first page is still the sub-district's
         photo = find_home_photo(subdistrict.path)
         photo_place = subdistrict
 
     own_phone = get_community_phone(place.path) if place else ""
-    return ({"phone": own_phone} if own_phone else {}) | {
+    may_edit_photo = photo_place and request.viewer.can("press.publish", photo_place.path)
+    context: dict[str, Any] = {
         "place": place,
         "photo": photo,
-        "photo_editor": photo_place.code
-        if photo_place and request.viewer.can("press.publish", photo_place.path)
-        else "",
+        "photo_editor": photo_place.code if photo_place and may_edit_photo else "",
         "desks": list_public_phone_contacts(path, to_local_date(now)) if place else [],
         "walks": get_cached_rows("walks", lambda: [has_walking_network()])[0],
         "shared_parts": get_cached_fragment(
@@ -220,6 +229,9 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
         "sealed_day": find_latest_day_with_checksum(),
         "now": now,
     }
+    if own_phone:
+        context["phone"] = own_phone
+    return context
 
 
 @declare_page_access(everybody=True)

@@ -80,7 +80,6 @@ TABS = (
 )
 SEARCH = _NavEntry("search", _("搜索"))
 # Rendered bars are cached by their links, ignoring the titles, so these two must differ in something else.
-# Rendered bars are cached by their links, ignoring the titles, so these two must differ in something else.
 SIGN_IN_ENTRY = _NavEntry("access:door", _("登录"))
 MY_ACCOUNT_ENTRY = _NavEntry("access:door", _("我的账号"), "user-round")
 FOOTER = (
@@ -126,13 +125,13 @@ def get_last_known_site_contact() -> SiteContact:
 
 def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
     """Build links for the entries whose page exists, marking the one to which the path belongs."""
-    return [
-        NavLink(
-            href, entry.title, entry.icon, entry.short, here=path == href or (href != "/" and path.startswith(href))
-        )
-        for entry in entries
-        if (href := reverse_url_or_empty(entry.name))
-    ]
+    links = []
+    for entry in entries:
+        href = reverse_url_or_empty(entry.name)
+        if href:
+            is_current = path == href or (href != "/" and path.startswith(href))
+            links.append(NavLink(href, entry.title, entry.icon, entry.short, here=is_current))
+    return links
 
 
 @lru_cache(NAV_CACHE_SIZE)
@@ -161,11 +160,9 @@ def _get_disabled_feature_title(request: HttpRequest, viewer: Viewer) -> Text:
     """Return the title of the page's feature if it is switched off for the URL's community or the viewer."""
     match = request.resolver_match
     feature = find_owning_feature(match.view_name) if match else None
-    return (
-        feature.title
-        if feature and not feature.always and not get_feature_switches().is_url_enabled(request.path, viewer)
-        else ""
-    )
+    if feature and not feature.always and not get_feature_switches().is_url_enabled(request.path, viewer):
+        return feature.title
+    return ""
 
 
 def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact) -> str:
@@ -178,7 +175,8 @@ def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact
         or request.GET.get("place", "")
     )
     # A place code, a path and a register number all yield the community's code this way.
-    code = (str(place_reference) or viewer.home).strip("/").rpartition("/")[2].partition("-")[0]
+    last_segment = (str(place_reference) or viewer.home).strip("/").rpartition("/")[2]
+    code = last_segment.partition("-")[0]
     return dict(street.own_phones).get(code, street.phone)
 
 
@@ -190,8 +188,14 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
     phone = _choose_duty_phone(request, viewer, street)
     staff_menu: Any = SimpleLazyObject(lambda: build_staff_menu(viewer, request.path))
 
-    def render_lazily(template: str, find: Callable[[], Iterable[NavLink | MenuSection]]) -> Any:
-        return SimpleLazyObject(lambda: _render_nav_bar(f"frame/{template}.html", tuple(find()), phone, language or ""))
+    def render_lazily(template: str, list_links: Callable[[], Iterable[NavLink | MenuSection]]) -> Any:
+        return SimpleLazyObject(
+            lambda: _render_nav_bar(f"frame/{template}.html", tuple(list_links()), phone, language or "")
+        )
+
+    def build_footer_links() -> list[NavLink]:
+        account_entry = MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY
+        return build_nav_links((account_entry, *_list_footer_navigation_entries(viewer)), "")
 
     return {
         "size": get_text_size(request),
@@ -210,12 +214,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "here": request.get_full_path(),
         "tabs": render_lazily("tabs", lambda: build_nav_links(TABS, request.path)),
         "mast_links": render_lazily("mast_links", lambda: build_nav_links((*TABS, SEARCH), request.path)),
-        "footer_links": render_lazily(
-            "footer_links",
-            lambda: build_nav_links(
-                (MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY, *_list_footer_navigation_entries(viewer)), ""
-            ),
-        ),
+        "footer_links": render_lazily("footer_links", build_footer_links),
         "practice_off": lambda: _get_disabled_feature_title(request, viewer),
         "staff_menu": staff_menu,
         "sidebar": render_lazily("sidebar", lambda: staff_menu.sections),

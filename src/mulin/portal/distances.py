@@ -68,10 +68,12 @@ def _load_stored_indicators_or_404(
 ) -> tuple[IndicatorHistory, Place, list[IndicatorDefinition]]:
     """Load the latest month's stored indicators, all or one, for the requested place; else raise 404."""
     month = compute.find_latest_indicator_month(timezone.localdate())
-    indicators = (
-        [one for one in indicator_definitions.list_indicators_in_force(month) if key in {"", one.key}] if month else []
-    )
-    if month is None or not indicators:
+    if month is None:
+        raise Http404
+
+    in_force = indicator_definitions.list_indicators_in_force(month)
+    indicators = [indicator for indicator in in_force if key in {"", indicator.key}]
+    if not indicators:
         raise Http404
 
     caveat_indicators = indicator_definitions.list_caveat_indicators(indicators[0], month) if key else []
@@ -106,13 +108,18 @@ def show_indicator_overview(request: Request) -> HttpResponse:
     context: dict[str, object] = {"title": TITLE, "nobody_typed": METHOD_NOTE}
     if Measured.objects.filter(month__lt=timezone.localdate().replace(day=1)).exists():
         history, place, _indicators = _load_stored_indicators_or_404(request)
-        shown = [
-            (one, _find_indicator_action_link(request, one.lead, place))
-            for one in list_indicator_sections(history, place.path)
-        ]
+        distance_sections = []
+        outcome_sections = []
+        for section in list_indicator_sections(history, place.path):
+            link = _find_indicator_action_link(request, section.lead, place)
+            if section.key in DISTANCES:
+                distance_sections.append((section, link))
+            else:
+                outcome_sections.append((section, link))
+
         halves = [
-            (_("四个距离（根据记录统计）"), [pair for pair in shown if pair[0].key in DISTANCES]),
-            (_("四项感受（每年调查一次）"), [pair for pair in shown if pair[0].key not in DISTANCES]),
+            (_("四个距离（根据记录统计）"), distance_sections),
+            (_("四项感受（每年调查一次）"), outcome_sections),
         ]
         context |= {"book": history, "place": place, "halves": halves, "month": format_year_month(history.month)}
 
@@ -120,12 +127,13 @@ def show_indicator_overview(request: Request) -> HttpResponse:
 
 
 def _format_indicator_value_cells(indicator: IndicatorDefinition, cell: IndicatorCell, *, told: bool) -> list[str]:
-    if not told or not cell.n:
-        return [str(indicator.nobody) if told else WITHHELD_MARK, ""]
-    return [
-        format_indicator_value(indicator, cell),
-        str(cell.n) if indicator.shape is Aggregation.MEDIAN else f"{cell.good} / {cell.n}",
-    ]
+    if not told:
+        return [WITHHELD_MARK, ""]
+    if not cell.n:
+        return [str(indicator.nobody), ""]
+
+    sample_size = str(cell.n) if indicator.shape is Aggregation.MEDIAN else f"{cell.good} / {cell.n}"
+    return [format_indicator_value(indicator, cell), sample_size]
 
 
 def _list_monthly_indicator_rows(
@@ -146,7 +154,8 @@ def _list_monthly_indicator_rows(
         recount = count.again
         if is_disclosed and recount and recount[place].n and recount[place].figure != count[place].figure:
             recount_note = _("（重新统计为 %(n)s）") % {"n": format_indicator_value(indicator, recount[place])}
-            cells[0] += "" if place in history.compute_suppressed_places(indicator, recount) else recount_note
+            if place not in history.compute_suppressed_places(indicator, recount):
+                cells[0] += recount_note
 
         yield [format_year_month(count.month), *cells]
 
@@ -156,8 +165,12 @@ def _format_place_comparison_cells(text: IndicatorText, count: IndicatorCount, p
     cell = count[place]
     is_disclosed = place not in text.hidden
     verdicts = (_("无明显差异"), _("明显较高"), _("明显较低"))
-    verdict = verdicts[cell.compare_significantly(count[text.book.top.path])] if is_disclosed and cell.n else ""
-    return [*_format_indicator_value_cells(indicator, cell, told=is_disclosed), *[verdict] * indicator.chance]
+    verdict = ""
+    if is_disclosed and cell.n:
+        verdict = verdicts[cell.compare_significantly(count[text.book.top.path])]
+
+    cells = _format_indicator_value_cells(indicator, cell, told=is_disclosed)
+    return [*cells, verdict] if indicator.chance else cells
 
 
 @declare_page_access(everybody=True)
@@ -169,8 +182,13 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     tables = [
         (_("历史数据"), [_("时间"), *headings], list(_list_monthly_indicator_rows(history, indicator, place.path)))
     ]
-    if (count := text.count) and place == history.top:
-        headings = [_("统计范围"), *headings, *[_("与街道整体相比")] * indicator.chance]
+
+    count = text.count
+    if count and place == history.top:
+        headings = [_("统计范围"), *headings]
+        if indicator.chance:
+            headings.append(_("与街道整体相比"))
+
         breakdown_rows = [
             [str(title), *_format_place_comparison_cells(text, count, name)]
             for name, title in BREAKDOWN_LABELS.items()
@@ -180,12 +198,18 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
             [community.title, *_format_place_comparison_cells(text, count, community.path)]
             for community in history.communities
         ]
-        tables[:0] = [(_("各社区（由北向南）"), headings, community_rows), (_("分类统计"), headings, breakdown_rows)]
+        tables = [
+            (_("各社区（由北向南）"), headings, community_rows),
+            (_("分类统计"), headings, breakdown_rows),
+            *tables,
+        ]
 
-    shown_tables = [
-        (*head, [row for row in lines if row[1] != WITHHELD_MARK], [row[0] for row in lines if row[1] == WITHHELD_MARK])
-        for *head, lines in tables
-    ]
+    shown_tables = []
+    for caption, table_headings, rows in tables:
+        disclosed_rows = [[label, value, *rest] for label, value, *rest in rows if value != WITHHELD_MARK]
+        withheld_labels = [label for label, value, *_rest in rows if value == WITHHELD_MARK]
+        shown_tables.append((caption, table_headings, disclosed_rows, withheld_labels))
+
     context = {
         "title": TITLE,
         "told": text,
@@ -202,19 +226,25 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
 def _build_indicator_rows_for_threads(
     request: Request, observations: list[Observation]
 ) -> list[tuple[str, str, str, str]]:
-    rows = Thread.objects.filter(number__in=[case.number for case in observations])
-    seen = {row.number: row for row in gate.filter_visible(rows, request.viewer, "list")}
-    found = []
-    for case in observations:
-        verdict = _("未评价") if case.good is None else _("是") if case.good else _("不是")
-        row = seen.get(case.number)
-        verdict = _("%(verdict)s（重新办理后）") % {"verdict": verdict} if case.again else verdict
-        # A thread that the viewer may not see still gets a row, without its title or number.
-        found.append(
-            (row.title, get_thread_link(row), row.number, verdict) if row else (_("不公开事项"), "", "", verdict)
-        )
+    threads = Thread.objects.filter(number__in=[observation.number for observation in observations])
+    visible_threads = {thread.number: thread for thread in gate.filter_visible(threads, request.viewer, "list")}
 
-    return found
+    rows = []
+    for observation in observations:
+        verdict = _("未评价")
+        if observation.good is not None:
+            verdict = _("是") if observation.good else _("不是")
+        if observation.again:
+            verdict = _("%(verdict)s（重新办理后）") % {"verdict": verdict}
+
+        thread = visible_threads.get(observation.number)
+        if thread:
+            rows.append((thread.title, get_thread_link(thread), thread.number, verdict))
+        else:
+            # A thread that the viewer may not see still gets a row, without its title or number.
+            rows.append((_("不公开事项"), "", "", verdict))
+
+    return rows
 
 
 def _build_indicator_rows_for_buildings(
@@ -224,15 +254,12 @@ def _build_indicator_rows_for_buildings(
     names = {
         building.path: f"{building.parent.title if building.parent else ''} {building.title}" for building in buildings
     }
-    return [
-        (
-            f"{get_community_title(path)} {names[path]}",
-            "",
-            "",
-            _("未在地图上标注") if doors[None] else f"{doors[1]} / {doors.total()}",
-        )
-        for path, doors in door_counts
-    ]
+
+    rows = []
+    for path, doors in door_counts:
+        coverage = _("未在地图上标注") if doors[None] else f"{doors[1]} / {doors.total()}"
+        rows.append((f"{get_community_title(path)} {names[path]}", "", "", coverage))
+    return rows
 
 
 @declare_page_access(everybody=True)
@@ -253,18 +280,23 @@ def list_cases_counted_in_indicator(request: Request, key: str) -> HttpResponse:
         if observation.path.startswith(place.path)
     ]
     if indicator.rows == "threads":
-        shown = Paginator(sorted(observations, key=lambda observation: observation.good != 0), PAGE_SIZE).get_page(
-            page_number
-        )
-        context: dict[str, object] = {"page": shown, "rows": _build_indicator_rows_for_threads(request, list(shown))}
+        observations_failing_first = sorted(observations, key=lambda observation: observation.good != 0)
+        thread_page = Paginator(observations_failing_first, PAGE_SIZE).get_page(page_number)
+        context: dict[str, object] = {
+            "page": thread_page,
+            "rows": _build_indicator_rows_for_threads(request, list(thread_page)),
+        }
     else:
         doors: dict[str, Counter[int | None]] = defaultdict(Counter)
         for observation in observations:
             doors[observation.path][observation.good] += 1
-        houses = Paginator(sorted(doors.items(), key=lambda pair: (not pair[1][0], pair[0])), PAGE_SIZE).get_page(
+
+        # A building's count under 0 is the number of its doors that fail the indicator.
+        paths_failing_first = sorted(doors, key=lambda path: (not doors[path][0], path))
+        building_page = Paginator([(path, doors[path]) for path in paths_failing_first], PAGE_SIZE).get_page(
             page_number
         )
-        context = {"page": houses, "rows": _build_indicator_rows_for_buildings(list(houses))}
+        context = {"page": building_page, "rows": _build_indicator_rows_for_buildings(list(building_page))}
 
     totals = {
         "n": sum(observation.good is not None for observation in observations),
@@ -276,25 +308,32 @@ def list_cases_counted_in_indicator(request: Request, key: str) -> HttpResponse:
 
 def _build_indicator_poster_blocks(sections: list[IndicatorSection]) -> Iterator[Block]:
     """Yield the indicator poster's blocks; the four outcome figures share their notes, to keep the print large."""
-    counted = [(part.lead, part.caveats) for part in sections if part.key in DISTANCES]
-    yield Points(
-        [
-            Point(it.sentence, join_sentences([it.of, it.silent, it.days, it.before, it.cautions, more]))
-            for it, more in counted
-        ]
-    )
-    asked = [part.lead for part in sections if part.key not in DISTANCES]
+    distance_leads = [(section.lead, section.caveats) for section in sections if section.key in DISTANCES]
+    distance_points = [
+        Point(lead.sentence, join_sentences([lead.of, lead.silent, lead.days, lead.before, lead.cautions, caveats]))
+        for lead, caveats in distance_leads
+    ]
+    yield Points(distance_points)
+
+    outcomes = [section.lead for section in sections if section.key not in DISTANCES]
     yield Heading(_("四项感受（每年调查一次）"))
-    if same := next((one for one in asked if one.cell), None):
-        yield Points([Point(one.sentence, join_sentences([one.of, one.doubt, one.before])) for one in asked])
-        yield Heading(_("统计方法"))
-        yield Paragraph(
-            join_sentences(
-                [same.days, same.silent, *(it.sentence for it in same.caveats), same.written, str(METHOD_NOTE)]
-            )
-        )
-    else:
-        yield Paragraph(join_sentences([*(one.sentence for one in asked), str(METHOD_NOTE)]))
+    surveyed_outcome = next((outcome for outcome in outcomes if outcome.cell), None)
+    if not surveyed_outcome:
+        yield Paragraph(join_sentences([*(outcome.sentence for outcome in outcomes), str(METHOD_NOTE)]))
+        return
+
+    yield Points(
+        [Point(outcome.sentence, join_sentences([outcome.of, outcome.doubt, outcome.before])) for outcome in outcomes]
+    )
+    yield Heading(_("统计方法"))
+    method_sentences = [
+        surveyed_outcome.days,
+        surveyed_outcome.silent,
+        *(caveat.sentence for caveat in surveyed_outcome.caveats),
+        surveyed_outcome.written,
+        str(METHOD_NOTE),
+    ]
+    yield Paragraph(join_sentences(method_sentences))
 
 
 @declare_page_access(everybody=True)
@@ -326,32 +365,48 @@ def _build_yearly_indicator_article(span: news.NewsPeriod) -> Iterator[news.Stor
     december_counts = Measured.objects.filter(
         month__month=12, turn=0, counted_at__gt=span.since, counted_at__lte=span.until
     )
-    if month := december_counts.order_by("-month").values_list("month", flat=True).first():
-        eight = list_indicator_sections(
-            IndicatorHistory(month, indicator_definitions.list_indicators_in_force(month)), span.path
-        )
-        if any(part.lead.cell for part in eight):
-            once = {*DISTANCES, eight[-1].key}  # the four outcomes have their caveats in common
-            said = (join_sentences([it.lead.sentence, it.lead.ground, it.caveats * (it.key in once)]) for it in eight)
-            yield news.Story(
-                key=f"distances:{month.year}",
-                section=news.DEEDS,
-                title=f"{month.year}年，{TITLE}",
-                text=(
-                    *said,
-                    join_sentences([eight[-1].lead.written, str(METHOD_NOTE)]),
-                ),  # the same for all four outcomes
-                weight=8,
-                place_path=span.path,
-                link=f"{reverse('distances')}?place={span.path}",
-            )
+    month = december_counts.order_by("-month").values_list("month", flat=True).first()
+    if not month:
+        return
+
+    history = IndicatorHistory(month, indicator_definitions.list_indicators_in_force(month))
+    sections = list_indicator_sections(history, span.path)
+    if not any(section.lead.cell for section in sections):
+        return
+
+    # The four outcomes share their caveats and method, so these are printed once, with the last of them.
+    last_outcome = sections[-1]
+    keys_with_caveats = {*DISTANCES, last_outcome.key}
+    paragraphs = []
+    for section in sections:
+        caveats = section.caveats if section.key in keys_with_caveats else ""
+        paragraphs.append(join_sentences([section.lead.sentence, section.lead.ground, caveats]))
+    paragraphs.append(join_sentences([last_outcome.lead.written, str(METHOD_NOTE)]))
+
+    yield news.Story(
+        key=f"distances:{month.year}",
+        section=news.DEEDS,
+        title=f"{month.year}年，{TITLE}",
+        text=tuple(paragraphs),
+        weight=8,
+        place_path=span.path,
+        link=f"{reverse('distances')}?place={span.path}",
+    )
 
 
 def _get_stored_indicator_value(key: str, place: str, _since: date, until: date) -> int | None:
     """Return an indicator's stored value for the last month that had ended by a given day, or None."""
     month = compute.find_latest_indicator_month(min(until + timedelta(days=1), timezone.localdate()))
-    wanted = [one for one in indicator_definitions.list_indicators_in_force(month) if one.key == key] if month else []
-    cell = IndicatorText(IndicatorHistory(month, wanted), wanted[0], place).cell if month and wanted else None
+    if not month:
+        return None
+
+    indicators = [
+        indicator for indicator in indicator_definitions.list_indicators_in_force(month) if indicator.key == key
+    ]
+    if not indicators:
+        return None
+
+    cell = IndicatorText(IndicatorHistory(month, indicators), indicators[0], place).cell
     return cell.figure if cell else None
 
 

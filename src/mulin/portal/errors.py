@@ -34,9 +34,8 @@ from mulin.portal.unsent_files import (
 
 SECRET_NAMES = re.compile(r"csrf|pass|pin|token|secret|otp|code", re.IGNORECASE)
 
-TRIVIAL_VALUE = re.compile(
-    r"[\x21-\x7e]{0,40}"
-)  # a choice, a day, a key of the form: nothing one would want to read again
+# A choice, a date or the form's key: nothing that a visitor would want to read again.
+TRIVIAL_VALUE = re.compile(r"[\x21-\x7e]{0,40}")
 Facts = dict[str, object]
 
 DISK_FULL_ERRNOS = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
@@ -106,7 +105,8 @@ def _build_resubmit_context_with_files(request: HttpRequest) -> Facts:
     """Build the context for resubmitting a form, with the photos and recording that the page can carry."""
     restore_uploads_from_hidden_fields(request)  # the fault may have come before the middleware did it
     context = build_form_resubmit_context(request)
-    if not isinstance(fields := context.get("fields"), list):
+    fields = context.get("fields")
+    if not isinstance(fields, list):
         return context
 
     uploads = encode_uploads_for_resubmission(request)
@@ -180,27 +180,20 @@ def handle_server_error(request: HttpRequest) -> HttpResponse:
     """Return a 500 page without using the database: 507 if the disk is full, 503 if the database is down."""
     fault = sys.exc_info()[1]
     if any(map(is_disk_full_error, iter_exception_chain(fault))):
-        return _render_error_page_without_database(
-            request, "errors/507.html", 507, **_build_error_context_or_empty(_build_submitted_text_context, request)
-        )
+        context = _build_error_context_or_empty(_build_submitted_text_context, request)
+        return _render_error_page_without_database(request, "errors/507.html", 507, **context)
 
     if fault is not None and is_transient_error(fault):
-        with override(
-            get_visitor_language(request)
-        ):  # a session that cannot be saved fails outside PreferencesMiddleware
-            response = _render_error_page_without_database(
-                request,
-                "errors/503.html",
-                503,
-                **_build_error_context_or_empty(_build_resubmit_context_with_files, request),
-            )
+        # A session that cannot be saved fails outside PreferencesMiddleware, so the language is set here.
+        with override(get_visitor_language(request)):
+            context = _build_error_context_or_empty(_build_resubmit_context_with_files, request)
+            response = _render_error_page_without_database(request, "errors/503.html", 503, **context)
 
         response["Retry-After"] = "60"
         return response
 
-    return _render_error_page_without_database(
-        request, "errors/500.html", 500, **_build_error_context_or_empty(_build_submitted_text_context, request)
-    )
+    context = _build_error_context_or_empty(_build_submitted_text_context, request)
+    return _render_error_page_without_database(request, "errors/500.html", 500, **context)
 
 
 def is_disk_full_error(fault: BaseException) -> bool:

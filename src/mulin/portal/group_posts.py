@@ -104,24 +104,20 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
     thread = get_object_or_404(Thread, number=number)
     now = timezone.now()
     path = public_pages.find_thread_public_page_path(thread)
-    posts = (
-        list((group_posts.find_post_builder(thread.kind) or _build_default_wechat_post)(thread, now)) if path else []
-    )
+    if not path:
+        raise Http404
+
+    build_posts = group_posts.find_post_builder(thread.kind) or _build_default_wechat_post
+    posts = list(build_posts(thread, now))
     if not posts:
         raise Http404
 
     posts = group_posts.add_group_only_posts(posts, thread, request.viewer, now)
     community = find_community_of_path(thread.place_path)
     link = to_public_url(request.build_absolute_uri(path))
+    sender = community.title if community else _("睦邻")
     return [
-        GroupPostDraft(
-            post,
-            thread,
-            community.title if community else _("睦邻"),
-            choose_duty_phone(community, find_subdistrict()),
-            link,
-            now,
-        )
+        GroupPostDraft(post, thread, sender, choose_duty_phone(community, find_subdistrict()), link, now)
         for post in posts
     ]
 
@@ -130,9 +126,14 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
 def show_wechat_group_posts(request: Request, number: str) -> HttpResponse:
     """Show the text and picture of each WeChat group post that a thread currently has."""
     drafts = _list_wechat_post_drafts(request, number)
-    public_url = public_pages.find_thread_public_page_path(drafts[0].thread)
-    context = {"drafts": drafts, "layout": choose_base_template(request.viewer), "public_url": public_url}
-    context["next_steps"] = group_posts.list_next_action_links(drafts[0].thread, request.viewer, drafts[0].now)
+    first_draft = drafts[0]
+    public_url = public_pages.find_thread_public_page_path(first_draft.thread)
+    context = {
+        "drafts": drafts,
+        "layout": choose_base_template(request.viewer),
+        "public_url": public_url,
+        "next_steps": group_posts.list_next_action_links(first_draft.thread, request.viewer, first_draft.now),
+    }
     return render(request, "portal/group_posts.html", context)
 
 

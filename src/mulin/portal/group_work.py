@@ -30,7 +30,9 @@ def may_write_up_for_group(viewer: Viewer, group: Group) -> bool:
 
 def _get_requested_year(request: Request, today: date) -> int:
     year = request.GET.get("year", "")
-    return min(max(int(year), FIRST_YEAR), today.year) if re.fullmatch(r"[0-9]{4}", year) else today.year
+    if not re.fullmatch(r"[0-9]{4}", year):
+        return today.year
+    return min(max(int(year), FIRST_YEAR), today.year)
 
 
 def build_group_work_context(request: Request, group: Group, today: date) -> dict[str, object]:
@@ -53,7 +55,9 @@ def build_group_work_context(request: Request, group: Group, today: date) -> dic
 
 def build_write_up_link(group: Group) -> Link:
     """Return the link to the form that writes up one of a group's events."""
-    query = {"group": str(group.uuid), **({"category": "party_day"} if group.kind == GroupKind.BRANCH else {})}
+    query = {"group": str(group.uuid)}
+    if group.kind == GroupKind.BRANCH:
+        query["category"] = "party_day"
     return Link(_("补记"), reverse("worklog:new", query=query), "plus")
 
 

@@ -179,14 +179,14 @@ def _get_organisation_or_404(request: Request, uuid: UUID) -> Group:
     return gate.get_visible_or_404(Group.objects.select_related("place"), request.viewer, "read", uuid=uuid)
 
 
-def build_organisation_page_header(row: Group) -> ActionSubject:
+def build_organisation_page_header(group: Group) -> ActionSubject:
     """Return the title and links that head an action page about an organisation."""
     return ActionSubject(
-        title=row.title,
-        url=reverse("group", args=[row.uuid]),
+        title=group.title,
+        url=reverse("group", args=[group.uuid]),
         parent=Link(_("单位与组织"), reverse("groups")),
         facts="portal/group_facts.html",
-        context=lambda: {"group": row},
+        context=lambda: {"group": group},
     )
 
 
@@ -205,8 +205,9 @@ def _list_organisation_action_links(group: Group, viewer: Viewer, *, may_edit: b
 
 def _build_matter_row_with_deadline(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, object]:
     url_name = "voice:matter_desk" if viewer.can("voice.read", matter.place_path) else "voice:thread"
-    # A clock that ends at midnight belongs to the day before.
-    due_cell = build_due_cell(matter.due_at and to_local_date(matter.due_at - timedelta(seconds=1)), to_local_date(now))
+    # A deadline that ends at midnight belongs to the day before.
+    due_day = to_local_date(matter.due_at - timedelta(seconds=1)) if matter.due_at else None
+    due_cell = build_due_cell(due_day, to_local_date(now))
     return {
         "title": matter.title,
         "number": matter.thread.number,
@@ -267,16 +268,19 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
     shows_matters = organisation.answers and viewer.can_somewhere("voice.read")
     all_matters_link = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": organisation.uuid}), "layout-list")
     links = _list_organisation_action_links(organisation, viewer, may_edit=may_edit)
-    links += list_member_paper_links(organisation) if sees_members else []
+    if sees_members:
+        links += list_member_paper_links(organisation)
 
     next_step: str | Link = all_matters_link if shows_matters else "edit"
     if may_write_up and organisation.ended_on is None:
         write_up_link = build_write_up_link(organisation)
         links += [write_up_link, build_year_log_link(request, organisation, today)]
-        next_step = write_up_link if organisation.kind == GroupKind.BRANCH or not shows_matters else next_step
+        if organisation.kind == GroupKind.BRANCH or not shows_matters:
+            next_step = write_up_link
 
     page_actions = build_member_actions(request, organisation, build_organisation_page_header(organisation))
-    page_actions |= {"edit": edit} if may_edit else {}
+    if may_edit:
+        page_actions["edit"] = edit
     return serve_record(request, record, page_actions, next_step=next_step, links=links)
 
 
@@ -286,7 +290,8 @@ def add_organisation(request: Request) -> HttpResponse:
 
     def save_new_organisation(form: NewGroupForm) -> str:
         values = {name: value for name, value in form.cleaned_data.items() if name != "based_on"}
-        return reverse("group", args=[actions.create_group(by=request.viewer, now=timezone.now(), **values).uuid])
+        group = actions.create_group(by=request.viewer, now=timezone.now(), **values)
+        return reverse("group", args=[group.uuid])
 
     action = Action(
         _("新增单位"),

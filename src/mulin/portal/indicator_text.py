@@ -39,9 +39,9 @@ def explain_why_figure_is_withheld() -> str:
     return _("涉及人数过少，或可据此推算出此类数据，为保护隐私不予显示。")
 
 
-def format_indicator_value(one: IndicatorDefinition, cell: IndicatorCell) -> str:
+def format_indicator_value(indicator: IndicatorDefinition, cell: IndicatorCell) -> str:
     """Format an indicator's value as minutes or as a percentage."""
-    return _("%(n)s 分钟") % {"n": cell.figure} if one.shape is Aggregation.MEDIAN else f"{cell.figure}%"
+    return _("%(n)s 分钟") % {"n": cell.figure} if indicator.shape is Aggregation.MEDIAN else f"{cell.figure}%"
 
 
 @dataclass
@@ -70,7 +70,9 @@ class IndicatorText:
     @cached_property
     def cell(self) -> IndicatorCell | None:
         """Return the indicator's totals for the place, or None if there is nothing to count or they are withheld."""
-        return self.count[self.place] if self.count and self.count[self.place].n and not self.withheld else None
+        if self.count and self.count[self.place].n and not self.withheld:
+            return self.count[self.place]
+        return None
 
     @property
     def withheld(self) -> bool:
@@ -130,10 +132,9 @@ class IndicatorText:
         if self.count is None:
             return ""
 
-        first, last = map(
-            _format_full_date if self.one.shape is Aggregation.ASKED else format_year_month,
-            (self.count.first, self.count.last),
-        )
+        format_day = _format_full_date if self.one.shape is Aggregation.ASKED else format_year_month
+        first = format_day(self.count.first)
+        last = format_day(self.count.last)
         if first == last:
             return _("统计月份为 %(month)s。") % {"month": last}
 
@@ -144,8 +145,12 @@ class IndicatorText:
         """Return a sentence on the figure's sampling error, or ""."""
         if not (self.cell and self.one.chance):
             return ""
-        ends = dict(zip(("low", "high"), self.cell.interval or (), strict=False))
-        return _("考虑抽样误差，约在 %(low)s 至 %(high)s 之间。") % ends if ends else _("样本较少，仅供参考。")
+        interval = self.cell.interval
+        if not interval:
+            return _("样本较少，仅供参考。")
+
+        low, high = interval
+        return _("考虑抽样误差，约在 %(low)s 至 %(high)s 之间。") % {"low": low, "high": high}
 
     @property
     def ground(self) -> str:
@@ -194,41 +199,42 @@ class IndicatorText:
     @cached_property
     def cautions(self) -> str:
         """Return the data-quality warnings: staff-entered answers, their bias and any later recount."""
-        return (
-            join_sentences([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
-            if self.count and self.cell
-            else ""
-        )
+        if not self.count or not self.cell:
+            return ""
+        return join_sentences([self.written, *self._list_bias_and_recount_notes(self.count, self.cell)])
 
     def _list_bias_and_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
-        noted = Rate(cell.noted_good, cell.noted)
-        own = Rate(cell.good - cell.noted_good, cell.n - cell.noted)
-        # Compare the two groups only if no count in either is small enough to identify somebody.
-        if all(
-            it.n and not (0 < it.good < MIN_SAMPLE_SIZE or 0 < it.n - it.good < MIN_SAMPLE_SIZE) for it in (noted, own)
-        ):
-            yield _("代填的回答中为 %(noted)s%%，其余回答中为 %(own)s%%。") % {
-                "noted": noted.percent,
-                "own": own.percent,
-            }
+        staff_entered = Rate(cell.noted_good, cell.noted)
+        self_entered = Rate(cell.good - cell.noted_good, cell.n - cell.noted)
 
-        again = count.again
-        if (
-            again
-            and again[self.place][:2] != cell[:2]
-            and self.place not in self.book.compute_suppressed_places(self.one, again)
-        ):
-            # No counts: their difference would tell of the one person whose record changed.
-            facts = {
-                "day": format_short_date(to_local_date(again.at)),
-                "n": format_indicator_value(self.one, again[self.place]),
-            }
-            yield (
-                _("记录此后有变动，%(day)s重新统计为 %(n)s。") % facts
-                if again[self.place].n
-                else _("相关记录现已不存在。")
-            )
-            yield _("其间有居民依法删除了个人信息，已保存的统计结果不变。") if again.erased else ""
+        def is_safe_to_show(rate: Rate) -> bool:
+            has_small_count = 0 < rate.good < MIN_SAMPLE_SIZE or 0 < rate.n - rate.good < MIN_SAMPLE_SIZE
+            return bool(rate.n) and not has_small_count
+
+        # Compare the two groups only if no count in either is small enough to identify somebody.
+        if is_safe_to_show(staff_entered) and is_safe_to_show(self_entered):
+            percentages = {"noted": staff_entered.percent, "own": self_entered.percent}
+            yield _("代填的回答中为 %(noted)s%%，其余回答中为 %(own)s%%。") % percentages
+
+        recount = count.again
+        if not recount:
+            return
+
+        recounted_cell = recount[self.place]
+        is_unchanged = recounted_cell.good == cell.good and recounted_cell.n == cell.n
+        if is_unchanged or self.place in self.book.compute_suppressed_places(self.one, recount):
+            return
+
+        # The counts are left out: their difference would point to the one person whose record changed.
+        placeholders = {
+            "day": format_short_date(to_local_date(recount.at)),
+            "n": format_indicator_value(self.one, recounted_cell),
+        }
+        if recounted_cell.n:
+            yield _("记录此后有变动，%(day)s重新统计为 %(n)s。") % placeholders
+        else:
+            yield _("相关记录现已不存在。")
+        yield _("其间有居民依法删除了个人信息，已保存的统计结果不变。") if recount.erased else ""
 
 
 @dataclass(frozen=True)
@@ -248,10 +254,13 @@ class IndicatorSection:
 
 def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:
     """List the indicator report's sections, one for each theme that at least one app measures."""
-    found = []
-    every = indicator_definitions.list_indicators_in_force(book.month)
+    sections = []
+    in_force = indicator_definitions.list_indicators_in_force(book.month)
     for key, title in (DISTANCES | OUTCOMES).items():
-        those = sorted((one for one in every if one.heading == key), key=lambda one: not one.lead)
-        if told := [IndicatorText(book, one, place) for one in those]:
-            found.append(IndicatorSection(key, title, told[0], told[1:]))
-    return found
+        indicators = [indicator for indicator in in_force if indicator.heading == key]
+        indicators.sort(key=lambda indicator: not indicator.lead)
+        if indicators:
+            lead, *others = [IndicatorText(book, indicator, place) for indicator in indicators]
+            sections.append(IndicatorSection(key, title, lead, others))
+
+    return sections

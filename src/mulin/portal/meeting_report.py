@@ -40,9 +40,8 @@ from mulin.core.workbench import Cell, Column, Export, Link, Listing, SearchFilt
 from mulin.core.worklog.queries import list_report_numbers
 
 FIRST_YEAR = 2000
-CONSULTATIVE_KINDS = frozenset(
-    {Meeting.Kind.TALK, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL}
-)  # these hear, they do not decide
+# These kinds of meeting hear views but decide nothing.
+CONSULTATIVE_KINDS = frozenset({Meeting.Kind.TALK, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL})
 HELD: str | Promise = _("召开会议")
 MATTERS: dict[str, str | Promise] = {
     "raised": _("涉及事项"),
@@ -94,7 +93,8 @@ class PlaceRow(NamedTuple):
 
 def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[Meeting]:
     """List the meetings held in a year in the places where the viewer manages meetings."""
-    first, last = (start_of_day(date(each, 1, 1)) for each in (year, year + 1))
+    first = start_of_day(date(year, 1, 1))
+    last = start_of_day(date(year + 1, 1, 1))
     meetings = Meeting.objects.filter(state__in=HELD_STATES, starts_at__gte=first, starts_at__lt=last)
     meetings = meetings.filter(viewer.build_scope_filter("meeting.call"), place_path__startswith=within)
     return gate.filter_visible(meetings, viewer, "desk")
@@ -103,17 +103,16 @@ def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[
 def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
     """Yield the place and register number of everything the meetings discussed, and whether it was decided."""
     agenda_items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
-    for path, kind, number, said, postponed in agenda_items.values_list(
-        "meeting__place_path", "meeting__kind", "about", "disposition", "postponed"
-    ):
-        yield path, number, bool(said) and not postponed and kind not in CONSULTATIVE_KINDS
+    agenda_rows = agenda_items.values_list("meeting__place_path", "meeting__kind", "about", "disposition", "postponed")
+    for path, kind, number, disposition, postponed in agenda_rows:
+        decided = bool(disposition) and not postponed and kind not in CONSULTATIVE_KINDS
+        yield path, number, decided
 
     in_remarks = Q(number__in=Remark.objects.filter(meeting__in=meetings).values("number"))
     in_reports = Q(number__in=list_report_numbers(meetings.values("thread")))
-    for path, number, onward in Thread.objects.filter(in_remarks | in_reports).values_list(
-        "place_path", "number", "continues_in"
-    ):
-        yield get_community_path(path), onward or number, False
+    threads = Thread.objects.filter(in_remarks | in_reports)
+    for path, number, continues_in in threads.values_list("place_path", "number", "continues_in"):
+        yield get_community_path(path), continues_in or number, False
 
     resolved_matters = ResolvedMatter.objects.filter(resolution__meeting__in=meetings)
     resolved_matters = resolved_matters.exclude(resolution__state=Resolution.State.REVOKED)
@@ -162,7 +161,8 @@ def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, Meeting
 
 def _get_requested_year(request: Request, today: date) -> int:
     text = request.GET.get("year", "")
-    year = int(text) if text.isascii() and text.isdecimal() and len(text) == 4 else today.year
+    is_year = text.isascii() and text.isdecimal() and len(text) == 4
+    year = int(text) if is_year else today.year
     return min(max(year, FIRST_YEAR), today.year + 1)
 
 
@@ -171,20 +171,20 @@ def _list_viewer_places(viewer: Viewer) -> list[Place]:
 
 
 def _build_statistic_drilldown_url(name: str, year: int, place: Place | None = None) -> str:
-    return (
-        reverse("talk-rows", args=[name])
-        + "?"
-        + urlencode({"year": str(year), **({"place": place.path} if place else {})})
-    )
+    query = {"year": str(year)}
+    if place:
+        query["place"] = place.path
+    return reverse("talk-rows", args=[name]) + "?" + urlencode(query)
 
 
 def _build_meeting_statistic_column(position: int, year: int) -> Column:
-    name, title, _none = MeetingStatistics().cells()[position]
-    return Column(
-        title,
-        lambda row: Cell(row.figures[position][2], href=_build_statistic_drilldown_url(name, year, row.place)),
-        numeric=True,
-    )
+    name, title, _value = MeetingStatistics().cells()[position]
+
+    def build_cell(row: PlaceRow) -> Cell:
+        _name, _title, value = row.figures[position]
+        return Cell(value, href=_build_statistic_drilldown_url(name, year, row.place))
+
+    return Column(title, build_cell, numeric=True)
 
 
 @declare_page_access(verb="meeting.call")
@@ -240,10 +240,12 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
     year = _get_requested_year(request, today)
     places = _list_viewer_places(viewer)
     place = next((candidate for candidate in places if candidate.path == request.GET.get("place")), None)
-    # the street's own meetings stand at the street, not all that lie below it
-    meetings = (
-        list_meetings_held(viewer, year).filter(place_path=place.path) if place else list_meetings_held(viewer, year)
-    )
+
+    meetings = list_meetings_held(viewer, year)
+    if place:
+        # An exact match: the sub-district's row counts its own meetings, not those of its communities.
+        meetings = meetings.filter(place_path=place.path)
+
     build_listing = partial(
         Listing,
         subtitle=place.title if place else "",
@@ -255,9 +257,9 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
         title = HELD
         columns = list(listing_of_meetings.COLUMNS)
         if what in PEOPLE:
-            attendance_count = Count("attendance", filter=Q(attendance__capacity__in=PEOPLE[what][1]))
+            title, capacities = PEOPLE[what]
+            attendance_count = Count("attendance", filter=Q(attendance__capacity__in=capacities))
             unnamed = F("unnamed") if what == UNNAMED else 0
-            title = PEOPLE[what][0]
             meetings = meetings.annotate(n=attendance_count + unnamed).filter(n__gt=0)
             columns.append(Column(_("人次"), "n", sort="n", numeric=True))
 
@@ -271,19 +273,15 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
 
     numbers = {number for _path, name, number in _list_outcomes_of_discussed_matters(meetings) if name == what}
     matters = gate.filter_visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
-    return serve_list(
-        request,
-        build_listing(
-            title=MATTERS[what],
-            rows=matters.select_related("thread", "holder").order_by("-opened_at", "-pk"),
-            columns=[
-                Column(pgettext_lazy("kind", "事项"), _build_matter_link_cell, sort="title"),
-                Column(_("承办单位"), lambda matter: matter.holder.title, sort="holder__name"),
-                Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
-            ],
-            export=Export(
-                NOBODY,
-                iter_commitment_export_rows if request.GET.get("list") == "promises" else iter_matter_export_rows,
-            ),
-        ),
+    export_rows = iter_commitment_export_rows if request.GET.get("list") == "promises" else iter_matter_export_rows
+    matter_listing = build_listing(
+        title=MATTERS[what],
+        rows=matters.select_related("thread", "holder").order_by("-opened_at", "-pk"),
+        columns=[
+            Column(pgettext_lazy("kind", "事项"), _build_matter_link_cell, sort="title"),
+            Column(_("承办单位"), lambda matter: matter.holder.title, sort="holder__name"),
+            Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
+        ],
+        export=Export(NOBODY, export_rows),
     )
+    return serve_list(request, matter_listing)

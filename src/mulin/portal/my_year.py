@@ -5,6 +5,7 @@ All of it comes from existing records; nothing is scored, and nobody is compared
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date, datetime
 from typing import Any
 from uuid import UUID
@@ -41,7 +42,12 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     year = year or today.year
     first = start_of_day(date(year, 1, 1))
     last = end_of_day(date(year, 12, 31))
-    since, until = (today, today) if year == today.year else (date(year, 1, 1), date(year, 12, 31))
+
+    if year == today.year:
+        since = until = today
+    else:
+        since = date(year, 1, 1)
+        until = date(year, 12, 31)
     held_in_period = Q(person=person, starts_on__lte=until) & (Q(ends_on=None) | Q(ends_on__gte=since))
 
     pairs = Pair.objects.filter(helper__person=person)
@@ -57,6 +63,8 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     attendances = Attendance.objects.filter(person=person, meeting__starts_at__gte=first, meeting__starts_at__lt=last)
     attendances = attendances.select_related("meeting__thread").order_by("-meeting__starts_at")
     attended_activities = attendance.list_attended_activities(person, first, last)
+    proofs = Proof.objects.filter(person=person, last_on__year=year).select_related("thread")
+
     return {
         "courses": [attended for attended in attended_activities if attended.activity.traits.learning],
         "activities": [attended for attended in attended_activities if not attended.activity.traits.learning],
@@ -65,9 +73,7 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
         "visits_made": visits.filter(pair__helper__person=person).count(),
         "visits_had": visits.filter(pair__person=person).count(),
         "loans": loans.order_by("-out_at", "-pk"),
-        "proofs": Proof.objects.filter(person=person, last_on__year=year)
-        .select_related("thread")
-        .order_by("-issued_at", "-pk"),
+        "proofs": proofs.order_by("-issued_at", "-pk"),
         "duties": Office.objects.filter(held_in_period).select_related("group").order_by("starts_on", "pk"),
         "groups": Membership.objects.filter(held_in_period).select_related("group").order_by("starts_on", "pk"),
         "helper": Helper.objects.filter(person=person, left_at=None).first() if year == today.year else None,
@@ -79,11 +85,16 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
 
 
 def _format_attended_activities(attended_activities: list[attendance.AttendedActivity]) -> list[tuple[str, str]]:
-    said = [ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", one.times) for one in attended_activities]
-    return [
-        (text % {"what": one.activity.title, "times": one.times}, format_minutes(one.minutes))
-        for text, one in zip(said, attended_activities, strict=True)
-    ]
+    lines = []
+    for attended in attended_activities:
+        template = ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", attended.times)
+        text = template % {"what": attended.activity.title, "times": attended.times}
+        lines.append((text, format_minutes(attended.minutes)))
+    return lines
+
+
+def _format_attended_meetings(attendances: Iterable[Any]) -> list[tuple[str, str]]:
+    return [(attended.meeting.title, format_local_date(attended.meeting.starts_at)) for attended in attendances]
 
 
 def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, str]]:
@@ -93,40 +104,41 @@ def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, s
 
 def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) -> HttpResponse:
     """Render a person's yearly summary as a large-print PDF."""
-    summary = build_resident_yearly_summary(
-        person, to_local_date(now), parse_year(request.GET.get("year", ""), to_local_date(now))
-    )
+    today = to_local_date(now)
+    summary = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
     helper = summary["helper"]
-    homes = summary["homes"]
+    home_count = summary["homes"]
+
+    role_lines = [
+        (f"{office.group.title} {office.title}", format_print_date(office.starts_on)) for office in summary["duties"]
+    ]
+    role_lines += [
+        (membership.group.title, format_print_date(membership.starts_on)) for membership in summary["groups"]
+    ]
+    if home_count:
+        role_lines.append((_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", home_count) % {"n": home_count}))
+
+    learning_lines: list[tuple[str, str]] = []
+    if helper:
+        learning_lines.append((_("帮扶培训，有效期至"), format_print_date(helper.trained_until)))
+    learning_lines += _format_attended_activities(summary["courses"])
+    learning_lines += _format_attended_meetings(summary["party"])
+
+    service_lines = []
+    for name, times, minutes in summary["service"]:
+        service_text = ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times) % {
+            "what": name,
+            "times": times,
+        }
+        service_lines.append((service_text, format_minutes(minutes)))
+
     parts: list[tuple[str, list[tuple[str, str]]]] = [
-        (
-            _("我的组织和职务"),
-            [(f"{row.group.title} {row.title}", format_print_date(row.starts_on)) for row in summary["duties"]]
-            + [(row.group.title, format_print_date(row.starts_on)) for row in summary["groups"]]
-            + ([(_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", homes) % {"n": homes})] if homes else []),
-        ),
-        (
-            _("我的学习"),
-            ([(_("帮扶培训，有效期至"), format_print_date(helper.trained_until))] if helper else [])
-            + _format_attended_activities(summary["courses"])
-            + [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in summary["party"]],
-        ),
-        (
-            _("我的志愿服务"),
-            [
-                (
-                    ngettext("%(what)s %(times)s 次", "%(what)s %(times)s 次", times) % {"what": name, "times": times},
-                    format_minutes(minutes),
-                )
-                for name, times, minutes in summary["service"]
-            ],
-        ),
+        (_("我的组织和职务"), role_lines),
+        (_("我的学习"), learning_lines),
+        (_("我的志愿服务"), service_lines),
         (_("走访"), _list_visits_made_and_received(summary)),
         (_("我参加的活动"), _format_attended_activities(summary["activities"])),
-        (
-            _("我参加的会议"),
-            [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in summary["meetings"]],
-        ),
+        (_("我参加的会议"), _format_attended_meetings(summary["meetings"])),
     ]
     blocks: list[Any] = [typeset.Paragraph(_("%(name)s。本记录不评分、不排名。") % {"name": person.name})]
     for title, lines in parts:
@@ -149,10 +161,13 @@ def show_my_yearly_summary(request: Request) -> HttpResponse:
     person = get_signed_in_resident(request.viewer)
     today = to_local_date(timezone.now())
     summary = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
-    # A duplicate that was merged into her record may be older than the record that was kept.
+
+    # A duplicate that was merged into the resident's record may be older than the record that was kept.
     duplicates_added_at = Person.records.filter(merged_into=person).values_list("added_at", flat=True)
-    first = min(to_local_date(min([person.added_at, *duplicates_added_at])).year, today.year - 1, summary["year"])
-    context = {"years": range(today.year, first - 1, -1), "visits": _list_visits_made_and_received(summary)}
+    first_added_at = min([person.added_at, *duplicates_added_at])
+    first_year = min(to_local_date(first_added_at).year, today.year - 1, summary["year"])
+
+    context = {"years": range(today.year, first_year - 1, -1), "visits": _list_visits_made_and_received(summary)}
     return render(request, "portal/my_year.html", summary | context)
 
 

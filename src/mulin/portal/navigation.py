@@ -89,8 +89,11 @@ def _get_page_access_rule(href: str) -> PageAccess:
 
 
 def _is_menu_entry_visible(entry: MenuEntry, viewer: Viewer) -> bool:
-    if (entry.verbs and viewer.verbs.isdisjoint(entry.verbs)) or (entry.when and not entry.when(viewer)):
+    if entry.verbs and viewer.verbs.isdisjoint(entry.verbs):
         return False
+    if entry.when and not entry.when(viewer):
+        return False
+
     href = reverse_url_or_empty(entry.url_name)
     return bool(href) and _get_page_access_rule(href).admits(viewer)
 
@@ -106,13 +109,19 @@ def _list_visible_menu_entries(viewer: Viewer) -> list[MenuEntry]:
 
 def _find_current_menu_entry(entries: Iterable[MenuEntry], path: str) -> str:
     """Return the URL name of the menu entry whose path is the longest prefix of the current path."""
-    matches = [
-        (len(start), start not in entry.near, entry.url_name)
-        for entry in entries
-        for start in (reverse_url_or_empty(entry.url_name), *entry.near)
-        if path == start or (start != "/desk/" and path.startswith(start))  # nearly every address begins like To do's
-    ]
-    return max(matches)[2] if matches else ""
+    matches = []
+    for entry in entries:
+        for prefix in (reverse_url_or_empty(entry.url_name), *entry.near):
+            # Nearly every staff URL begins with the to-do page's, so that one must match exactly.
+            if path == prefix or (prefix != "/desk/" and path.startswith(prefix)):
+                is_own_url = prefix not in entry.near
+                matches.append((len(prefix), is_own_url, entry.url_name))
+
+    if not matches:
+        return ""
+
+    _length, _is_own_url, url_name = max(matches)
+    return url_name
 
 
 def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
@@ -134,15 +143,14 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
     sections: list[MenuSection] = []
     for group, (title, icon) in HEADINGS.items():
         if items := collect_menu_items(group, current_in_sidebar):
-            is_open = not sections or any(item.here for item in items)
-            sections.append(
-                MenuSection(group, title, icon, items, is_open or (group, current_in_sidebar) == OPEN_ON_TODO)
-            )
-    return StaffMenu(
-        tuple(sections),
-        collect_menu_items(MenuGroup.TOP_BAR, ""),
-        collect_menu_items(MenuGroup.BOTTOM_BAR, current_in_bar),
-    )
+            is_first = not sections
+            is_current = any(item.here for item in items)
+            is_open = is_first or is_current or (group, current_in_sidebar) == OPEN_ON_TODO
+            sections.append(MenuSection(group, title, icon, items, is_open))
+
+    top_bar = collect_menu_items(MenuGroup.TOP_BAR, "")
+    bottom_bar = collect_menu_items(MenuGroup.BOTTOM_BAR, current_in_bar)
+    return StaffMenu(tuple(sections), top_bar, bottom_bar)
 
 
 def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:
@@ -155,14 +163,17 @@ def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[s
     """Count the open tasks for each menu entry and group; `kinds` holds one type name per task."""
     entries = [item.entry for section in sections for item in section.items]
     counts: Counter[str] = Counter()
-    for kind, number in Counter(kinds).items():
-        claims = [(len(start), entry) for entry in entries for start in entry.tasks if kind.startswith(start)]
-        counting = [entry for entry in entries if entry.url_name == ALL_TASKS]
-        if claims:
-            # A task counts for the entry with the longest matching prefix, and always for the to-do page.
-            counting.append(max(claims, key=lambda claim: claim[0])[1])
-        for key in {name for entry in counting for name in (entry.url_name, f"group:{entry.group}")}:
-            counts[key] += number
+    for kind, task_count in Counter(kinds).items():
+        # A task counts for the entry with the longest matching prefix, and always for the to-do page.
+        matches = [(len(prefix), entry) for entry in entries for prefix in entry.tasks if kind.startswith(prefix)]
+        counting_entries = [entry for entry in entries if entry.url_name == ALL_TASKS]
+        if matches:
+            _length, best_entry = max(matches, key=lambda match: match[0])
+            counting_entries.append(best_entry)
+
+        keys = {name for entry in counting_entries for name in (entry.url_name, f"group:{entry.group}")}
+        for key in keys:
+            counts[key] += task_count
 
     return dict(counts)
 

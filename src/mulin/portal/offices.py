@@ -65,9 +65,9 @@ class EndOfficeForm(forms.Form):
 def _build_term_of_office_status_cell(office: Office, today: date) -> Cell:
     if office.ends_on and office.ends_on < today:
         return Cell(_("已卸任"), style="tag")
-    return (
-        Cell(_("待上任"), style="tag tag--gold") if office.starts_on > today else Cell(_("在任"), style="tag tag--lake")
-    )
+    if office.starts_on > today:
+        return Cell(_("待上任"), style="tag tag--gold")
+    return Cell(_("在任"), style="tag tag--lake")
 
 
 def _build_end_term_button_cell(office: Office, today: date) -> Cell:

@@ -24,11 +24,8 @@ from mulin.portal.preferences import LANGUAGE_COOKIE, SIZE_COOKIE, get_text_size
 Row = TypeVar("Row")
 
 SECONDS = 60
-ANONYMOUS_COOKIES = {
-    SIZE_COOKIE,
-    LANGUAGE_COOKIE,
-    settings.CSRF_COOKIE_NAME,
-}  # cookies that say nothing of who somebody is
+# These cookies say nothing about who the visitor is.
+ANONYMOUS_COOKIES = {SIZE_COOKIE, LANGUAGE_COOKIE, settings.CSRF_COOKIE_NAME}
 
 
 def get_cached_rows(key: str, ask: Callable[[], list[Row]]) -> list[Row]:

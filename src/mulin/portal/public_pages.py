@@ -39,18 +39,23 @@ PAGES: dict[str, tuple[str, str | Promise]] = {
 
 def find_thread_public_page_path(thread: Thread) -> str:
     """Return the path of a thread's public page, or "" if it has none."""
-    is_open = thread.kind in PAGES and (thread.public or thread.kind == VOICE)
-    return reverse(PAGES[thread.kind][0], args=[thread.number]) if is_open else ""
+    if thread.kind in PAGES and (thread.public or thread.kind == VOICE):
+        url_name, _title = PAGES[thread.kind]
+        return reverse(url_name, args=[thread.number])
+    return ""
 
 
 def get_thread_link(thread: Thread) -> str:
     """Return the path of a thread's public page, or "" if it has none or its feature is switched off."""
-    is_offered = thread.kind in PAGES and get_feature_switches().is_enabled_for(
-        PAGES[thread.kind][0], ANONYMOUS, thread.place_path
-    )
-    return find_thread_public_page_path(thread) if is_offered else ""
+    if thread.kind not in PAGES:
+        return ""
+
+    url_name, _title = PAGES[thread.kind]
+    is_enabled = get_feature_switches().is_enabled_for(url_name, ANONYMOUS, thread.place_path)
+    return find_thread_public_page_path(thread) if is_enabled else ""
 
 
 def describe_thread_kind(thread: Thread) -> str:
     """Return the display name of a thread's kind."""
-    return str(PAGES[thread.kind][1])
+    _url_name, title = PAGES[thread.kind]
+    return str(title)

@@ -122,11 +122,9 @@ def serve_thread_attachment(request: Request, uuid: str) -> HttpResponse:
     response = HttpResponse(content, content_type=attachment.content_type)
     if attachment.content_type != "image/jpeg":
         speaker_uuids = iter_column_uuids(Voice.objects.filter(thread=attachment.thread_id), "speaker__uuid")
-        discloses = (
-            Disclosure(speaker_uuids, "words", gettext_noop("下载交来的文件"))
-            if attachment.role in RESIDENT_PHOTO_ROLES
-            else NOBODY
-        )
+        discloses = NOBODY
+        if attachment.role in RESIDENT_PHOTO_ROLES:
+            discloses = Disclosure(speaker_uuids, "words", gettext_noop("下载交来的文件"))
         mark_as_download(response, f"{attachment.uuid}.pdf", discloses=discloses)
 
     is_public = attachment.audience == Attachment.PUBLIC and attachment.thread.public

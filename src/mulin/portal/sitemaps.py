@@ -75,9 +75,8 @@ class NoIndexMiddleware(MiddlewareMixin):
 
 
 def _list_indexable_threads(within: str = "") -> QuerySet[Thread]:
-    return Thread.objects.filter(public=True, kind__in=INDEXED_THREAD_KINDS, place_path__startswith=within).order_by(
-        "-changed_at"
-    )
+    threads = Thread.objects.filter(public=True, kind__in=INDEXED_THREAD_KINDS, place_path__startswith=within)
+    return threads.order_by("-changed_at")
 
 
 @declare_page_access(everybody=True, program=True)
@@ -99,33 +98,29 @@ def serve_sitemap(request: Request) -> HttpResponse:
     ]
 
     urls = [(request.build_absolute_uri(path), changed_at) for path, changed_at in pages if path]
-    return allow_public_caching(
-        render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml"), AN_HOUR
-    )
+    response = render(request, "portal/sitemap.xml", {"urls": urls}, content_type="application/xml")
+    return allow_public_caching(response, AN_HOUR)
 
 
 @declare_page_access(everybody=True, program=True)
 def serve_news_feed(request: Request) -> HttpResponse:
     """Return the Atom feed of recent public threads, for the sub-district or one community."""
     requested_path = request.GET.get("place", "")
-    home = (
-        next((place for place in list_communities() if place.path == requested_path), None)
-        if requested_path
-        else find_subdistrict()
-    )
-    if requested_path and home is None:
-        raise Http404
+    if requested_path:
+        home = next((place for place in list_communities() if place.path == requested_path), None)
+        if home is None:
+            raise Http404
+    else:
+        home = find_subdistrict()
 
-    threads = list(
-        _list_indexable_threads(requested_path).only(
-            "number", "kind", "title", "public", "place_path", "opened_at", "changed_at"
-        )[:MAX_FEED_ENTRIES]
-    )
-    threads = [thread for thread in threads if get_thread_link(thread)]
+    fields = ("number", "kind", "title", "public", "place_path", "opened_at", "changed_at")
+    latest_threads = _list_indexable_threads(requested_path).only(*fields)[:MAX_FEED_ENTRIES]
+    threads = [thread for thread in latest_threads if get_thread_link(thread)]
+
     name = home.title if home else _("睦邻")
-    feed_url = request.build_absolute_uri(reverse("news")) + (
-        f"?place={quote(requested_path, safe='')}" if requested_path else ""
-    )
+    feed_url = request.build_absolute_uri(reverse("news"))
+    if requested_path:
+        feed_url += f"?place={quote(requested_path, safe='')}"
     home_url = reverse("community", args=[home.code]) if requested_path and home else reverse("home")
     feed = Atom1Feed(
         title=_("%(place)s：最新动态") % {"place": name},

@@ -77,21 +77,18 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
     view = post.get("view", "")
     tokens = [post.get("take" if taking else "leave", "")]
     if "pile" in post:
-        pile = (
-            item
-            for item in filter_tasks_by_named_preset(list_task_items(viewer, now), view)
-            if item.task.kind.name == post["pile"]
-        )
+        view_items = filter_tasks_by_named_preset(list_task_items(viewer, now), view)
+        pile = (item for item in view_items if item.task.kind.name == post["pile"])
         tokens = [item.token for item in pile if item.is_unclaimed and item.hand.head]
 
     with refusal_as_message(request):
         task_count = claim_or_release_tasks(tokens=tokens, taking=taking, by=viewer, now=now)
-        messages.success(
-            request,
-            ngettext("已认领 %(n)s 项。", "已认领 %(n)s 项。", task_count) % {"n": task_count}
-            if taking
-            else _("已取消认领，同事可接手。"),
-        )
+        if taking:
+            messages.success(
+                request, ngettext("已认领 %(n)s 项。", "已认领 %(n)s 项。", task_count) % {"n": task_count}
+            )
+        else:
+            messages.success(request, _("已取消认领，同事可接手。"))
 
     if post.get("back") == "today":
         return redirect(reverse("desk", query={"view": view} if view in TASK_VIEW_FILTERS else None))
@@ -100,13 +97,19 @@ def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
 
 
 def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem], *, taking: bool) -> Action:
+    if taking:
+        title = button = _("认领")
+        note = _("所选待办将由您经办，包括同事已认领的；已指定经办人的不变。")
+    else:
+        title = _("取消认领")
+        button = _("确认")
+        note = _("仅取消您本人认领的待办，同事可接手。")
+
     return Action(
-        _("认领") if taking else _("取消认领"),
+        title,
         lambda _form: claim_or_release_tasks(tokens=[item.token for item in items], taking=taking, by=viewer, now=now),
-        note=_("所选待办将由您经办，包括同事已认领的；已指定经办人的不变。")
-        if taking
-        else _("仅取消您本人认领的待办，同事可接手。"),
-        button=_("认领") if taking else _("确认"),
+        note=note,
+        button=button,
     )
 
 
@@ -141,11 +144,8 @@ def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Fi
         DateFilter(_("时限"), "task__due"),
     ]
     if works_in_several_communities(request.viewer):
-        filters.append(
-            ChoiceFilter(
-                "place", _("社区"), [(one.path, one.title) for one in list_cached_communities()], "community_path"
-            )
-        )
+        communities = [(community.path, community.title) for community in list_cached_communities()]
+        filters.append(ChoiceFilter("place", _("社区"), communities, "community_path"))
 
     return filters
 

@@ -52,9 +52,10 @@ def _run_verify_command(args: argparse.Namespace) -> int:
 
 def parser() -> argparse.ArgumentParser:
     """Build the argument parser with every subcommand of `mulin`."""
-    top = RedactingParser(prog="mulin", description="睦邻 · Mulin")
-    top.add_argument("--version", action="version", version=f"mulin {__version__}")
-    commands = top.add_subparsers(dest="command", required=True)
+    main_parser = RedactingParser(prog="mulin", description="睦邻 · Mulin")
+    main_parser.add_argument("--version", action="version", version=f"mulin {__version__}")
+    commands = main_parser.add_subparsers(dest="command", required=True)
+
     installing.add_init_parser(commands)
     desktop.add_start_parser(commands)
     optional_commands.add_bench_parser(commands)
@@ -62,9 +63,11 @@ def parser() -> argparse.ArgumentParser:
     create_admin.add_create_admin_parser(commands)
     checking.add_check_parser(commands)
     gateway_check.add_send_test_parser(commands)
-    one = commands.add_parser("verify", help="compute the whole register again")
-    one.add_argument("--head", default="", metavar="CODE", help="a day's code as printed on paper")
-    one.set_defaults(run=_run_verify_command)
+
+    verify_parser = commands.add_parser("verify", help="compute the whole register again")
+    verify_parser.add_argument("--head", default="", metavar="CODE", help="a day's code as printed on paper")
+    verify_parser.set_defaults(run=_run_verify_command)
+
     reindexing.add_reindex_parser(commands)
     backup.add_backup_parsers(commands)
     moving.add_move_parser(commands)
@@ -72,14 +75,14 @@ def parser() -> argparse.ArgumentParser:
     optional_commands.add_demo_parser(commands)
     serving.add_serving_parsers(commands)
     import_parsers.add_import_parser(commands)
-    return top
+    return main_parser
 
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Run one `mulin` subcommand and return its exit status."""
-    words = list(sys.argv[1:] if argv is None else argv)
+    arguments = list(sys.argv[1:] if argv is None else argv)
     _make_output_fit_for_chinese()
-    args = parser().parse_args(words)
+    args = parser().parse_args(arguments)
     try:
         if args.command not in {"bench", "demo", "init", "start"}:  # these read no settings file, or their own way
             args.settings_path = settings_file.load_settings_file()
@@ -96,15 +99,14 @@ def main(argv: Sequence[str] | None = None) -> int:
     except Exception as fault:
         if os.environ.get("MULIN_TRACEBACK") == "1":
             raise
-        known = command_errors.explain_known_error(fault)
-        if not known and isinstance(fault, DatabaseError):
+        explanation = command_errors.explain_known_error(fault)
+        if not explanation and isinstance(fault, DatabaseError):
             from mulin.operations.serving import preflight  # noqa: PLC0415 - Django is set up by now
 
-            known = preflight.diagnose_database_error(fault)
-        sys.stderr.write(
-            f"{command_errors.redact_secrets(known or command_errors.describe_unexpected_error(fault), words)}\n"
-        )
-        return 2 if known else 1  # after 2 systemd does not try again
+            explanation = preflight.diagnose_database_error(fault)
+        message = explanation or command_errors.describe_unexpected_error(fault)
+        sys.stderr.write(f"{command_errors.redact_secrets(message, arguments)}\n")
+        return 2 if explanation else 1  # systemd does not restart after status 2
     return status
 
 
@@ -123,5 +125,5 @@ def _require_compatible_database() -> None:
     prepare()
     from mulin.operations.serving.preflight import check_unknown_migrations  # noqa: PLC0415
 
-    if why := check_unknown_migrations():
-        raise NotReady(why)
+    if problem := check_unknown_migrations():
+        raise NotReady(problem)

@@ -50,28 +50,40 @@ if not SECRET_KEY:
     SECRET_KEY = settings_file.DEMO_SECRET_KEY
 SECRET_KEY_FALLBACKS = [key for key in os.environ.get("MULIN_SECRET_KEY_FALLBACKS", "").split(",") if key]
 DEBUG = False
-MULIN_SMS, MULIN_EMAIL, MULIN_WECHAT = (os.environ.get(f"MULIN_{way}", "") for way in ("SMS", "EMAIL", "WECHAT"))
+MULIN_SMS = os.environ.get("MULIN_SMS", "")
+MULIN_EMAIL = os.environ.get("MULIN_EMAIL", "")
+MULIN_WECHAT = os.environ.get("MULIN_WECHAT", "")
 MULIN_GATEWAYS = {
     name: text.strip()
     for name, text in os.environ.items()
     if name.startswith(("MULIN_SMS_", "MULIN_WECHAT_", "MULIN_EMAIL_", "MULIN_ROBOT_"))
 }
-EMAIL_HOST, EMAIL_HOST_USER, EMAIL_HOST_PASSWORD, _port, _security = (
-    MULIN_GATEWAYS.get(f"MULIN_EMAIL_{name}", "") for name in ("HOST", "USER", "PASSWORD", "PORT", "SECURITY")
-)
+
+EMAIL_HOST = MULIN_GATEWAYS.get("MULIN_EMAIL_HOST", "")
+EMAIL_HOST_USER = MULIN_GATEWAYS.get("MULIN_EMAIL_USER", "")
+EMAIL_HOST_PASSWORD = MULIN_GATEWAYS.get("MULIN_EMAIL_PASSWORD", "")
+_port = MULIN_GATEWAYS.get("MULIN_EMAIL_PORT", "")
+_security = MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY", "")
 EMAIL_USE_SSL = _security.lower() in ("", "ssl")
 EMAIL_USE_TLS = _security.lower() == "starttls"
-EMAIL_PORT = int(_port) if _port.isdecimal() else 465 if EMAIL_USE_SSL else 587 if EMAIL_USE_TLS else 25
+if _port.isdecimal():
+    EMAIL_PORT = int(_port)
+elif EMAIL_USE_SSL:
+    EMAIL_PORT = 465
+elif EMAIL_USE_TLS:
+    EMAIL_PORT = 587
+else:
+    EMAIL_PORT = 25
 EMAIL_TIMEOUT = 10
-MULIN_ICP, MULIN_POLICE = (os.environ.get(name, "").strip() for name in ("MULIN_ICP", "MULIN_POLICE"))
+
+MULIN_ICP = os.environ.get("MULIN_ICP", "").strip()
+MULIN_POLICE = os.environ.get("MULIN_POLICE", "").strip()
 MULIN_DISTRICT = os.environ.get("MULIN_DISTRICT", "").strip() == "1"
-ALLOWED_HOSTS = address_parsing.parse_allowed_hosts(os.environ.get("MULIN_HOSTS", "")) or (
-    [] if PRODUCTION else ["127.0.0.1", "localhost", "[::1]", "testserver"]
-)
+_default_hosts = [] if PRODUCTION else ["127.0.0.1", "localhost", "[::1]", "testserver"]
+ALLOWED_HOSTS = address_parsing.parse_allowed_hosts(os.environ.get("MULIN_HOSTS", "")) or _default_hosts
 HTTPS = os.environ.get("MULIN_HTTPS", "1" if PRODUCTION else "0") == "1"
-MULIN_ORIGIN = address_parsing.build_site_origin(
-    os.environ.get("MULIN_HOSTS", ""), https=HTTPS
-)  # for links in messages
+# The origin is used for links in messages.
+MULIN_ORIGIN = address_parsing.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)
 # The demo shows its links although it runs on this computer only.
 MULIN_PRIVATE_HOSTS = [host for host in ALLOWED_HOSTS if PRODUCTION and address_parsing.is_private_host(host)]
 MULIN_PUBLIC_ORIGIN = address_parsing.find_public_origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)

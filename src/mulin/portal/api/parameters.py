@@ -27,6 +27,6 @@ PLACE = Parameter(
 )
 
 
-def build_next_page_url(path: str, given: Mapping[str, Any], cursor: object) -> str:
+def build_next_page_url(path: str, query: Mapping[str, Any], cursor: object) -> str:
     """Return the URL of a list's next page: the same parameters with a new cursor."""
-    return path + "?" + urlencode({**given, "cursor": cursor})
+    return path + "?" + urlencode({**query, "cursor": cursor})

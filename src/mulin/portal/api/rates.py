@@ -29,7 +29,9 @@ MONTHS = Parameter(
 
 
 def _serialize_rate_with_interval(rate: Rate) -> dict[str, Any]:
-    share = {"percent": rate.percent, "low": rate.interval[0], "high": rate.interval[1]} if rate.enough else None
+    share = None
+    if rate.enough:
+        share = {"percent": rate.percent, "low": rate.interval[0], "high": rate.interval[1]}
     return {"n": rate.n, "silent": rate.silent, "share": share}
 
 
@@ -51,12 +53,14 @@ def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     scope = RateScope(months, place=given.get("place", ""))
     minimum_sample = get_minimum_sample_size(today)
     rates_by_place = compute_rates_by_group("community", scope, now=now, least=minimum_sample)
-    value = {
-        "months": [f"{month // 100}-{month % 100:02}" for month in months],
-        "least": minimum_sample,
-        **_serialize_performance_rates(compute_performance_rates(scope, now=now, least=minimum_sample)),
-        "places": [
-            {"place": path, **_serialize_performance_rates(rates)} for path, rates in sorted(rates_by_place.items())
-        ],
-    }
-    return ApiResult(value)
+
+    overall_rates = compute_performance_rates(scope, now=now, least=minimum_sample)
+    places = [{"place": path, **_serialize_performance_rates(rates)} for path, rates in sorted(rates_by_place.items())]
+    return ApiResult(
+        {
+            "months": [f"{month // 100}-{month % 100:02}" for month in months],
+            "least": minimum_sample,
+            **_serialize_performance_rates(overall_rates),
+            "places": places,
+        }
+    )

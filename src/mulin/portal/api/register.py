@@ -56,7 +56,8 @@ def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiRe
         }
         for entry, line in zip(page_entries, lines, strict=True)
     ]
-    next_url = (
-        build_next_page_url(PATH, given, page_entries[-1].seq) if page_entries and page_entries[-1].seq > 1 else None
-    )
+
+    next_url = None
+    if page_entries and page_entries[-1].seq > 1:
+        next_url = build_next_page_url(PATH, given, page_entries[-1].seq)
     return ApiResult({"items": items, "next": next_url})

@@ -26,8 +26,12 @@ class FirstStepHint:
 
 def _has_search_or_filter_query(request: Request) -> bool:
     """Return whether the URL has a query string other than that of its menu entry."""
-    asked = request.resolver_match.view_name if request.resolver_match else "", f"?{request.GET.urlencode()}"
-    return bool(request.GET) and all((entry.url_name, entry.query) != asked for entry in menu.list_menu_entries())
+    if not request.GET:
+        return False
+
+    view_name = request.resolver_match.view_name if request.resolver_match else ""
+    query = f"?{request.GET.urlencode()}"
+    return all((entry.url_name, entry.query) != (view_name, query) for entry in menu.list_menu_entries())
 
 
 def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:
@@ -42,5 +46,6 @@ def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:
     if step.is_open_to(request.viewer):
         return FirstStepHint(step, "")
 
-    roles = (", " if is_english_active() else "、").join(step.list_roles())
+    separator = ", " if is_english_active() else "、"
+    roles = separator.join(step.list_roles())
     return FirstStepHint(step, _("请先由%(roles)s完成设置或登记。") % {"roles": roles})

@@ -103,13 +103,17 @@ class GridCounts:
 
     def build_cell(self, question: CountColumn, area: Area) -> Cell:
         """Return a grid's count as a link, with a note of how many residents could not be counted."""
-        if not self.viewer.can(question.verb, area[0]):
+        community_path, _grid_uuid = area
+        if not self.viewer.can(question.verb, community_path):
             return Cell()
+
         if question not in self._counted:
             self._counted[question] = self._count_residents_by_grid(question)
-        met, uncounted = (counter[area] for counter in self._counted[question])
-        note = _("另 %(n)s 人不详") % {"n": uncounted} if uncounted else ""
-        return Cell(met, href=build_grid_resident_selection(area).with_conditions(*question.conditions).url, note=note)
+        counted, uncounted = self._counted[question]
+
+        note = _("另 %(n)s 人不详") % {"n": uncounted[area]} if uncounted[area] else ""
+        selection = build_grid_resident_selection(area).with_conditions(*question.conditions)
+        return Cell(counted[area], href=selection.url, note=note)
 
     @cached_property
     def _households(self) -> Counter[Area]:
@@ -134,7 +138,9 @@ class GridCounts:
 
     def build_matter_cell(self, area: Area) -> Cell:
         """Return a grid's number of open matters as a link."""
-        if not self.viewer.can("voice.read", area[0]):
+        community_path, grid_uuid = area
+        if not self.viewer.can("voice.read", community_path):
             return Cell()
-        query = {"state": "running", "place": area[0], "grid": area[1]}
+
+        query = {"state": "running", "place": community_path, "grid": grid_uuid}
         return Cell(self._matters[area], href=reverse("voice:desk", query=query))

@@ -110,7 +110,8 @@ class GridForm(TokenForm):
 
     def clean_doors(self) -> list[Place]:
         """Resolve each typed flat number to a registered place."""
-        texts = dict.fromkeys(filter(None, map(str.strip, _BETWEEN_DOORS.split(self.cleaned_data["doors"]))))
+        stripped_texts = [text.strip() for text in _BETWEEN_DOORS.split(self.cleaned_data["doors"])]
+        texts = dict.fromkeys(text for text in stripped_texts if text)
         places_by_text = {
             text: self.linked_doors.get(text) or find_place_by_address(self.community.path, text[:120])
             for text in texts

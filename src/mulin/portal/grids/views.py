@@ -66,11 +66,11 @@ class GridRow:
 
 
 def _list_grid_count_cell_builders(counts: GridCounts, viewer: Viewer) -> list[tuple[Text, Callable[[Area], Cell]]]:
-    found: list[tuple[Text, Callable[[Area], Cell]]] = [(gettext_lazy("户数"), counts.build_household_cell)]
-    found += [(one.label, partial(counts.build_cell, one)) for one in counts.questions]
-    return (
-        [*found, (gettext_lazy("在办事项"), counts.build_matter_cell)] if viewer.can_somewhere("voice.read") else found
-    )
+    builders: list[tuple[Text, Callable[[Area], Cell]]] = [(gettext_lazy("户数"), counts.build_household_cell)]
+    builders += [(column.label, partial(counts.build_cell, column)) for column in counts.questions]
+    if viewer.can_somewhere("voice.read"):
+        builders.append((gettext_lazy("在办事项"), counts.build_matter_cell))
+    return builders
 
 
 def _build_grid_count_table_column(label: Text, build: Callable[[Area], Cell]) -> Column:
@@ -78,9 +78,13 @@ def _build_grid_count_table_column(label: Text, build: Callable[[Area], Cell]) -
 
 
 def _build_grid_worker_name_cell(grid: Grid | None, workers: dict[int, str]) -> Cell:
-    if grid is None or grid.pk in workers:
-        return Cell(workers[grid.pk] if grid else "")
-    return Cell(_("已不在岗，待另定"), style="late") if grid.worker else Cell(_("未指定"), style="soft")
+    if grid is None:
+        return Cell("")
+    if grid.pk in workers:
+        return Cell(workers[grid.pk])
+    if grid.worker:
+        return Cell(_("已不在岗，待另定"), style="late")
+    return Cell(_("未指定"), style="soft")
 
 
 @declare_page_access(verb=READ)
@@ -90,14 +94,19 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
     now = timezone.now()
     grids = list_grids(viewer)
     community_paths = list(dict.fromkeys(grid.place_path for grid in grids))
-    rows = [
-        GridRow(path, grid)
-        for path in community_paths
-        for grid in (*(one for one in grids if one.place_path == path), None)
-    ]
+
+    rows: list[GridRow] = []
+    for path in community_paths:
+        rows += [GridRow(path, grid) for grid in grids if grid.place_path == path]
+        rows.append(GridRow(path, None))
+
+    # Residents are counted only in the communities that the filter leaves on the page.
+    requested_paths = set(request.GET.getlist("community")) - {""}
+    counted_paths = set(community_paths) & requested_paths if requested_paths else set(community_paths)
     within = Q(pk__in=[])
-    for path in set(community_paths) & (set(request.GET.getlist("community")) - {""} or set(community_paths)):
+    for path in counted_paths:
         within |= Q(place_path__below=path)
+
     counts = GridCounts(viewer, now, list_current_residents().filter(within))
     workers = get_grid_worker_names(grids, to_local_date(now))
 
@@ -163,15 +172,19 @@ def create_grid(request: Request) -> HttpResponse:
 
 def _list_grid_buildings_and_flats(grid: Grid) -> list[tuple[str, str]]:
     """Return a grid's buildings and individually assigned flats, each with its URL."""
-    rows = select_places_with_grid().filter(
-        Q(kind=Kind.BUILDING) | Q(kind=Kind.DOOR, grid_link__grid=grid), in_grid=grid.pk
+    building_or_own_flat = Q(kind=Kind.BUILDING) | Q(kind=Kind.DOOR, grid_link__grid=grid)
+    grid_places = select_places_with_grid().filter(building_or_own_flat, in_grid=grid.pk)
+    places = sorted(
+        grid_places.select_related("parent").defer("shape"), key=lambda place: build_natural_sort_key(place.path)
     )
-    places = sorted(rows.select_related("parent").defer("shape"), key=lambda place: build_natural_sort_key(place.path))
-    apart = len({place.parent_id for place in places if place.kind == Kind.BUILDING}) > 1
-    return [
-        (f"{one.parent} {one.title}" if apart and one.kind == Kind.BUILDING else one.title, get_home_url(one))
-        for one in places
-    ]
+    spans_compounds = len({place.parent_id for place in places if place.kind == Kind.BUILDING}) > 1
+
+    links = []
+    for place in places:
+        needs_parent = spans_compounds and place.kind == Kind.BUILDING
+        label = f"{place.parent} {place.title}" if needs_parent else place.title
+        links.append((label, get_home_url(place)))
+    return links
 
 
 @declare_page_access(verb=READ, post=True)

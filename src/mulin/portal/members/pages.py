@@ -51,7 +51,9 @@ class MemberRow:
         person = self.membership.person
         if person.guest:
             return _("不在本地居住")
-        return _("已迁出") if person.left_on and not self.membership.ends_on else str(person.place.title)
+        if person.left_on and not self.membership.ends_on:
+            return _("已迁出")
+        return str(person.place.title)
 
     @property
     def lesson_bringer(self) -> str:

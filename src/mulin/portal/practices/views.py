@@ -56,8 +56,10 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
 
     affected_features = list_features_switched_together(practice, on=on)
     switch = partial(switch_feature, code=practice.code, place=place, on=on, by=request.viewer, now=now)
+
+    title = _("启用“%(name)s”") if on else _("停用“%(name)s”")
     action = Action(
-        (_("启用“%(name)s”") if on else _("停用“%(name)s”")) % {"name": practice.title},
+        title % {"name": practice.title},
         lambda _form: switch(),
         intro="portal/practice_switch.html",
         note=_("立即生效并记入公开台账，可随时更改。已有记录和网址均保留。"),
@@ -67,14 +69,10 @@ def _serve_feature_switch_form(request: Request, place: Place, url: str, name: s
         open_work = {} if on else _count_open_work_of_features(affected_features, place, request.viewer, now)
         return {"practice": practice, "others": affected_features[1:], "on": on, "place": place, **open_work}
 
-    return serve_action(
-        request,
-        ActionSubject(
-            title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_feature_switch_context
-        ),
-        action,
-        name,
+    subject = ActionSubject(
+        title=pgettext("menu", "功能开关"), url=url, number=place.title, context=build_feature_switch_context
     )
+    return serve_action(request, subject, action, name)
 
 
 @declare_page_access(verb=VERB, post=True)
@@ -86,7 +84,8 @@ def show_feature_switches(request: Request) -> HttpResponse:
         raise Http404
 
     url = reverse("practices", query={"place": place.code})
-    if (action_name := get_requested_action(request)) or request.method == "POST":
+    action_name = get_requested_action(request)
+    if action_name or request.method == "POST":
         return _serve_feature_switch_form(request, place, url, action_name)
 
     switches = get_feature_switches()
@@ -94,8 +93,7 @@ def show_feature_switches(request: Request) -> HttpResponse:
     rows = []
     for practice in list_switchable_features():
         on = switches.is_on(practice.code, place.path)
-        rows.append(
-            (practice, on, [one.title for one in child_places if switches.is_on(practice.code, one.path) != on])
-        )
+        differing_places = [child.title for child in child_places if switches.is_on(practice.code, child.path) != on]
+        rows.append((practice, on, differing_places))
 
     return render(request, "portal/practices.html", {"places": places, "place": place, "rows": rows, "url": url})

@@ -150,16 +150,17 @@ def _serves(listing: Listing, path: str) -> bool:
 
 def _choose_category(question: Reading, text: str) -> str:
     """Return the code of the category of reports whose published keywords a question has most of, or ""."""
-    scores = {
-        category.code: sum(
-            (word in text) + bool(parse_listed_name(word).subjects & question.subjects)
-            for word in category.words.split()
-        )
-        for category in get_all_categories().values()
-        if category.now
-    }
-    best = max(scores, key=lambda code: scores[code], default="")
-    return best if best and scores[best] else ""
+    scores: dict[str, int] = {}
+    for category in get_all_categories().values():
+        if category.now:
+            # A keyword scores once if it is in the text, and once more if it shares a subject with the question.
+            scores[category.code] = sum(
+                (word in text) + bool(parse_listed_name(word).subjects & question.subjects)
+                for word in category.words.split()
+            )
+
+    best_code = max(scores, key=lambda code: scores[code], default="")
+    return best_code if best_code and scores[best_code] else ""
 
 
 def _list_routed_bodies(

@@ -211,11 +211,12 @@ def list_places_and_errands(place_names: PlaceNames, now: datetime) -> Iterator[
     """Yield each facility, and each errand with the hours and telephone of the facility that does it."""
     needs = {need.code: need for need in Need.objects.filter(build_in_force_filter(to_local_date(now)))}
     facilities = list_current_facilities(now)
+    ordered_facilities = facilities.only("uuid", "need", "name", "name_en", "place_path", "phone", "hours").order_by(
+        "place_path", "pk"
+    )
     places = {
         facility.pk: _build_place_listing(facility, needs.get(facility.need), place_names)
-        for facility in facilities.only("uuid", "need", "name", "name_en", "place_path", "phone", "hours").order_by(
-            "place_path", "pk"
-        )
+        for facility in ordered_facilities
     }
     yield from places.values()
 

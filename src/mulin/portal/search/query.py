@@ -58,20 +58,25 @@ def _fetch_search_result_rows(source: SearchSource, rows: QuerySet[Any], *, most
     order = list[str | Expression](source.order)
     if source.near and home:
         order.insert(0, Case(When(Q((f"{source.columns['path']}__startswith", home)), then=0), default=1))
-    if not (rows.ordered and order == ["-pk"]):  # the full-text index gives the newest first by itself
+    # The full-text index already returns the newest first.
+    is_already_ordered = rows.ordered and order == ["-pk"]
+    if not is_already_ordered:
         rows = rows.order_by(*order)
+
     return [dict(zip(source.columns, row, strict=True)) for row in rows.values_list(*source.columns.values())[:most]]
 
 
 def _build_search_result(source: SearchSource, cells: Cells) -> SearchResult:
     row: Cells = {name: cells.get(name) or "" for name in CELLS}
     label = source.labels.get(row["label"]) or choose_localized_name(row["label"], row["label_en"])
-    when = to_local_date(row["day"]) if isinstance(row["day"], datetime) else row["day"]
-    beside = (label, row["path"] and get_community_title(row["path"]), when and day(when))
+    local_day = to_local_date(row["day"]) if isinstance(row["day"], datetime) else row["day"]
+    community = get_community_title(row["path"]) if row["path"] else ""
+    day_text = day(local_day) if local_day else ""
+
     head = choose_localized_name(row["head"], row["head_en"])
     text = source.read(choose_localized_name(row["text"], row["text_en"]))
-    bits = tuple(str(bit) for bit in beside if bit)
-    return SearchResult(source.url(row), translate_stored_text(head) or str(source.title), text, bits, row["phone"])
+    details = tuple(str(detail) for detail in (label, community, day_text) if detail)
+    return SearchResult(source.url(row), translate_stored_text(head) or str(source.title), text, details, row["phone"])
 
 
 def search_all_sources(
@@ -81,12 +86,14 @@ def search_all_sources(
     results_by_section: dict[str, list[SearchResult]] = {}
     switches = get_feature_switches()
     for source in sources:
-        if (not source.verb or viewer.can_somewhere(source.verb)) and switches.is_enabled_for(
-            f"search.{source.code}", viewer
-        ):
-            for cells in _fetch_search_result_rows(source, source.find(viewer, words), most=most, home=home):
-                result = _build_search_result(source, cells)
-                if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
-                    results_by_section.setdefault(source.code, []).append(result)
+        if source.verb and not viewer.can_somewhere(source.verb):
+            continue
+        if not switches.is_enabled_for(f"search.{source.code}", viewer):
+            continue
+
+        for cells in _fetch_search_result_rows(source, source.find(viewer, words), most=most, home=home):
+            result = _build_search_result(source, cells)
+            if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
+                results_by_section.setdefault(source.code, []).append(result)
 
     return results_by_section

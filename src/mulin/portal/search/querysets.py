@@ -53,11 +53,11 @@ KINDS_WITH_OWN_SOURCE = (
 
 def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> Q:
     """Return a filter matching rows that have every word in some column, or the query as their telephone."""
-    found = index.build_column_search_filter(
-        words, [one for one in columns if one not in NUMBERS or _LATIN.search(normalize_input(words))] or columns
-    )
-    digits = phone and phones.parse_phone_search(words)
-    return found | Q(bare__contains=digits) if digits else found
+    useful_columns = [column for column in columns if column not in NUMBERS or _LATIN.search(normalize_input(words))]
+    has_words = index.build_column_search_filter(words, useful_columns or columns)
+
+    digits = phones.parse_phone_search(words) if phone else ""
+    return has_words | Q(bare__contains=digits) if digits else has_words
 
 
 def make_column_search_function(
@@ -66,16 +66,13 @@ def make_column_search_function(
     """Return a search function that looks for the typed words in the given columns of `rows`."""
 
     def search_columns(viewer: Viewer, words: str) -> QuerySet[Any]:
-        known = (
-            rows().alias(bare=phones.build_phone_digits_expression(phone))
-            if phone and phones.parse_phone_search(words)
-            else rows()
-        )
-        return gate.filter_visible(
-            known.filter(_build_words_or_phone_filter(words, *columns, *filter(None, [phone]), phone=phone)),
-            viewer,
-            purpose,
-        )
+        candidates = rows()
+        if phone and phones.parse_phone_search(words):
+            candidates = candidates.alias(bare=phones.build_phone_digits_expression(phone))
+
+        searched_columns = (*columns, phone) if phone else columns
+        matches = candidates.filter(_build_words_or_phone_filter(words, *searched_columns, phone=phone))
+        return gate.filter_visible(matches, viewer, purpose)
 
     return search_columns
 
@@ -123,11 +120,8 @@ def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:
     """Search public contacts by name, telephone or role, such as grid worker."""
     roles = [code for code, name in Contact.Role.choices if str(name).lower() == words.lower()]
     contacts = Contact.objects.filter(ends_on=None).alias(bare=phones.build_phone_digits_expression("phone"))
-    return gate.filter_visible(
-        contacts.filter(_build_words_or_phone_filter(words, "name", "phone", phone="phone") | Q(role__in=roles)),
-        viewer,
-        "search",
-    )
+    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "phone", phone="phone")
+    return gate.filter_visible(contacts.filter(matches_name_or_phone | Q(role__in=roles)), viewer, "search")
 
 
 def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
@@ -136,9 +130,8 @@ def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
 
 
 def search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
-    return gate.filter_visible(
-        index.filter_by_search(Matter.objects.exclude(phase=Phase.MERGED), MATTER, words), viewer, "search"
-    )
+    matters = index.filter_by_search(Matter.objects.exclude(phase=Phase.MERGED), MATTER, words)
+    return gate.filter_visible(matters, viewer, "search")
 
 
 def search_matters_in_other_communities(viewer: Viewer, words: str) -> QuerySet[Matter]:
@@ -154,10 +147,9 @@ def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
         .exclude(kind=GroupKind.ASSOCIATION)
         .alias(bare=phones.build_phone_digits_expression("phone"))
     )
-    named = _build_words_or_phone_filter(
-        words, "name", "name_en", "phone", phone="phone"
-    ) | _build_words_or_phone_filter(broaden_search_question(words), "name")
-    return gate.filter_visible(units.filter(named), viewer, "search")
+    matches_name_or_phone = _build_words_or_phone_filter(words, "name", "name_en", "phone", phone="phone")
+    matches_broadened_name = _build_words_or_phone_filter(broaden_search_question(words), "name")
+    return gate.filter_visible(units.filter(matches_name_or_phone | matches_broadened_name), viewer, "search")
 
 
 def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:

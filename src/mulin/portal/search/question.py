@@ -87,8 +87,11 @@ _RUN = re.compile(r"[a-z0-9][a-z0-9-]*|[^\Wa-z0-9_]+")
 
 def _find_word_at(run: str, start: int) -> str:
     """Return the longest known word that begins at a position, or ""."""
-    lengths = range(min(_LONGEST_WORD, len(run) - start), 0, -1)
-    return next((run[start : start + length] for length in lengths if run[start : start + length] in _VOCABULARY), "")
+    for length in range(min(_LONGEST_WORD, len(run) - start), 0, -1):
+        word = run[start : start + length]
+        if word in _VOCABULARY:
+            return word
+    return ""
 
 
 def _split_into_words(text: str) -> Iterator[str]:

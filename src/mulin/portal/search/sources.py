@@ -213,7 +213,7 @@ FOR_ALL = (
         make_column_search_function(list_threads_without_own_search, "title", "number"),
         lambda row: reverse(PAGES[row["label"]][0], args=[row["key"]]),
         {**_TITLED, "key": "number", "day": "opened_at", "label": "kind"},
-        {kind: called for kind, (_page, called) in PAGES.items()},
+        {kind: title for kind, (_page, title) in PAGES.items()},
     ),
     SearchSource(
         "clubs",

@@ -85,11 +85,10 @@ class StaffSearchSection:
 
 
 def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
-    rows = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*MATTER_FIELDS)
-    found = search_index.filter_by_search(
-        rows, voice_search.MATTER, words, marks=voice_search.list_viewer_community_search_tags(viewer, "voice.read")
-    )
-    return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
+    matters = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*MATTER_FIELDS)
+    marks = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
+    matches = search_index.filter_by_search(matters, voice_search.MATTER, words, marks=marks)
+    return gate.filter_visible(matches, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
 def _build_matter_search_hit(matter: Matter, words: Sequence[str]) -> SearchHit:
@@ -101,27 +100,33 @@ def _build_matter_search_hit(matter: Matter, words: Sequence[str]) -> SearchHit:
 
 
 def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
-    rows = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS)
-    rows = rows.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
-    if number := phones.parse_phone_search(words):
-        rung = gate.filter_visible(rows.filter(match_speaker_phone(number)), viewer, "search").filter(
-            viewer.build_scope_filter("voice.read")
-        )
-        if rung.exists():
-            return rung.order_by("-heard_at", "-pk")
+    voices = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS)
+    voices = voices.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
+
+    phone = phones.parse_phone_search(words)
+    if phone:
+        phone_matches = gate.filter_visible(voices.filter(match_speaker_phone(phone)), viewer, "search")
+        phone_matches = phone_matches.filter(viewer.build_scope_filter("voice.read"))
+        if phone_matches.exists():
+            return phone_matches.order_by("-heard_at", "-pk")
 
     marks = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
-    found = search_index.filter_by_search(rows, voice_search.VOICE, words, marks=marks)
-    typed = normalize_input(words) or words
-    named = (
-        Q(ticket=typed) if number else Q(ticket=typed) | match_unregistered_speaker(typed, marks)
-    )  # or the name and door that the speaker gave
-    if PARTIAL_NUMBER.fullmatch(typed):
-        named |= Q(thread__number__icontains=typed)
-    if (called := Voice.objects.filter(named, viewer.build_scope_filter("voice.read", lookup="below"))).exists():
-        found = rows.filter(Q(pk__in=called.values("pk")) | Q(pk__in=found.values("pk"))).order_by("-heard_at", "-pk")
+    matches = search_index.filter_by_search(voices, voice_search.VOICE, words, marks=marks)
 
-    return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
+    # Beyond the text, look for a ticket, the name and door that the speaker gave, or part of a register number.
+    typed_text = normalize_input(words) or words
+    identifies_voice = Q(ticket=typed_text)
+    if not phone:
+        identifies_voice |= match_unregistered_speaker(typed_text, marks)
+    if PARTIAL_NUMBER.fullmatch(typed_text):
+        identifies_voice |= Q(thread__number__icontains=typed_text)
+
+    identified_voices = Voice.objects.filter(identifies_voice, viewer.build_scope_filter("voice.read", lookup="below"))
+    if identified_voices.exists():
+        in_either = Q(pk__in=identified_voices.values("pk")) | Q(pk__in=matches.values("pk"))
+        matches = voices.filter(in_either).order_by("-heard_at", "-pk")
+
+    return gate.filter_visible(matches, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
 def _build_voice_search_hit(voice: Voice, words: Sequence[str]) -> SearchHit:
@@ -236,14 +241,8 @@ def _search_all_sections(
     staff_results = [
         _run_staff_search_for_section(section, request.viewer, words, 0, RESULTS_PER_SECTION) for section in sections
     ]
-    return [
-        one
-        for one in (
-            *staff_results,
-            *_search_sources_into_result_sections(sources, request, words, 0, RESULTS_PER_SECTION),
-        )
-        if one.hits
-    ]
+    source_results = _search_sources_into_result_sections(sources, request, words, 0, RESULTS_PER_SECTION)
+    return [results for results in (*staff_results, *source_results) if results.hits]
 
 
 def _keep_hits_about_the_words(all_results: Sequence[SectionResults]) -> list[SectionResults]:
@@ -274,7 +273,9 @@ def _search_with_retries(
         return [], words
 
     results = _search_all_sections(sections, sources, request, looser_words)
-    return _keep_hits_about_the_words(results) if is_question and not sections else results, looser_words
+    if is_question and not sections:
+        results = _keep_hits_about_the_words(results)
+    return results, looser_words
 
 
 def _fit_results_to_answer(
@@ -328,7 +329,9 @@ def show_search_results(request: Request) -> HttpResponse:
     staff_section = next((section for section in sections if section.code == request.GET.get("kind")), None)
     chosen_sources = [source for source in sources if source.code == request.GET.get("kind")]
     page_text = request.GET.get("page", "")
-    page_number = min(max(int(page_text), 1), MAX_PAGES) if page_text.isdecimal() and len(page_text) < 4 else 1
+    is_page_number = page_text.isdecimal() and len(page_text) < 4
+    page_number = min(max(int(page_text), 1), MAX_PAGES) if is_page_number else 1
+    start = (page_number - 1) * RESULTS_PER_PAGE
 
     searched_words = words
     answer = None
@@ -337,15 +340,9 @@ def show_search_results(request: Request) -> HttpResponse:
     if not normal(words):
         results = []
     elif staff_section:
-        results = [
-            _run_staff_search_for_section(
-                staff_section, viewer, words, (page_number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
-            )
-        ]
+        results = [_run_staff_search_for_section(staff_section, viewer, words, start, RESULTS_PER_PAGE)]
     elif chosen_sources:
-        results = _search_sources_into_result_sections(
-            chosen_sources, request, words, (page_number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
-        )
+        results = _search_sources_into_result_sections(chosen_sources, request, words, start, RESULTS_PER_PAGE)
     else:
         question = parse_everyday_words(words)
         results, searched_words = _search_with_retries(sections, sources, request, words, question)

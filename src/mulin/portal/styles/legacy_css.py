@@ -55,19 +55,27 @@ def _transpile_css_block(css: str, scope: _Scope) -> str:
         elif keyword.startswith("@"):
             chunks.append(_wrap_in_braces(prelude, body))
         else:
-            selectors = [
-                plain for one in split_css_top_level(prelude, ",") for plain in _expand_css_is_pseudo_class(one)
-            ]
-            pairs = (one.partition(":") for one in split_css_top_level(body, ";"))
-            declarations = [
-                old for name, _, value in pairs for old in _to_legacy_css_declarations(name.strip(), value.strip())
-            ]
-            chunks += [
-                _format_css_rule(selectors, declarations, scope),
-                *_build_css_fallback_rules(selectors, declarations, scope),
-            ]
+            selectors = _parse_legacy_selectors(prelude)
+            declarations = _parse_legacy_declarations(body)
+            chunks.append(_format_css_rule(selectors, declarations, scope))
+            chunks.extend(_build_css_fallback_rules(selectors, declarations, scope))
 
     return "".join(chunks)
+
+
+def _parse_legacy_selectors(prelude: str) -> list[str]:
+    selectors: list[str] = []
+    for selector in split_css_top_level(prelude, ","):
+        selectors += _expand_css_is_pseudo_class(selector)
+    return selectors
+
+
+def _parse_legacy_declarations(body: str) -> Declarations:
+    declarations: Declarations = []
+    for declaration in split_css_top_level(body, ";"):
+        name, _colon, value = declaration.partition(":")
+        declarations += _to_legacy_css_declarations(name.strip(), value.strip())
+    return declarations
 
 
 def _wrap_in_braces(prelude: str, body: str) -> str:
@@ -86,10 +94,15 @@ def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
 
 
 def _expand_css_is_pseudo_class(selector: str) -> list[str]:
-    if NEWER_SELECTOR.search(selector) or not (found := find_css_function(selector, ":is")):
+    if NEWER_SELECTOR.search(selector):
         return [selector]
-    before, choices, after = found
-    return [plain for choice in choices for plain in _expand_css_is_pseudo_class(before + choice + after)]
+
+    call = find_css_function(selector, ":is")
+    if not call:
+        return [selector]
+
+    before, choices, after = call
+    return [expanded for choice in choices for expanded in _expand_css_is_pseudo_class(before + choice + after)]
 
 
 def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope: _Scope) -> str:
@@ -110,16 +123,16 @@ def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope
 def _to_legacy_css_declarations(name: str, value: str) -> Declarations:
     """Return a CSS declaration in the spelling that older browsers understand."""
     if value.endswith("!important"):
-        return [
-            (old, f"{plain} !important")
-            for old, plain in _to_legacy_css_declarations(name, value.removesuffix("!important").strip())
-        ]
+        declarations = _to_legacy_css_declarations(name, value.removesuffix("!important").strip())
+        return [(legacy_name, f"{legacy_value} !important") for legacy_name, legacy_value in declarations]
 
     if logical := LOGICAL.fullmatch(name):
         box, axis, end = logical.groups()
         values = [value] if box == "border" else split_css_top_level(value, " ")
         first, last = (f"{box}-{side}".removeprefix("inset-") for side in SIDES[axis])
-        return [(last if end == "end" else first, value)] if end else [(first, values[0]), (last, values[-1])]
+        if end:
+            return [(last if end == "end" else first, value)]
+        return [(first, values[0]), (last, values[-1])]
 
     if name == "inset":
         values = split_css_top_level(value, " ")
@@ -145,26 +158,22 @@ def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, 
     if values_by_name.get("overflow-wrap") == "anywhere":
         yield _wrap_in_braces(NO_ANYWHERE, _format_css_rule(selectors, [("word-break", "break-word")], scope))
 
+    display = values_by_name.get("display", "")
     for selector in selectors:
-        if values_by_name.get("display", "").endswith("flex"):
+        if display.endswith("flex"):
             scope.flex[selector] = (
                 values_by_name.get("flex-wrap") == "wrap" or values_by_name.get("flex-direction") == "column"
             )
-        if (
-            "gap" in values_by_name
-            and selector in scope.flex
-            and not values_by_name.get("display", "").endswith("grid")
-        ):
-            yield _wrap_in_braces(
-                NO_FLEX_GAP,
-                _replace_flex_gap_with_margins(selector, split_css_top_level(values_by_name["gap"], " "), scope),
-            )
+        if "gap" in values_by_name and selector in scope.flex and not display.endswith("grid"):
+            gap = split_css_top_level(values_by_name["gap"], " ")
+            yield _wrap_in_braces(NO_FLEX_GAP, _replace_flex_gap_with_margins(selector, gap, scope))
 
 
 def _replace_css_min_max_with_length(value: str) -> str:
     while call := find_css_function(value, MIN_MAX):
         before, arguments, after = call
-        value = before + next((one for one in arguments if not one.endswith("%")), arguments[0]) + after
+        length = next((argument for argument in arguments if not argument.endswith("%")), arguments[0])
+        value = before + length + after
     return value
 
 
@@ -183,12 +192,10 @@ def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, sco
 def _replace_flex_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
     """Replace a CSS flex gap by margins, also on an icon or input that is followed only by bare text."""
     spaced_children = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
-    css = _format_css_rule([selector], [("gap", "0")], scope) + _format_css_rule(
-        spaced_children, [("margin-right", gap[-1])], scope
-    )
+    css = _format_css_rule([selector], [("gap", "0")], scope)
+    css += _format_css_rule(spaced_children, [("margin-right", gap[-1])], scope)
     if scope.flex[selector] and gap[0] != "0":
-        css += _format_css_rule(
-            [f"{selector}>*"], [(f"margin-{side}", f"calc({gap[0]}/2)") for side in SIDES["block"]], scope
-        )
+        vertical_margins = [(f"margin-{side}", f"calc({gap[0]}/2)") for side in SIDES["block"]]
+        css += _format_css_rule([f"{selector}>*"], vertical_margins, scope)
 
     return css

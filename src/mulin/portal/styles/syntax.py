@@ -16,11 +16,15 @@ def collapse_css_whitespace(css: str) -> str:
 
 def _find_delimiters_outside_brackets(text: str, delimiters: str) -> Iterator[int]:
     depth = 0
-    for token in TOKEN.finditer(text):
-        depth -= token[0] in ")]}"
-        if depth == 0 and token[0] in delimiters:
-            yield token.start()
-        depth += token[0] in "([{"
+    for match in TOKEN.finditer(text):
+        lexeme = match[0]
+        if lexeme in ")]}":
+            depth -= 1
+        if depth == 0 and lexeme in delimiters:
+            yield match.start()
+        if lexeme in "([{":
+            depth += 1
+
     if depth:
         raise ValueError(f"unbalanced brackets in CSS: {text[:80]}")
 
@@ -41,8 +45,10 @@ def parse_css_rules(css: str) -> Iterator[tuple[str, str | None]]:
         start = position + 1
         if css[position] == "{":
             prelude = part
+        elif css[position] == "}":
+            yield prelude, part
         else:
-            yield (prelude, part) if css[position] == "}" else (part, None)
+            yield part, None
 
 
 def find_css_function(text: str, name: str) -> tuple[str, list[str], str] | None:

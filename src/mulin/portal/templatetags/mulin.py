@@ -187,8 +187,10 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     if days < 0:
         return ngettext("逾期 %(days)d 天", "逾期 %(days)d 天", -days) % {"days": -days}
     if isinstance(value, datetime) and isinstance(now, datetime) and not _is_last_minute_of_day(value):
-        gap = int((value - now).total_seconds()) // 60 or 1  # the last minute is not nothing
-        return _("还有 %(time)s") % {"time": minutes(gap)} if gap >= 0 else _("逾期 %(time)s") % {"time": minutes(-gap)}
+        minutes_left = int((value - now).total_seconds()) // 60 or 1  # the last minute shows as 1, not 0
+        if minutes_left >= 0:
+            return _("还有 %(time)s") % {"time": minutes(minutes_left)}
+        return _("逾期 %(time)s") % {"time": minutes(-minutes_left)}
 
     return _("今天到期")
 
@@ -305,16 +307,21 @@ def numbers(text: str) -> SafeString:
 @register.filter
 def marked(pieces: Iterable[ExcerptPart]) -> SafeString:
     """Render a search excerpt with the matching words highlighted."""
-    said = ((conditional_escape(piece.text), piece.found) for piece in pieces)
-    return mark_safe("".join(f"<mark>{text}</mark>" if found else text for text, found in said))
+    html_parts: list[str] = []
+    for piece in pieces:
+        text = conditional_escape(piece.text)
+        html_parts.append(f"<mark>{text}</mark>" if piece.found else text)
+    return mark_safe("".join(html_parts))
 
 
 @register.filter
 def phrases(text: str) -> SafeString:
     """Wrap each phrase of a heading in a span, so that lines break at punctuation, not inside words."""
     escaped = conditional_escape(text)
-    found = PHRASE.findall(escaped)
-    return mark_safe("".join(f'<span class="phrase">{phrase}</span>' for phrase in found) if found[1:] else escaped)
+    heading_phrases = PHRASE.findall(escaped)
+    if len(heading_phrases) < 2:
+        return mark_safe(escaped)
+    return mark_safe("".join(f'<span class="phrase">{phrase}</span>' for phrase in heading_phrases))
 
 
 @register.filter
@@ -335,6 +342,5 @@ def years_missing(field: BoundField) -> list[int]:
     if not (isinstance(field.field, PlannedDateMixin) and field.field.planned):
         return []
     value = field.value()
-    return list(
-        list_years_without_holidays(timezone.localdate(), date(value.year, 1, 1) if isinstance(value, date) else None)
-    )
+    chosen_year_start = date(value.year, 1, 1) if isinstance(value, date) else None
+    return list(list_years_without_holidays(timezone.localdate(), chosen_year_start))

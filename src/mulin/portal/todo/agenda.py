@@ -55,7 +55,8 @@ def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: dat
         for event in list_events_on_day(viewer, to_local_date(now), within=within, now=now):
             if event.at and not event.off:
                 # The viewer's own task leads to the staff page of the meeting.
-                href = known.href if (known := appointments.get((event.at, event.title))) else event.url
+                own_appointment = appointments.get((event.at, event.title))
+                href = own_appointment.href if own_appointment else event.url
                 note = " · ".join(filter(None, (event.kind, event.where)))
                 appointments[event.at, event.title] = Appointment(event.at, event.title, href, note)
 
@@ -75,9 +76,9 @@ def _list_todays_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
     visits = list(todays_visits.values_list("starts_at", "pair__helper__person__name", "pair__uuid"))
     if len(visits) > MAX_VISITS_LISTED:
         href = reverse("care:visits", query={"from": today, "to": today, "state": ["planned", "begun"]})
-        yield Appointment(
-            visits[0][0], ngettext("帮扶走访 %(n)s 户", "帮扶走访 %(n)s 户", len(visits)) % {"n": len(visits)}, href
-        )
+        first_starts_at, _helper_name, _pair_uuid = visits[0]
+        title = ngettext("帮扶走访 %(n)s 户", "帮扶走访 %(n)s 户", len(visits)) % {"n": len(visits)}
+        yield Appointment(first_starts_at, title, href)
         return
 
     for at, helper_name, pair_uuid in visits:

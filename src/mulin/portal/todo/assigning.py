@@ -46,7 +46,10 @@ def build_assignment_url(item: TaskItem, viewer: Viewer, back: str = "") -> str:
     """Return the URL of the form that assigns a task, or "" if the viewer may not."""
     if not may_assign_task(viewer, item.task):
         return ""
-    return reverse("tasks", query={"do": "assign", "id": item.token} | ({"back": back} if back else {}))
+    query = {"do": "assign", "id": item.token}
+    if back:
+        query["back"] = back
+    return reverse("tasks", query=query)
 
 
 def build_assignment_action(request: Request, now: datetime, ticked: list[TaskItem]) -> Action:

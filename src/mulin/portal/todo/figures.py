@@ -46,18 +46,12 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
         ]
 
     if viewer.can_somewhere("voice.judge"):
-        role_figures.append(
-            DashboardFigure(
-                _("待回访居民"), voices.list_voices_awaiting_evaluation(viewer).count(), reverse("voice:calls")
-            )
-        )
+        awaiting_count = voices.list_voices_awaiting_evaluation(viewer).count()
+        role_figures.append(DashboardFigure(_("待回访居民"), awaiting_count, reverse("voice:calls")))
 
     if viewer.can_somewhere("care.confirm") and get_feature_switches().is_enabled_for("care.confirm", viewer):
-        role_figures.append(
-            _build_dashboard_count_of_task_type(items, _("待核实走访"), "care.confirm")._replace(
-                href=reverse("care:confirming")
-            )
-        )
+        unconfirmed_visits = _build_dashboard_count_of_task_type(items, _("待核实走访"), "care.confirm")
+        role_figures.append(unconfirmed_visits._replace(href=reverse("care:confirming")))
 
     if viewer.can_somewhere("system.run"):
         role_figures.append(
@@ -74,15 +68,13 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
 
 
 def _build_dashboard_count_of_task_type(items: Sequence[TaskItem], label: str, kind: str) -> DashboardFigure:
-    return DashboardFigure(
-        label, sum(item.task.kind.name == kind for item in items), reverse("tasks", query={"kind": kind})
-    )
+    count = sum(item.task.kind.name == kind for item in items)
+    return DashboardFigure(label, count, reverse("tasks", query={"kind": kind}))
 
 
 def _build_dashboard_count_of_task_filter(items: Sequence[TaskItem], label: str, view: str) -> DashboardFigure:
-    return DashboardFigure(
-        label, len(filter_tasks_by_named_preset(items, view)), reverse("tasks", query={"view": view})
-    )
+    count = len(filter_tasks_by_named_preset(items, view))
+    return DashboardFigure(label, count, reverse("tasks", query={"view": view}))
 
 
 def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
@@ -112,8 +104,12 @@ def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[Dashboa
     counts = get_cached_count(
         lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now
     )
-    # A deadline at midnight belongs to the day before, hence the second.
-    longest_delay = (today - to_local_date(counts["oldest"] - timedelta(seconds=1))).days if counts["oldest"] else 0
+
+    longest_delay = 0
+    if counts["oldest"]:
+        # A deadline at midnight belongs to the day before, hence the one second.
+        oldest_due_day = to_local_date(counts["oldest"] - timedelta(seconds=1))
+        longest_delay = (today - oldest_due_day).days
 
     def build_matter_list_url(**query: object) -> str:
         return reverse("voice:desk", query=query)

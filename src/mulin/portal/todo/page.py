@@ -36,8 +36,13 @@ EVENING = 18
 
 def _format_greeting(viewer: Viewer, now: datetime) -> str:
     hour = to_local_time(now).hour
-    words = _("早上好，%(name)s") if hour < NOON else _("下午好，%(name)s") if hour < EVENING else _("晚上好，%(name)s")
-    return words % {"name": viewer.name}
+    if hour < NOON:
+        greeting = _("早上好，%(name)s")
+    elif hour < EVENING:
+        greeting = _("下午好，%(name)s")
+    else:
+        greeting = _("晚上好，%(name)s")
+    return greeting % {"name": viewer.name}
 
 
 def _get_task_row_url(row: TaskRow, view: str) -> str:
@@ -46,7 +51,11 @@ def _get_task_row_url(row: TaskRow, view: str) -> str:
         return row.first.task.url
     if not view and row.kind.pile_url:
         return row.kind.pile_url()
-    return reverse("tasks", query={"kind": row.kind.name} | ({"view": view} if view else {}))
+
+    query = {"kind": row.kind.name}
+    if view:
+        query["view"] = view
+    return reverse("tasks", query=query)
 
 
 def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> list[tuple[str, int, str]]:
@@ -75,13 +84,18 @@ def show_todo_page(request: Request) -> HttpResponse:
     tabs = {"mine": _("我的")} if viewer.grants else {}
     tabs |= {"": get_all_tasks_tab_label(viewer), "late": _("逾期")}
     view = request.GET.get("view", "")
-    view = view if view in tabs else ""
+    if view not in tabs:
+        view = ""
+
     all_rows = group_tasks_into_rows(filter_tasks_by_named_preset(items, view))
-    # Urgent rows do not count against the limit.
-    rows = all_rows if "all" in request.GET else all_rows[: MAX_ROWS + sum(row.kind.urgent for row in all_rows)]
-    add_place_and_resident_to_tasks(
-        [row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile]
-    )
+    rows = all_rows
+    if "all" not in request.GET:
+        # Urgent rows do not count against the limit.
+        urgent_count = sum(row.kind.urgent for row in all_rows)
+        rows = all_rows[: MAX_ROWS + urgent_count]
+
+    single_items = [row.first for row in rows if not row.is_pile]
+    add_place_and_resident_to_tasks([row.first for row in rows], viewer, now, named=single_items)
     for row in rows:
         row.first.assign_url = "" if row.is_pile else assigning.build_assignment_url(row.first, viewer, "today")
 

@@ -89,7 +89,9 @@ class TaskItem:
     @property
     def whom(self) -> str:
         """Return the name of the resident or other party whom the task concerns."""
-        return self.person.name if self.person else self.task.whom and retold(self.task.whom)
+        if self.person:
+            return self.person.name
+        return retold(self.task.whom) if self.task.whom else ""
 
     @property
     def is_mine(self) -> bool:
@@ -132,24 +134,20 @@ class TaskItem:
         """Return a table cell that states the task's deadline in a few words."""
         task = self.task
         days_left = (self.task.due - self.today).days
-        if task.kind.urgent:
-            return Cell(
-                _("立即"),
-                style="late",
-                note=ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}
-                if days_left < 0
-                else "",
-            )
-
+        late_text = ""
         if days_left < 0:
-            return Cell(ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}, style="late")
+            late_text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -days_left) % {"n": -days_left}
+
+        if task.kind.urgent:
+            return Cell(_("立即"), style="late", note=late_text)
+        if days_left < 0:
+            return Cell(late_text, style="late")
         if task.ends and self.is_late:
             return build_hours_late_cell(task.ends, self.now)
 
         day_text = {0: _("今天"), 1: _("明天")}.get(days_left) or format_short_date(task.due, self.today)
-        return Cell(
-            f"{day_text} {to_local_time(task.at):%H:%M}" if task.at else day_text, style="" if days_left else "soon"
-        )
+        text = f"{day_text} {to_local_time(task.at):%H:%M}" if task.at else day_text
+        return Cell(text, style="" if days_left else "soon")
 
 
 TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
@@ -239,9 +237,8 @@ class TaskRow:
     @property
     def whom(self) -> str:
         """Return the first person or other party that the row's tasks concern, with their number if several."""
-        return _format_first_item_with_count(
-            self.first.whom, len({item.task.whom for item in self.items}), _("%(first)s等 %(n)s 方")
-        )
+        party_count = len({item.task.whom for item in self.items})
+        return _format_first_item_with_count(self.first.whom, party_count, _("%(first)s等 %(n)s 方"))
 
     @property
     def where(self) -> str:
