@@ -1,4 +1,4 @@
-"""A small street for the tests of the nouns, made by calling the real actions."""
+"""A small sub-district for the tests of the core packages, made by calling the real actions."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ TODAY = date(2026, 11, 24)
 
 @dataclass
 class Street:
-    """What was made."""
+    """The places, groups and viewers of the test sub-district."""
 
     street: Place
     gh: Place
@@ -47,8 +47,8 @@ class Street:
         return get_or_create_door(community=community or self.gh, text=text, by=SYSTEM, now=NOW)
 
 
-def place(parent: Place | None, kind: str, code: str, name: str, **more: Any) -> Place:
-    return add_place(parent=parent, kind=kind, code=code, name=name, by=SYSTEM, now=NOW, **more)
+def place(parent: Place | None, kind: str, code: str, name: str, **fields: Any) -> Place:
+    return add_place(parent=parent, kind=kind, code=code, name=name, by=SYSTEM, now=NOW, **fields)
 
 
 def group(at: Place, key: str, kind: str, name: str) -> Group:

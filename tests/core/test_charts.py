@@ -1,4 +1,4 @@
-"""The trend, the sparkline and the meter: drawn to scale from nought, with their text escaped."""
+"""Trend charts, sparklines and meters are drawn to scale from zero, with their text escaped."""
 
 from __future__ import annotations
 
@@ -8,27 +8,28 @@ from mulin.core.web.charts import render_meter, render_sparkline, render_trend_c
 
 
 def test_a_trend_has_bars_and_lines_on_one_scale() -> None:
-    drawn = render_trend_chart("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
-    assert re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', drawn) == [
+    svg = render_trend_chart("每月", ["1月", "<2月>"], bars=[8, 2], dashed=[4, 0], solid=[0, 6])
+
+    assert re.findall(r'chart__bar" x="(\d+)" y="(\d+)" width="20" height="(\d+)"', svg) == [
         ("148", "24", "244"),
         ("376", "207", "61"),
     ]
-    assert re.findall(r'points="([^"]+)"', drawn) == ["158,146 386,268", "158,268 386,85"]
-    assert re.findall(r'text-anchor="end">(\d+)', drawn) == ["0", "2", "4", "6", "8"]
-    assert "&lt;2月&gt;" in drawn
-    assert "style=" not in drawn
+    assert re.findall(r'points="([^"]+)"', svg) == ["158,146 386,268", "158,268 386,85"]
+    assert re.findall(r'text-anchor="end">(\d+)', svg) == ["0", "2", "4", "6", "8"]
+    assert "&lt;2月&gt;" in svg
+    assert "style=" not in svg
 
 
 def test_a_line_above_every_bar_stays_inside_the_chart() -> None:
-    drawn = render_trend_chart("每月", ["1月"], bars=[1], dashed=[200], solid=[0])
-    assert 'points="272,24"' in drawn
+    svg = render_trend_chart("每月", ["1月"], bars=[1], dashed=[200], solid=[0])
+    assert 'points="272,24"' in svg
 
 
 def test_a_sparkline_says_it_in_words_and_ends_in_a_dot() -> None:
-    drawn = render_sparkline("每月", [0, 4, 2], says="从 0 到 2")
-    assert "<title>每月</title><desc>从 0 到 2</desc>" in drawn
-    assert '<polyline points="4,26 60,4 116,15"' in drawn
-    assert 'cx="116" cy="15"' in drawn
+    svg = render_sparkline("每月", [0, 4, 2], says="从 0 到 2")
+    assert "<title>每月</title><desc>从 0 到 2</desc>" in svg
+    assert '<polyline points="4,26 60,4 116,15"' in svg
+    assert 'cx="116" cy="15"' in svg
 
 
 def test_nothing_to_show_is_no_error() -> None:
@@ -37,4 +38,4 @@ def test_nothing_to_show_is_no_error() -> None:
 
 
 def test_a_meter_never_leaves_its_track() -> None:
-    assert [re.findall(r'width="(\d+)%"', render_meter(n))[1] for n in (-1, 61, 140)] == ["0", "61", "100"]
+    assert [re.findall(r'width="(\d+)%"', render_meter(percent))[1] for percent in (-1, 61, 140)] == ["0", "61", "100"]

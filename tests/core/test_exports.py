@@ -49,8 +49,10 @@ def logged() -> list[tuple[object, str, str]]:
 
 
 def test_downloads_are_made_only_by_the_function_that_takes_a_declaration(sources: dict[str, str]) -> None:
-    makers = {name for name, text in sources.items() if "Content-Disposition" in text or "as_attachment" in text}
-    assert makers == {"core/exports/disclosure.py", "core/access/export_log.py"}
+    download_modules = {
+        name for name, text in sources.items() if "Content-Disposition" in text or "as_attachment" in text
+    }
+    assert download_modules == {"core/exports/disclosure.py", "core/access/export_log.py"}
 
 
 def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, str]) -> None:
@@ -59,17 +61,22 @@ def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, 
         for path in SOURCE.rglob("*.html")
         if 'extends "plain.html"' in path.read_text(encoding="utf-8")
     ]
+
     assert "voice/slips.html" in printouts
-    declared = " ".join(ast.unparse(call) for text in sources.values() for call in calls_of("render_printout", text))
-    everything = " ".join(sources.values())
-    assert [name for name in printouts if everything.count(f'"{name}"') != declared.count(f"'{name}'")] == []
+
+    declaring_calls = " ".join(
+        ast.unparse(call) for text in sources.values() for call in calls_of("render_printout", text)
+    )
+    all_source = " ".join(sources.values())
+    assert [name for name in printouts if all_source.count(f'"{name}"') != declaring_calls.count(f"'{name}'")] == []
 
 
 def test_every_declared_field_has_a_name_that_residents_understand(sources: dict[str, str]) -> None:
-    given = [call.args[1] for text in sources.values() for call in calls_of("Disclosure", text)]
-    used = {node.value for node in given if isinstance(node, ast.Constant)}
-    assert "resident" in used
-    assert used - set(get_access_log_field_labels()) == {""}
+    field_arguments = [call.args[1] for text in sources.values() for call in calls_of("Disclosure", text)]
+    used_fields = {node.value for node in field_arguments if isinstance(node, ast.Constant)}
+
+    assert "resident" in used_fields
+    assert used_fields - set(get_access_log_field_labels()) == {""}
 
 
 @pytest.mark.parametrize(
@@ -98,78 +105,86 @@ def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> N
     assert logged() == [(world.wang.uuid, "resident", "导出居民名单")]
     assert Look.objects.get().viewer == world.worker.ref
 
-    her = Client()
+    resident_client = Client()
     card = access.issue_neighbour_card(world.wang, by=SYSTEM, now=timezone.now())
-    her.post("/card/", {"number": card.card.number, "pin": card.pin})
-    assert "查看了姓名、门牌和出生年份，用途：导出居民名单" in her.get("/in/looks/").text
+    resident_client.post("/card/", {"number": card.card.number, "pin": card.pin})
+    assert "查看了姓名、门牌和出生年份，用途：导出居民名单" in resident_client.get("/in/looks/").text
 
 
 def test_logging_an_export_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     worker.get("/desk/people/")
-    with CaptureQueriesContext(connection) as few:
+    with CaptureQueriesContext(connection) as short_export:
         worker.get("/desk/people/?save=xlsx")
-    queries = len(few)
+
+    query_count = len(short_export)
     Person.objects.bulk_create(
-        Person(name=f"邻居{n}", name_key=f"邻居{n}", place=world.door, place_path=world.door.path, added_at=NOON)
-        for n in range(450)
+        Person(
+            name=f"邻居{index}", name_key=f"邻居{index}", place=world.door, place_path=world.door.path, added_at=NOON
+        )
+        for index in range(450)
     )
-    with CaptureQueriesContext(connection) as many:
+    with CaptureQueriesContext(connection) as long_export:
         worker.get("/desk/people/?save=xlsx")
-    assert len(many) == queries
+    assert len(long_export) == query_count
     assert Look.objects.count() == 2 + 452
     assert Look.objects.filter(subject=world.li.uuid).count() == 2
 
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
-    acting = {"by": world.worker, "now": timezone.now()}
-    said = [(world.wang, "灯不亮"), (world.wang, "门坏了"), (world.li, "水管漏")]
-    first, second, judged = (
+    by_and_now = {"by": world.worker, "now": timezone.now()}
+    speakers_and_words = [(world.wang, "灯不亮"), (world.wang, "门坏了"), (world.li, "水管漏")]
+    first_number, second_number, judged_number = (
         intake.record_voice(
-            words=words, channel="counter", place=world.door, speaker=intake.Speaker(person=person), **acting
+            words=words, channel="counter", place=world.door, speaker=intake.Speaker(person=person), **by_and_now
         ).voice.thread.number
-        for person, words in said
+        for person, words in speakers_and_words
     )
+
     wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
-    matters.open_matter(number=judged, ask=world.property, **wording, **acting)
+    matters.open_matter(number=judged_number, ask=world.property, **wording, **by_and_now)
     unit_actions.explain_why_matter_unsolvable(
-        number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
+        number=judged_number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
-    wang = world.wang.uuid
-    li = world.li.uuid
+
+    wang_uuid = world.wang.uuid
+    li_uuid = world.li.uuid
     worker = signed_in("gh-worker", "worker", world.gh)
-    slips = {"number": [first, second], "key": "run"}
+    slips = {"number": [first_number, second_number], "key": "run"}
     cases = [
-        ("/desk/voices/?save=csv", None, [(wang, "words", "导出等处理的民声")]),
-        (f"/desk/voices/?n={first}&save=xlsx", None, [(wang, "words", "导出等处理的民声")]),
-        (f"/desk/voices/?n={first}&do=print", None, [(wang, "words", "打印等处理的民声")]),
-        ("/desk/calls/?save=csv", None, [(li, "address", "导出回访名单")]),
-        ("/desk/slips/", slips, [(wang, "address", "打印民声回执")]),
-        ("/desk/slips/", {**slips, "as": "pdf"}, [(wang, "address", "打印民声回执")]),
+        ("/desk/voices/?save=csv", None, [(wang_uuid, "words", "导出等处理的民声")]),
+        (f"/desk/voices/?n={first_number}&save=xlsx", None, [(wang_uuid, "words", "导出等处理的民声")]),
+        (f"/desk/voices/?n={first_number}&do=print", None, [(wang_uuid, "words", "打印等处理的民声")]),
+        ("/desk/calls/?save=csv", None, [(li_uuid, "address", "导出回访名单")]),
+        ("/desk/slips/", slips, [(wang_uuid, "address", "打印民声回执")]),
+        ("/desk/slips/", {**slips, "as": "pdf"}, [(wang_uuid, "address", "打印民声回执")]),
         ("/desk/matters/?save=csv", None, []),
         ("/desk/matters.json", None, []),
     ]
-    for path, sent, expected in cases:
-        before = len(logged())
-        assert (worker.post(path, sent) if sent else worker.get(path)).status_code == 200, path
-        assert logged()[before:] == expected, path
+    for path, form_data, expected in cases:
+        count_before = len(logged())
+        assert (worker.post(path, form_data) if form_data else worker.get(path)).status_code == 200, path
+        assert logged()[count_before:] == expected, path
+
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     Login.objects.filter(username="gh-worker").update(place=world.gh)
+
     assert "gh-worker" in signed_in("office-1", "steward", world.street).get("/desk/logins/?save=csv").text
     assert "查看了登录名和角色，用途：导出登录名单" in worker.get("/in/looks/").text
 
 
 def test_saving_the_waiting_voices_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    counts = []
+    query_counts = []
     for words in ("灯不亮", "门坏了", "水管漏"):
         intake.record_voice(by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door)
-        with CaptureQueriesContext(connection) as sent:
+        with CaptureQueriesContext(connection) as queries:
             assert words in worker.get("/desk/voices/?save=csv").text
-        counts.append(len(sent))
-    assert counts[1] == counts[2]  # the first request also fills caches
+        query_counts.append(len(queries))
+
+    assert query_counts[1] == query_counts[2]  # the first request also fills caches

@@ -31,6 +31,7 @@ def test_what_people_write_is_read() -> None:
             "phone": "138.0000.1234。",
         }
     )
+
     assert form.is_valid(), form.errors
     assert form.cleaned_data == {
         "day": date(2026, 11, 3),
@@ -40,16 +41,23 @@ def test_what_people_write_is_read() -> None:
         "born": 1944,
         "phone": "138-0000-1234",
     }
+
     page = form.as_div()
-    for shown in ('type="date" name="day" value="2026-11-03"', 'name="at" value="2026-11-03T14:30"', 'value="08:30"'):
-        assert shown in page
+    for expected_markup in (
+        'type="date" name="day" value="2026-11-03"',
+        'name="at" value="2026-11-03T14:30"',
+        'value="08:30"',
+    ):
+        assert expected_markup in page
 
 
 def test_what_cannot_be_read_is_shown_as_it_was_typed() -> None:
     form = Everything({"day": "11/3/2026", "count": "十几个", "phone": "13800001234 13900001234"})
+
     assert "无法区分" in str(form.errors["day"])
     assert "十几个" in str(form.errors["count"])
     assert "两个" in str(form.errors["phone"])
+
     page = form.as_div()
     assert 'type="text" name="day" value="11/3/2026"' in page
     assert 'type="text" name="count" value="十几个"' in page

@@ -32,6 +32,7 @@ PATHS = ("BG/", "BG/GH/", "BG/GH/3/", "BG/GHX/", "BG/YX/")
 def test_a_grant_holds_for_its_verb_at_its_place_and_below(db, grants, expected):
     Place.objects.bulk_create(Place(code=str(number), path=path) for number, path in enumerate(PATHS))
     viewer = Viewer(grants=tuple(grants))
+
     assert [path for path in PATHS if viewer.can("the.verb", path)] == expected
     for scope in (
         viewer.build_scope_filter("the.verb", "path"),
@@ -49,11 +50,15 @@ def test_hidden_missing_and_forbidden_rows_all_answer_404(db):
     town = Town()
     everybody = Person.objects.all()
     uuid = town.people["neighbour"].uuid
+
     assert gate.get_visible_or_404(everybody, town.viewers["worker"], "read", uuid=uuid) == town.people["neighbour"]
+
     with pytest.raises(Http404):
         gate.get_visible_or_404(everybody, town.viewers["resident"], "read", uuid=uuid)
+
     with pytest.raises(Http404):
         gate.get_visible_or_404(everybody, town.viewers["worker"], "read", name="nobody")
+
     gate.require_permission(town.viewers["resident"], "read", town.resident)
     with pytest.raises(Http404):
         gate.require_permission(town.viewers["resident"], "people.edit", town.resident)
@@ -63,7 +68,9 @@ def test_get_asks_the_policy_for_its_purpose(db):
     town = Town()
     pairs = type(town.pairs["helper"]).objects.all()
     helper = town.viewers["helper"]
+
     assert gate.get_visible_or_404(pairs, helper, "read") == town.pairs["helper"]
+
     with pytest.raises(Http404):
         gate.get_visible_or_404(pairs, helper, "asked")
 

@@ -1,4 +1,4 @@
-"""Passwords that many people have are refused with a sentence; one's own sentence is welcome."""
+"""Common passwords are refused with an explanation; personal passphrases are accepted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Counters of tries, shared by processes."""
+"""Rate limit counters, which all server processes share."""
 
 from __future__ import annotations
 
@@ -17,17 +17,21 @@ WINDOW = timedelta(minutes=15)
 
 @pytest.mark.django_db
 def test_exactly_so_many_tries_pass_and_a_new_window_opens(now):
-    tries = [rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)]
-    assert tries == [True, True, True, False, False]
+    first_window = [
+        rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)
+    ]
+
+    assert first_window == [True, True, True, False, False]
     assert rate_limits.consume_rate_limit_attempt("card:5.6.7.8", limit=3, window=WINDOW, now=now)
     assert not rate_limits.consume_rate_limit_attempt(
         "card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW - timedelta(seconds=1)
     )
-    later = [
+
+    second_window = [
         rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW)
         for _ in range(4)
     ]
-    assert later == [True, True, True, False]
+    assert second_window == [True, True, True, False]
 
 
 @pytest.mark.django_db
@@ -39,7 +43,9 @@ def test_a_limit_of_none_lets_nobody_in(now):
 def test_a_success_forgets_and_old_windows_are_swept(now):
     rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
     rate_limits.reset_rate_limit("a:1")
+
     assert rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
+
     rate_limits.consume_rate_limit_attempt("b:1", limit=1, window=2 * WINDOW, now=now)
     assert rate_limits.delete_expired_rate_limits(now=now + WINDOW) == 1
     assert Attempt.objects.count() == 1
@@ -48,10 +54,11 @@ def test_a_success_forgets_and_old_windows_are_swept(now):
 @pytest.mark.django_db
 def test_neither_name_nor_address_is_stored(now):
     rate_limits.consume_rate_limit_attempt("password:xiaoli@203.0.113.9", limit=3, window=WINDOW, now=now)
-    stored = Attempt.objects.get().bucket
-    assert stored.startswith("password:")
-    assert "xiaoli" not in stored
-    assert "203.0" not in stored
+    bucket = Attempt.objects.get().bucket
+
+    assert bucket.startswith("password:")
+    assert "xiaoli" not in bucket
+    assert "203.0" not in bucket
 
 
 PROGRAM = """
@@ -75,25 +82,28 @@ print(sum(hits))
 @pytest.mark.full
 def test_two_server_processes_share_one_counter():
     """80 tries from two processes at the same time: 50 pass, not one more."""
-    name = str(connection.settings_dict["NAME"])
+    database_name = str(connection.settings_dict["NAME"])
     processes = [
         subprocess.Popen(
-            [sys.executable, "-c", PROGRAM, name],
+            [sys.executable, "-c", PROGRAM, database_name],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             text=True,
         )
         for _ in range(2)
     ]
+
     for process in processes:
         assert process.stdout is not None
         assert process.stdout.readline() == "ready\n"
+
     for process in processes:
         assert process.stdin is not None
         process.stdin.write("go\n")
         process.stdin.flush()
-    passed = [int(process.communicate(timeout=60)[0]) for process in processes]
-    assert sum(passed) == 50
+
+    passed_counts = [int(process.communicate(timeout=60)[0]) for process in processes]
+    assert sum(passed_counts) == 50
     assert Attempt.objects.get().count == 50
 
 
@@ -102,4 +112,5 @@ def test_without_https_only_a_proxy_on_this_machine_names_the_visitor(peer: str,
     settings.PRODUCTION = True
     settings.SECURE_PROXY_SSL_HEADER = None
     request = rf.get("/", REMOTE_ADDR=peer, headers={"X-Forwarded-For": "192.0.2.1, 192.0.2.7"})
+
     assert rate_limits.get_client_ip(request) == counted

@@ -31,19 +31,21 @@ def sign_in(password=GOOD, username="xiaoli", address="203.0.113.9", *, now):
 def test_right_and_wrong(worker, now):
     assert sign_in(now=now) == worker
     assert sign_in(username=" XiaoLi", now=now) == worker
+
     for username, password in (("xiaoli", "falsch"), ("niemand", GOOD), ("xiaoli", "")):
         with pytest.raises(refusals.WrongPassword):
             sign_in(password, username, now=now)
 
 
 def test_the_real_hasher_is_argon2_as_django_ships_it():
-    real = import_module("mulin.project.settings")
+    project_settings = import_module("mulin.project.settings")
 
-    assert real.PASSWORD_HASHERS[0] == "django.contrib.auth.hashers.Argon2PasswordHasher"
+    assert project_settings.PASSWORD_HASHERS[0] == "django.contrib.auth.hashers.Argon2PasswordHasher"
 
 
 def test_passwords_are_argon2_and_old_hashes_are_renewed(worker, now):
     assert worker.password.startswith("argon2$argon2id$")
+
     Login.objects.update(password=make_password(GOOD, hasher="pbkdf2_sha256"))
     sign_in(now=now)
     assert Login.objects.get(pk=worker.pk).password.startswith("argon2$argon2id$")
@@ -53,8 +55,10 @@ def test_the_eleventh_try_is_refused_even_if_right_and_only_from_there(worker, n
     for _ in range(10):
         with pytest.raises(refusals.WrongPassword):
             sign_in("falsch", now=now)
+
     with pytest.raises(refusals.TooManyTries):
         sign_in(now=now)
+
     assert sign_in(address="203.0.113.10", now=now) == worker
     assert sign_in(now=now + timedelta(minutes=15)) == worker
 
@@ -63,6 +67,7 @@ def test_a_full_width_spelling_of_the_name_gets_no_new_tries(worker, now):
     for _ in range(10):
         with pytest.raises(refusals.WrongPassword):
             sign_in("falsch", now=now)
+
     with pytest.raises(refusals.TooManyTries):
         sign_in(username="ｘiaoli", now=now)
 
@@ -77,6 +82,7 @@ def test_a_success_starts_the_count_again(worker, now):
 
 def test_a_closed_login_has_a_wrong_password(worker, town, now):
     actions.disable_login(worker, by=town.by, now=now)
+
     with pytest.raises(refusals.WrongPassword):
         sign_in(now=now)
 
@@ -98,6 +104,7 @@ def test_long_and_chinese_passwords_are_welcome(town, now, password):
     if len(password) < 10:
         password += "很好看"
     actions.set_password(town.worker, password=password, by=town.at_counter)
+
     assert sign_in(password, now=now) == town.worker
 
 
@@ -109,6 +116,7 @@ def test_nobody_sets_the_password_of_another(town, now):
 def test_residents_have_no_password(town, now):
     issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     login = actions.sign_in_by_card(issued.card, pin=issued.pin, now=now)
+
     with pytest.raises(refusals.BadLogin):
         actions.set_password(login, password=GOOD, by=town.viewer(login))
     with pytest.raises(refusals.BadLogin):
@@ -116,15 +124,20 @@ def test_residents_have_no_password(town, now):
 
 
 def test_a_first_password_works_for_a_week_and_must_be_changed(town, now):
-    first = actions.issue_initial_password(town.worker, by=town.by, now=now, key="p")
+    initial_password = actions.issue_initial_password(town.worker, by=town.by, now=now, key="p")
     with pytest.raises(refusals.ShownOnce):
         actions.issue_initial_password(town.worker, by=town.by, now=now, key="p")
-    login = sign_in(first, now=now + timedelta(days=6))
+
+    login = sign_in(initial_password, now=now + timedelta(days=6))
+
     assert login.first_until is not None
+
     with pytest.raises(refusals.FirstPasswordExpired):
-        sign_in(first, now=now + timedelta(days=7))
+        sign_in(initial_password, now=now + timedelta(days=7))
+
     with pytest.raises(refusals.WeakPassword, match="不能与初始密码相同"):
-        actions.set_password(login, password=first, by=town.at_counter)
+        actions.set_password(login, password=initial_password, by=town.at_counter)
+
     actions.set_password(login, password=GOOD, by=town.at_counter)
     assert sign_in(now=now + timedelta(days=8)).first_until is None
 
@@ -136,22 +149,26 @@ def code(phone: SecondFactor, steps: int = 0) -> str:
 
 
 def wrong(phone: SecondFactor) -> str:
-    right = {code(phone, steps) for steps in range(-2, 3)}
-    return next(f"{number:06d}" for number in range(6) if f"{number:06d}" not in right)
+    valid_codes = {code(phone, steps) for steps in range(-2, 3)}
+    return next(f"{number:06d}" for number in range(6) if f"{number:06d}" not in valid_codes)
 
 
 def test_a_phone_is_set_up_and_its_codes_work_once(town, now):
     phone = actions.start_second_factor_setup(town.worker)
+
     assert not SecondFactor.objects.get().confirmed
     assert actions.start_second_factor_setup(town.worker).key != phone.key
+
     phone = SecondFactor.objects.get()
     with pytest.raises(refusals.WrongCode):
         actions.verify_second_factor_code(town.worker, code=wrong(phone), now=now)
-    shown = code(phone)
-    assert actions.verify_second_factor_code(town.worker, code=f" {shown[:3]} {shown[3:]}", now=now).confirmed
+
+    valid_code = code(phone)
+    assert actions.verify_second_factor_code(town.worker, code=f" {valid_code[:3]} {valid_code[3:]}", now=now).confirmed
     assert actions.start_second_factor_setup(town.worker) is None
+
     with pytest.raises(refusals.WrongCode):
-        actions.verify_second_factor_code(town.worker, code=shown, now=now)
+        actions.verify_second_factor_code(town.worker, code=valid_code, now=now)
 
 
 def test_codes_are_limited(town, now):
@@ -169,7 +186,7 @@ def test_without_a_phone_no_code_is_right(town, now):
 
 
 def test_the_stored_key_alone_makes_no_codes(town):
-    """A stolen database has no second factors."""
+    """A stolen database is not enough to generate second-factor codes."""
     phone = actions.start_second_factor_setup(town.worker)
     assert phone.bin_key != bytes.fromhex(phone.key)
     assert phone.bin_key.hex() not in phone.key
@@ -178,7 +195,9 @@ def test_the_stored_key_alone_makes_no_codes(town):
 
 def test_a_lost_phone_is_forgotten(town, now):
     actions.verify_second_factor_code(town.worker, code=code(actions.start_second_factor_setup(town.worker)), now=now)
-    epoch = town.worker.epoch
+    epoch_before = town.worker.epoch
+
     actions.reset_second_factor(town.worker, by=town.by, now=now)
+
     assert not SecondFactor.objects.exists()
-    assert Login.objects.get(pk=town.worker.pk).epoch == epoch + 1
+    assert Login.objects.get(pk=town.worker.pk).epoch == epoch_before + 1

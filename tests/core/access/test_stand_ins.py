@@ -1,4 +1,4 @@
-"""Somebody is away: her colleague sees and does what she does, from the first day to the last, and nothing after."""
+"""A stand-in has an absent colleague's role from the first day of the absence to the last."""
 
 from __future__ import annotations
 
@@ -41,30 +41,41 @@ def can(name: str, day: date) -> bool:
 def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
     grant, by = secretary(world)
     login = Login.objects.get(username="gh-worker")
-    first = TODAY + timedelta(days=1)
-    last = TODAY + timedelta(days=8)
+    first_day = TODAY + timedelta(days=1)
+    last_day = TODAY + timedelta(days=8)
+
     with pytest.raises(Http404):
-        appoint_stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=world.worker, now=NOON)
-    for wrong in ((last, first), (TODAY - timedelta(days=1), last), (first, first + timedelta(days=61))):
+        appoint_stand_in(grant=grant, login=login, starts_on=first_day, ends_on=last_day, by=world.worker, now=NOON)
+
+    for wrong in (
+        (last_day, first_day),
+        (TODAY - timedelta(days=1), last_day),
+        (first_day, first_day + timedelta(days=61)),
+    ):
         with pytest.raises(BadGrant):
             appoint_stand_in(grant=grant, login=login, starts_on=wrong[0], ends_on=wrong[1], by=by, now=NOON)
-    row = appoint_stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=by, now=NOON)
-    days = (TODAY, first, last, last + timedelta(days=1))
+
+    stand_in_grant = appoint_stand_in(grant=grant, login=login, starts_on=first_day, ends_on=last_day, by=by, now=NOON)
+    days = (TODAY, first_day, last_day, last_day + timedelta(days=1))
+
     assert [can("gh-worker", day) for day in days] == [False, True, True, False]
+
     with pytest.raises(BadGrant, match="已有此角色"):
-        appoint_stand_in(grant=grant, login=login, starts_on=last, ends_on=last, by=by, now=NOON)
-    with pytest.raises(BadGrant, match="不能代行"):  # what one was lent is not lent on
+        appoint_stand_in(grant=grant, login=login, starts_on=last_day, ends_on=last_day, by=by, now=NOON)
+
+    with pytest.raises(BadGrant, match="不能代行"):  # a stand-in cannot pass the role on
         appoint_stand_in(
-            grant=row,
+            grant=stand_in_grant,
             login=Login.objects.get(username="yx-worker"),
-            starts_on=first,
-            ends_on=last,
-            by=build_login_viewer(login, today=first),
+            starts_on=first_day,
+            ends_on=last_day,
+            by=build_login_viewer(login, today=first_day),
             now=NOON,
         )
     assert not list(checks.run_integrity_checks())
-    end_stand_in(grant=row, by=by, now=NOON)
-    assert not can("gh-worker", first)
+
+    end_stand_in(grant=stand_in_grant, by=by, now=NOON)
+    assert not can("gh-worker", first_day)
     assert not list(checks.run_integrity_checks())
 
 
@@ -73,7 +84,9 @@ def test_it_ends_with_her_own(world: World, how: str) -> None:
     grant, by = secretary(world)
     login = Login.objects.get(username="gh-worker")
     appoint_stand_in(grant=grant, login=login, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
+
     assert can("gh-worker", TODAY)
+
     if how == "role":
         revoke_role(grant, by=SYSTEM, now=NOON)
     else:
@@ -86,26 +99,29 @@ def test_who_opens_logins_hands_that_to_nobody(world: World) -> None:
     login = Login.objects.get(username="office-1")
     grant = grant_role(login, role="steward", place=world.street, by=SYSTEM, now=NOON)
     by = build_login_viewer(login, today=TODAY)
-    other = Login.objects.get(username="gh-worker")
+    other_login = Login.objects.get(username="gh-worker")
+
     with pytest.raises(BadGrant, match="不能代行"):
-        appoint_stand_in(grant=grant, login=other, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
+        appoint_stand_in(grant=grant, login=other_login, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
 
 
 def test_on_the_page(world: World) -> None:
     secretary(world)
-    away = signed_in("gh-colleague", None, world.gh)
-    here = signed_in("gh-worker", "worker", world.gh)
-    page = reverse("access:away")
-    form = away.get(f"{page}?do=ask").context["form"]
+    absent_client = signed_in("gh-colleague", None, world.gh)
+    stand_in_client = signed_in("gh-worker", "worker", world.gh)
+    url = reverse("access:away")
+    form = absent_client.get(f"{url}?do=ask").context["form"]
     grant = RoleGrant.objects.get(role="secretary")
     today = form.initial["starts_on"]
-    said = {"grant": grant.uuid, "login": Login.objects.get(username="gh-worker").uuid, "starts_on": today}
-    assert away.post(page, {**said, "ends_on": today - timedelta(days=1)}).status_code == 422
-    assert away.post(page, {**said, "ends_on": today}).status_code == 302
-    assert "结束代岗" in away.get(page).content.decode()
-    assert here.get(page).context["page"].paginator.count == 1
-    assert "结束代岗" not in here.get(page).content.decode()
-    row = RoleGrant.objects.exclude(stands_for=None).get()
-    assert here.post(reverse("access:back", args=[row.uuid])).status_code == 404
-    assert away.post(reverse("access:back", args=[row.uuid])).status_code == 302
-    assert here.get(page).context["page"].paginator.count == 0
+    form_data = {"grant": grant.uuid, "login": Login.objects.get(username="gh-worker").uuid, "starts_on": today}
+
+    assert absent_client.post(url, {**form_data, "ends_on": today - timedelta(days=1)}).status_code == 422
+    assert absent_client.post(url, {**form_data, "ends_on": today}).status_code == 302
+    assert "结束代岗" in absent_client.get(url).content.decode()
+    assert stand_in_client.get(url).context["page"].paginator.count == 1
+    assert "结束代岗" not in stand_in_client.get(url).content.decode()
+
+    stand_in_grant = RoleGrant.objects.exclude(stands_for=None).get()
+    assert stand_in_client.post(reverse("access:back", args=[stand_in_grant.uuid])).status_code == 404
+    assert absent_client.post(reverse("access:back", args=[stand_in_grant.uuid])).status_code == 302
+    assert stand_in_client.get(url).context["page"].paginator.count == 0

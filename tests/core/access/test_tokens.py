@@ -1,4 +1,4 @@
-"""Secrets handed out, and what is stored of them."""
+"""Generated tokens, PINs and card numbers, and the MACs stored in their place."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from mulin.core.access import tokens
 
 
 def test_tokens_are_long_and_differ():
-    drawn = {tokens.generate_token() for _ in range(200)}
-    assert len(drawn) == 200
-    assert all(len(token) == 22 for token in drawn)
+    drawn_tokens = {tokens.generate_token() for _ in range(200)}
+    assert len(drawn_tokens) == 200
+    assert all(len(token) == 22 for token in drawn_tokens)
 
 
 def test_numbers_and_first_passwords_have_no_look_alikes():
@@ -23,14 +23,17 @@ def test_numbers_and_first_passwords_have_no_look_alikes():
 
 
 def test_the_mac_depends_on_the_purpose_and_on_the_secret_key(settings):
-    before = tokens.compute_mac("card", "x")
-    assert before != tokens.compute_mac("link", "x")
-    old = settings.SECRET_KEY
+    old_mac = tokens.compute_mac("card", "x")
+
+    assert old_mac != tokens.compute_mac("link", "x")
+
+    old_secret_key = settings.SECRET_KEY
     settings.SECRET_KEY = "another" * 10
-    assert before not in tokens.compute_macs_for_all_keys("card", "x")
-    settings.SECRET_KEY_FALLBACKS = [old]
-    assert tokens.compute_macs_for_all_keys("card", "x")[1] == before
-    assert tokens.compute_mac("card", "x") != before
+    assert old_mac not in tokens.compute_macs_for_all_keys("card", "x")
+
+    settings.SECRET_KEY_FALLBACKS = [old_secret_key]
+    assert tokens.compute_macs_for_all_keys("card", "x")[1] == old_mac
+    assert tokens.compute_mac("card", "x") != old_mac
 
 
 def test_drawn_pins_are_never_simple():

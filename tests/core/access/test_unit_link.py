@@ -18,42 +18,49 @@ db = pytest.mark.django_db
 
 @db
 def test_it_works_once(town, now):
-    made = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
-    link = find_link(made.token)
+    issued = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+    link = find_link(issued.token)
     login = actions.redeem_unit_sign_in_link(link, now=now)
+
     assert town.viewer(login).groups == {str(town.unit.uuid)}
     assert town.viewer(login).grants == ()
+
     with pytest.raises(refusals.LinkSpent):
         actions.redeem_unit_sign_in_link(link, now=now)
 
 
 @db
 def test_two_links_open_the_same_login_and_a_closed_one_stays_closed(town, now):
-    made = [actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(3)]
-    assert actions.redeem_unit_sign_in_link(made[0].link, now=now) == actions.redeem_unit_sign_in_link(
-        made[1].link, now=now
+    issued = [actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(3)]
+
+    assert actions.redeem_unit_sign_in_link(issued[0].link, now=now) == actions.redeem_unit_sign_in_link(
+        issued[1].link, now=now
     )
+
     actions.disable_login(Login.objects.get(kind="unit"), by=town.by, now=now)
     with pytest.raises(refusals.LinkSpent):
-        actions.redeem_unit_sign_in_link(made[2].link, now=now)
+        actions.redeem_unit_sign_in_link(issued[2].link, now=now)
 
 
 @db
 def test_it_is_valid_for_three_days(town, now):
     early, late = (actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now) for _ in range(2))
     assert actions.redeem_unit_sign_in_link(early.link, now=now + timedelta(hours=72) - timedelta(seconds=1))
+
     with pytest.raises(refusals.LinkSpent):
         actions.redeem_unit_sign_in_link(late.link, now=now + timedelta(hours=72))
 
 
 @db
 def test_unknown_links_open_nothing_and_no_token_is_stored(town, now):
-    made = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+    issued = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+
     assert find_link("x" * 22) is None
+
     with pytest.raises(refusals.LinkSpent):
         actions.redeem_unit_sign_in_link(None, now=now)
     stored = " ".join(str(value) for row in OneTimeLink.objects.values() for value in row.values())
-    assert made.token not in stored + " ".join(Entry.objects.values_list("payload", flat=True)) + repr(made)
+    assert issued.token not in stored + " ".join(Entry.objects.values_list("payload", flat=True)) + repr(issued)
 
 
 @db
@@ -61,26 +68,28 @@ def test_only_units_that_answer_get_one_and_once_per_form(town, now):
     actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now, key="l")
     with pytest.raises(refusals.ShownOnce):
         actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now, key="l")
+
     town.unit.answers = False
     with pytest.raises(refusals.BadLogin):
         actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+
     with pytest.raises(Http404):
         actions.create_unit_sign_in_link(town.unit, by=town.by, now=now)
 
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_at_the_same_time_one_gets_in(town, now):
-    made = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
-    answers: list[str] = []
-    gate = threading.Barrier(2)
+    issued = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
+    outcomes: list[str] = []
+    barrier = threading.Barrier(2)
 
     def use() -> None:
-        link = find_link(made.token)
-        gate.wait()
+        link = find_link(issued.token)
+        barrier.wait()
         try:
-            answers.append(actions.redeem_unit_sign_in_link(link, now=now).username)
+            outcomes.append(actions.redeem_unit_sign_in_link(link, now=now).username)
         except refusals.LinkSpent:
-            answers.append("spent")
+            outcomes.append("spent")
         finally:
             connection.close()
 
@@ -89,7 +98,8 @@ def test_of_two_at_the_same_time_one_gets_in(town, now):
         thread.start()
     for thread in threads:
         thread.join()
-    assert sorted(answers) == ["spent", f"unit-{town.unit.uuid}"]
+
+    assert sorted(outcomes) == ["spent", f"unit-{town.unit.uuid}"]
 
 
 def find_link(token):

@@ -30,14 +30,20 @@ def test_a_group(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
     wang = s.world.wang
     s.party("officer", wang)
+
     group = do(actions.create_group, key="GH:team", kind="team", name="义工队", place=s.world.gh)
     office = do(actions.appoint_to_office, group=group, title="队长", person=wang, starts_on=date(2024, 1, 1))
     do(actions.update_group, group=group, name="桂花义工队")
+
     do(actions.add_group_member, group=group, person=wang)
     do(actions.end_group_membership, group=group, person=wang)
-    given = do(actions.appoint_unless_terms_overlap, group=group, title="副队长", person=s.world.li, starts_on=s.today)
-    do(actions.delete_mistaken_office, office=given)
+
+    mistaken_office = do(
+        actions.appoint_unless_terms_overlap, group=group, title="副队长", person=s.world.li, starts_on=s.today
+    )
+    do(actions.delete_mistaken_office, office=mistaken_office)
     do(actions.end_office_term, office=office)
+
     do(actions.dissolve_group, group=group)
     do(undoing.reopen_group, group=group)
     do(undoing.delete_unused_groups, groups=[group])

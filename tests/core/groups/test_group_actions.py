@@ -38,6 +38,7 @@ def wang(town):
 def test_kinds_bring_their_level(town):
     assert (town.committee.level, town.committee.answers) == (EscalationLevel.COMMUNITY, True)
     assert (town.office.level, town.property.level) == (EscalationLevel.STREET, EscalationLevel.UNIT)
+
     team = group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")
     assert (team.level, team.answers) == (EscalationLevel.UNIT, False)
 
@@ -45,15 +46,17 @@ def test_kinds_bring_their_level(town):
 def test_the_nearest_units_come_first(town):
     group(town.gh, "GH:team", GroupKind.TEAM, "银发义工队")  # answers for nothing
     group(town.yx, "YX:committee", GroupKind.COMMITTEE, "银杏村委会")
-    water = group(town.gh, "GH:water", GroupKind.UNIT, "水务所")
-    a = place(town.gh, PlaceKind.COMPOUND, "A", "甲小区")
-    b = place(town.gh, PlaceKind.COMPOUND, "B", "乙小区")
-    house = place(a, PlaceKind.BUILDING, "8", "8幢")
-    ours = group(a, "A:p", GroupKind.PROPERTY, "甲物业")
-    theirs = group(b, "B:p", GroupKind.PROPERTY, "乙物业")
-    expected = [town.committee, town.property, ours, water, town.bureau, town.office]
+    water_works = group(town.gh, "GH:water", GroupKind.UNIT, "水务所")
+    compound_a = place(town.gh, PlaceKind.COMPOUND, "A", "甲小区")
+    compound_b = place(town.gh, PlaceKind.COMPOUND, "B", "乙小区")
+    house = place(compound_a, PlaceKind.BUILDING, "8", "8幢")
+    own_property = group(compound_a, "A:p", GroupKind.PROPERTY, "甲物业")
+    other_property = group(compound_b, "B:p", GroupKind.PROPERTY, "乙物业")
+    expected = [town.committee, town.property, own_property, water_works, town.bureau, town.office]
+
     assert queries.list_units_for_place(house.path) == expected
-    assert theirs in queries.list_units_for_place(town.gh.path)
+    assert other_property in queries.list_units_for_place(town.gh.path)
+
     dissolve_group(group=town.property, by=SYSTEM, now=NOW)
     assert town.property not in queries.list_units_for_place(house.path)
 
@@ -61,8 +64,10 @@ def test_the_nearest_units_come_first(town):
 def test_committee_and_office(town):
     assert queries.get_community_committee(town.door.path) == town.committee
     assert queries.get_subdistrict_office() == town.office
+
     with pytest.raises(Refusal):
         queries.get_community_committee(town.yx.path)
+
     dissolve_group(group=town.office, by=SYSTEM, now=NOW)
     with pytest.raises(Refusal):
         queries.get_subdistrict_office()
@@ -73,33 +78,39 @@ def test_committee_and_office(town):
     [{"name": ""}, {"name": "长" * 500}, {"kind": "gang"}, {"key": ""}, {"key": "k" * 61}, {"key": "GH:property"}],
 )
 def test_what_is_no_group(town, wrong):
-    right = {"key": "x", "kind": GroupKind.TEAM, "name": "队", "place": town.gh}
+    valid_fields = {"key": "x", "kind": GroupKind.TEAM, "name": "队", "place": town.gh}
     with pytest.raises(Refusal):
-        create_group(**{**right, **wrong}, by=SYSTEM, now=NOW)
+        create_group(**{**valid_fields, **wrong}, by=SYSTEM, now=NOW)
     with pytest.raises(Http404):
-        create_group(**right, by=town.worker, now=NOW)
+        create_group(**valid_fields, by=town.worker, now=NOW)
 
 
 def test_editing_tells_when_somebody_was_faster(town):
-    before = compute_group_version(town.property)
-    update_group(group=town.property, name="新物业", phone="000-1", by=town.secretary, now=NOW, based_on=before)
+    old_version = compute_group_version(town.property)
+    update_group(group=town.property, name="新物业", phone="000-1", by=town.secretary, now=NOW, based_on=old_version)
+
     with pytest.raises(Changed):
-        update_group(group=town.property, name="别的", by=town.secretary, now=NOW, based_on=before)
+        update_group(group=town.property, name="别的", by=town.secretary, now=NOW, based_on=old_version)
     assert Group.objects.get(key="GH:property").name == "新物业"
 
 
 def test_joining_and_leaving(town, wang):
-    first = add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=town.secretary, now=NOW)
-    assert add_group_member(group=town.committee, person=wang, by=town.secretary, now=NOW) == first
-    assert queries.list_group_memberships(town.committee, TODAY, viewer=town.worker).get() == first
+    membership = add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=town.secretary, now=NOW)
+
+    assert add_group_member(group=town.committee, person=wang, by=town.secretary, now=NOW) == membership
+    assert queries.list_group_memberships(town.committee, TODAY, viewer=town.worker).get() == membership
     assert not queries.list_group_memberships(town.committee, TODAY, viewer=ANONYMOUS).exists()
+
     with pytest.raises(Refusal):
         end_group_membership(group=town.committee, person=wang, on=date(2025, 1, 1), by=town.secretary, now=NOW)
+
     end_group_membership(group=town.committee, person=wang, by=town.secretary, now=NOW)
     with pytest.raises(Refusal):
         end_group_membership(group=town.committee, person=wang, by=town.secretary, now=NOW)
+
     with pytest.raises(Refusal):
         add_group_member(group=town.committee, person=wang, on=date(2999, 1, 1), by=town.secretary, now=NOW)
+
     with pytest.raises(Http404):
         add_group_member(group=town.committee, person=wang, by=town.worker, now=NOW)
 
@@ -120,35 +131,41 @@ def test_two_offices_of_one_person(town, wang):
     ],
 )  # fmt: skip
 def test_what_is_no_office(town, wrong):
-    right = {"group": town.committee, "title": "主任", "holder_name": "某人", "starts_on": TODAY}
+    valid_fields = {"group": town.committee, "title": "主任", "holder_name": "某人", "starts_on": TODAY}
     with pytest.raises(Refusal):
-        appoint_to_office(**{**right, **wrong}, by=SYSTEM, now=NOW)
+        appoint_to_office(**{**valid_fields, **wrong}, by=SYSTEM, now=NOW)
 
 
 def test_an_office_ends_after_it_starts(town):
     with pytest.raises(Refusal):
         end_office_term(office=town.head, on=town.head.starts_on, by=town.secretary, now=NOW)
+
     end_office_term(office=town.head, by=town.secretary, now=NOW)
+
     assert queries.list_office_holders(town.committee, TODAY).count() == 1
     assert not queries.list_office_holders(town.committee, date(2026, 11, 25)).exists()
+
     with pytest.raises(Refusal):
         end_office_term(office=town.head, by=town.secretary, now=NOW)
-    for model, wrong in ((Office, {"title": "x", "holder_name": "x"}), (Membership, {})):
+
+    for model, extra_fields in ((Office, {"title": "x", "holder_name": "x"}), (Membership, {})):
         with pytest.raises(IntegrityError), transaction.atomic():
             model.objects.create(
                 group=town.committee,
                 person=add_person(name="某人", place=town.gh, by=SYSTEM, now=NOW),
                 starts_on=TODAY,
                 ends_on=date(2026, 1, 1),
-                **wrong,
+                **extra_fields,
             )
 
 
 def test_the_end_of_a_group_ends_what_hangs_on_it(town, wang):
     add_group_member(group=town.committee, person=wang, on=date(2026, 1, 1), by=SYSTEM, now=NOW)
     dissolve_group(group=town.committee, by=town.secretary, now=NOW)
+
     assert Membership.objects.get().ends_on == Office.objects.get().ends_on == TODAY
-    for act in (
+
+    for refused_action in (
         lambda: dissolve_group(group=town.committee, by=SYSTEM, now=NOW),
         lambda: add_group_member(group=town.committee, person=wang, by=SYSTEM, now=NOW),
         lambda: appoint_to_office(
@@ -161,4 +178,4 @@ def test_the_end_of_a_group_ends_what_hangs_on_it(town, wang):
         ),
     ):
         with pytest.raises(Refusal):
-            act()
+            refused_action()

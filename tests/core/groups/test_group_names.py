@@ -1,4 +1,4 @@
-"""Places and groups are called by their English name to whoever reads English, else by the Chinese one."""
+"""Places and groups show their English name in the English interface, otherwise the Chinese one."""
 
 import pytest
 from django.utils.translation import override
@@ -17,10 +17,10 @@ from tests.core.street_setup import NOW, build, group
     [("en", "Guihua", "Guihua"), ("en", "", "桂花"), ("zh-hans", "Guihua", "桂花")],
 )
 def test_the_name_follows_the_reader(model, language, name_en, title):
-    row = model(name="桂花", name_en=name_en)
+    instance = model(name="桂花", name_en=name_en)
     with override(language):
-        assert row.title == title
-        assert str(row) == title
+        assert instance.title == title
+        assert str(instance) == title
 
 
 def test_a_door_needs_no_english_name_and_a_place_of_that_name_keeps_its_own():
@@ -36,11 +36,13 @@ def test_a_name_that_was_written_down_is_found_in_english():
     town = build()
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "桂花物业"
+
     update_group(group=town.property, name="桂花物业", name_en="Guihua Property", by=SYSTEM, now=NOW)
     with override("en"):
         assert NAMES.translate_name("桂花物业") == "Guihua Property"
         assert NAMES.translate_name("从前的名字") == "从前的名字"
     assert NAMES.translate_name("桂花物业") == "桂花物业"
+
     namesake = group(town.yx, "YX:property", GroupKind.PROPERTY, "桂花物业")
     update_group(group=namesake, name="桂花物业", name_en="Yinxing Property", by=SYSTEM, now=NOW)
     with override("en"):

@@ -1,4 +1,4 @@
-"""Who holds an office runs what her group runs, while she holds it."""
+"""An office holder may manage the group during the term of office."""
 
 from __future__ import annotations
 
@@ -14,8 +14,9 @@ def test_an_office_counts_between_its_days_and_only_for_its_group(db):
     world = build()
     term = {"starts_on": date(2026, 3, 1), "ends_on": date(2026, 6, 30)}
     Office.objects.create(group=world.property, title="会长", person=world.wang, holder_name="王桂芳", **term)
-    wang, li = (Viewer(ref="login:card", person=str(one.uuid)) for one in (world.wang, world.li))
+    wang, li = (Viewer(ref="login:card", person=str(person.uuid)) for person in (world.wang, world.li))
     days = (date(2026, 2, 28), date(2026, 3, 1), date(2026, 6, 30), date(2026, 7, 1))
+
     assert [may_manage_group(wang, world.property, day) for day in days] == [False, True, True, False]
     assert (
         list(list_groups_managed_by(wang, days[1]))
@@ -24,6 +25,7 @@ def test_an_office_counts_between_its_days_and_only_for_its_group(db):
     )
     assert not list_groups_managed_by(li, days[1])
     assert not list_groups_managed_by(ANONYMOUS, days[1])
+
     world.property.ended_on = days[1]
     world.property.save()
     assert not may_manage_group(wang, world.property, days[2])

@@ -60,7 +60,9 @@ def test_group(town):
         for today           resident STAFF STEWARDS
         any other           NOBODY
     """,
-    members=lambda viewer, row: row in queries.list_group_memberships(row.group, TODAY, viewer=viewer),
+    members=lambda viewer, membership: (
+        membership in queries.list_group_memberships(membership.group, TODAY, viewer=viewer)
+    ),
 )
 def test_membership(town):
     def member(starts_on, ends_on, group=town.club):

@@ -16,28 +16,34 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 
 
 def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
-    """The draft of a list, with those answers by key; `columns` are chosen ones, by field."""
+    """Return the import draft of a list. `answers` go by question key; `columns` override the guessed mapping."""
     sheet = strip_error_column_and_example_rows(read_spreadsheet(text if isinstance(text, bytes) else text.encode()))
-    kind = IMPORT_TYPES[code]
-    mapped = guess_column_mapping(kind.fields, sheet.head) | (columns or {})
-    return prepare_import_draft(kind, sheet, mapped, by=by, community=community, given=answers)
+    import_type = IMPORT_TYPES[code]
+    mapping = guess_column_mapping(import_type.fields, sheet.head) | (columns or {})
+    return prepare_import_draft(import_type, sheet, mapping, by=by, community=community, given=answers)
 
 
 def bring(code, text, answers=None, *, community=None, by=SYSTEM):
-    """Import the good rows. Gives how many are new, changed and the same, then what is wrong with the others."""
+    """Import the valid rows.
+
+    Return the new, changed and unchanged counts, followed by the problems of the other rows.
+    """
     draft = ask(code, text, answers, community=community, by=by)
-    how = {"by": by, "now": timezone.now()}
+    by_and_now = {"by": by, "now": timezone.now()}
+
     assert draft.open_questions == []
     assert set(answers or ()) <= set(draft.asked)
-    source = history.create_import_record(kind=code, name="名单.csv", data=b"", **how)
+
+    source = history.create_import_record(kind=code, name="名单.csv", data=b"", **by_and_now)
     plan = import_list(
-        IMPORT_TYPES[code], draft.sheet, draft.mapped, community=community, leave_out=True, source=source, **how
+        IMPORT_TYPES[code], draft.sheet, draft.mapped, community=community, leave_out=True, source=source, **by_and_now
     )
     history.mark_import_done(source)
-    return (plan.new, plan.changed, plan.same, *(one.what for one in plan.problems))
+
+    return (plan.new, plan.changed, plan.same, *(problem.what for problem in plan.problems))
 
 
 def undo_last():
-    """Undo the last import that wrote anything; all of it must go back."""
+    """Undo the last import that wrote anything, and assert that every row was reverted."""
     source = Import.objects.filter(state="done").exclude(new=0, changed=0).latest("pk")
     assert list(undoing.list_unreverted_rows(undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now()))) == []

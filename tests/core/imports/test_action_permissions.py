@@ -61,11 +61,12 @@ def wrote(plan: Any) -> bool:
 @who_may({lists.import_list: "people.edit"})
 def test_bringing_in_each_kind_of_list(s: Scene) -> None:
     assert LISTS.keys() == IMPORT_TYPES.keys(), "give the new kind of list a line"
+
     open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
-    for kind, (line, text) in LISTS.items():
-        how = {"allowed": "" if kind == "people" else line, "by": s.steward if kind == "logins" else s.secretary}
-        s.do(lists.import_list, *arguments(s, kind, text), community=s.world.gh, succeeded=wrote, **how)
+    for kind, (allowed, text) in LISTS.items():
+        options = {"allowed": "" if kind == "people" else allowed, "by": s.steward if kind == "logins" else s.secretary}
+        s.do(lists.import_list, *arguments(s, kind, text), community=s.world.gh, succeeded=wrote, **options)
 
 
 @who_may(
@@ -79,10 +80,11 @@ def test_undoing_a_list(s: Scene) -> None:
         source = history.create_import_record(
             kind="people", name="名单.csv", data=name.encode(), by=s.worker, now=s.now
         )
-        listed = arguments(s, "people", f"姓名,门牌\n{name},3-201")
-        lists.import_list(*listed, community=s.world.gh, source=source, by=s.worker, now=s.now)
+        import_arguments = arguments(s, "people", f"姓名,门牌\n{name},3-201")
+        lists.import_list(*import_arguments, community=s.world.gh, source=source, by=s.worker, now=s.now)
         history.mark_import_done(source)
-    first, second = Import.objects.order_by("pk")
-    s.do(undoing.undo_whole_import, first, by=s.colleague)
+
+    first_import, second_import = Import.objects.order_by("pk")
+    s.do(undoing.undo_whole_import, first_import, by=s.colleague)
     s.party("importer", s.worker)
-    s.do(undoing.begin_import_undo, second, by=s.colleague)
+    s.do(undoing.begin_import_undo, second_import, by=s.colleague)

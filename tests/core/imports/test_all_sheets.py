@@ -33,14 +33,16 @@ def stored():
     return list(Person.objects.order_by("pk").values_list("name", "place_path"))
 
 
-def press(browser, page, button, **more):
+def press(browser, page, button, **options):
     """Post the form that has a button with this text."""
     form = next(
         form for form in re.findall(r"<form .*?</form>", compact_markup(page.text), re.DOTALL) if button in form
     )
+
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', form))
     fields |= dict(re.findall(rf'<button [^>]*name="(\w+)" value="([^"]*)">(?:(?!</button>).)*{button}', form))
-    fields |= {name: more.get("answer", "") for name in re.findall(r'name="(answer_\w+)"', form)}
+    fields |= {name: options.get("answer", "") for name in re.findall(r'name="(answer_\w+)"', form)}
+
     action = re.match(r'<form [^>]*action="([^"]*)"', form)
     return browser.post(action[1] if action else page.request["PATH_INFO"], fields, follow=True)
 
@@ -61,19 +63,24 @@ def test_a_sheet_is_named_after_its_community():
         "Sheet1",
         "银杏路",
     )
-    found = [place and place.code for place in map(find_community_by_worksheet_name, names)]
-    assert found == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
+    community_codes = [place and place.code for place in map(find_community_by_worksheet_name, names)]
+
+    assert community_codes == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
 
 
 def test_the_office_imports_one_sheet_after_the_other(town):
     office = client("office", town.street)
     page = press(office, upload(office), "依次导入全部")
+
     assert "将归入桂花新村社区" in page.text
+
     page = press(office, press(office, page, "确认导入"), "继续检查“银杏村”")
     assert "导入过" not in page.text
+
     page = press(office, press(office, page, "按以上选择", answer="skip"), "确认导入", answer="skip")
     page = press(office, page, "继续检查“白云村”")
     assert ("请填写所属社区" in page.text, "还有未导入的工作表" in page.text, stored()) == (True, False, STORED)
+
     press(office, page, "取消导入")
     assert list(staging.get_uploads_folder().iterdir()) == []
 
@@ -81,9 +88,12 @@ def test_the_office_imports_one_sheet_after_the_other(town):
 def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
     worker = client("worker", town.gh)
     page = upload(worker)
+
     assert "全部导入时将跳过：银杏村。" in page.text
+
     page = press(worker, press(worker, page, "依次导入全部"), "跳过，检查“白云村”")
     assert "请填写所属社区" in page.text
+
     page = worker.post(upload(worker).request["PATH_INFO"], {"sheet": "银杏村"}, follow=True)
     assert "请填写所属社区" in press(worker, page, "按以上选择", answer="keep").text
 

@@ -1,4 +1,4 @@
-"""Long lists in the background: one press one job, all checked first, killed workers double nothing."""
+"""Long lists are imported in a background job: validated first, queued once, and safe against killed workers."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from tests.child_processes import nursery
 from tests.core.street_setup import Street, build, client
 
 ADDRESS = "/desk/import/people/"
-# long, with the limits of `_small_limits`
+# counts as a long list under the limits of `_small_limits`
 ROWS = 62
 BATCH = 20
 
@@ -66,111 +66,124 @@ def hidden(page: Any) -> dict[str, str]:
 
 
 def bring(browser: Any, text: str) -> tuple[str, str]:
-    """Upload, look, press the button: addresses of the upload and of the job's page."""
-    staged = upload(browser, text)
-    page = browser.get(staged)
+    """Upload a list and confirm its preview. Return the URLs of the staged upload and of the job's page."""
+    staged_url = upload(browser, text)
+    page = browser.get(staged_url)
+
     assert f"名单共 {text.count(chr(10)) - 1} 行" in page.content.decode()
-    return staged, browser.post(staged, hidden(page))["Location"]
+
+    return staged_url, browser.post(staged_url, hidden(page))["Location"]
 
 
 def test_from_the_button_to_the_people(worker: Any) -> None:
-    _staged, job = bring(worker, the_list())
+    _staged_url, job_url = bring(worker, the_list())
+
     assert not Person.objects.exists()
-    assert "排队中" in worker.get(job).content.decode()
-    done = run_next_job(timezone.now)
-    assert done is not None
-    assert (done.state, done.done, done.size) == (State.DONE, ROWS, ROWS)
-    assert [number for _word, number in list_job_counters(done)] == [ROWS, 0, 0, 0]
+    assert "排队中" in worker.get(job_url).content.decode()
+
+    finished_job = run_next_job(timezone.now)
+    assert finished_job is not None
+    assert (finished_job.state, finished_job.done, finished_job.size) == (State.DONE, ROWS, ROWS)
+    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS, 0, 0, 0]
     assert Person.objects.count() == ROWS
-    assert "查看导入结果" in worker.get(job).content.decode()
+    assert "查看导入结果" in worker.get(job_url).content.decode()
     assert Import.objects.get().new == ROWS
     assert list(staging.get_uploads_folder().iterdir()) == []
-    _staged, again = bring(worker, the_list())
+
+    _staged_url, second_job_url = bring(worker, the_list())
     run_next_job(timezone.now)
-    assert list_job_counters(Job.objects.get(uuid=UUID(again.split("/")[-2])))[2][1] == ROWS, (
+    assert list_job_counters(Job.objects.get(uuid=UUID(second_job_url.split("/")[-2])))[2][1] == ROWS, (
         "the same list changes nothing"
     )
 
 
 def test_a_short_list_is_brought_in_at_once(worker: Any) -> None:
-    staged = upload(worker, the_list(preview.MAX_INLINE_ROWS))
-    assert "/desk/import/past/" in worker.post(staged, hidden(worker.get(staged)))["Location"]
+    staged_url = upload(worker, the_list(preview.MAX_INLINE_ROWS))
+    assert "/desk/import/past/" in worker.post(staged_url, hidden(worker.get(staged_url)))["Location"]
     assert Person.objects.count() == preview.MAX_INLINE_ROWS
     assert not Job.objects.exists()
 
 
 def test_the_same_press_twice_is_one_job(worker: Any) -> None:
-    staged = upload(worker, the_list())
-    fields = hidden(worker.get(staged))
-    assert worker.post(staged, fields)["Location"] == worker.post(staged, fields)["Location"]
+    staged_url = upload(worker, the_list())
+    fields = hidden(worker.get(staged_url))
+
+    assert worker.post(staged_url, fields)["Location"] == worker.post(staged_url, fields)["Location"]
     assert Job.objects.count() == 1
 
 
 def test_good_rows_come_in_and_the_page_says_which_did_not(worker: Any) -> None:
-    staged, _job = bring(worker, the_list(wrong=2))
-    done = run_next_job(timezone.now)
-    assert done is not None
-    assert [number for _word, number in list_job_counters(done)] == [ROWS - 2, 0, 0, 2]
-    page = worker.get(staged, follow=True).content.decode()
+    staged_url, _job = bring(worker, the_list(wrong=2))
+    finished_job = run_next_job(timezone.now)
+
+    assert finished_job is not None
+    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS - 2, 0, 0, 2]
+
+    page = worker.get(staged_url, follow=True).content.decode()
     assert "有 2 行未导入" in page
     assert [f"第 {line} 行" in page for line in (2, 3, 4)] == [True, True, False]
     assert (Import.objects.get().left_out, Person.objects.count()) == (2, ROWS - 2)
 
 
 def test_a_long_list_without_one_good_row_stores_nothing(worker: Any) -> None:
-    staged = upload(worker, the_list(wrong=ROWS))
-    job = worker.post(staged, {"name": "0", "door": "1", "whose": "GH"})["Location"]
-    done = run_next_job(timezone.now)
-    assert done is not None
-    assert (done.state, done.refused) == (State.FAILED, True)
+    staged_url = upload(worker, the_list(wrong=ROWS))
+    job_url = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"})["Location"]
+    finished_job = run_next_job(timezone.now)
+
+    assert finished_job is not None
+    assert (finished_job.state, finished_job.refused) == (State.FAILED, True)
     assert (Person.objects.count(), Import.objects.count()) == (0, 0)
-    assert "所有行均有错误" in worker.get(job).content.decode()
-    assert staged in worker.get(job).content.decode()
+    assert "所有行均有错误" in worker.get(job_url).content.decode()
+    assert staged_url in worker.get(job_url).content.decode()
 
 
 def test_a_long_list_is_undone_in_the_background(worker: Any) -> None:
     bring(worker, the_list())
     run_next_job(timezone.now)
-    page = f"/desk/import/past/{Import.objects.get().uuid}/"
-    job = worker.post(f"{page}undo/")["Location"]
+    import_url = f"/desk/import/past/{Import.objects.get().uuid}/"
+    job_url = worker.post(f"{import_url}undo/")["Location"]
     run_next_job(timezone.now)
-    assert "查看撤销结果" in worker.get(job).content.decode()
-    assert "数据已恢复到导入前" in worker.get(page).content.decode()
+
+    assert "查看撤销结果" in worker.get(job_url).content.decode()
+    assert "数据已恢复到导入前" in worker.get(import_url).content.decode()
     assert not Person.objects.exists()
 
 
 def test_a_row_that_fits_no_more_is_left_out_and_told(
     worker: Any, town: Street, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    staged, _job = bring(worker, the_list())
-    real = background._validate_whole_list
+    staged_url, _job = bring(worker, the_list())
+    validate_whole_list = background._validate_whole_list
 
     def then_somebody_registers(*args: Any) -> None:
-        real(*args)
+        validate_whole_list(*args)
         for year in (1950, 1960):
             add_person(name="住户30", place=town.at("3-130"), birth_year=year, by=SYSTEM, now=timezone.now())
 
     monkeypatch.setattr(background, "_validate_whole_list", then_somebody_registers)
     run_next_job(timezone.now)
-    done = Job.objects.get()
-    assert done.state == State.DONE
-    assert [number for _word, number in list_job_counters(done)] == [ROWS - 1, 0, 0, 1]
-    assert "第 32 行" in worker.get(staged, follow=True).content.decode()
+    finished_job = Job.objects.get()
+
+    assert finished_job.state == State.DONE
+    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS - 1, 0, 0, 1]
+    assert "第 32 行" in worker.get(staged_url, follow=True).content.decode()
 
 
 @pytest.mark.parametrize("gone", ["upload", "login", "role"])
 def test_what_is_gone_in_the_meantime(worker: Any, gone: str) -> None:
-    staged, _job = bring(worker, the_list())
+    staged_url, _job = bring(worker, the_list())
     login = Login.objects.get(uuid=Job.objects.get().asked_by.removeprefix("login:"))
     if gone == "upload":
-        staging.delete_staged_upload(staged.rstrip("/").rpartition("/")[2])
+        staging.delete_staged_upload(staged_url.rstrip("/").rpartition("/")[2])
     elif gone == "login":
         Login.objects.filter(pk=login.pk).update(is_active=False)
     else:
         login.role_grants.all().delete()
-    done = run_next_job(timezone.now)
-    assert done is not None
-    assert done.state == State.FAILED
+
+    finished_job = run_next_job(timezone.now)
+
+    assert finished_job is not None
+    assert finished_job.state == State.FAILED
     assert not Person.objects.exists()
 
 
@@ -179,12 +192,16 @@ def test_no_name_in_the_row_of_the_job(worker: Any) -> None:
     bring(worker, the_list())
     run_next_job(timezone.now)
     run_next_job(timezone.now)
+
     assert "住户" not in str(list(Job.objects.values_list()))
     assert "名单.csv" not in str(list(Job.objects.values_list()))
 
 
 def child(word: str) -> None:
-    """In a process of its own: bring lists in, with a clock that many hours ahead; says when it is within a step."""
+    """Run the next job in a child process and report each batch.
+
+    `word` is "<hours to advance the clock> <media root>".
+    """
     import sys  # noqa: PLC0415
     import time  # noqa: PLC0415
     from datetime import timedelta  # noqa: PLC0415
@@ -194,16 +211,16 @@ def child(word: str) -> None:
     from mulin.core.imports.roll import people  # noqa: PLC0415
     from mulin.core.people import actions  # noqa: PLC0415
 
-    hours, _, files = word.partition(" ")
-    settings.MEDIA_ROOT = files
+    hours, _, media_root = word.partition(" ")
+    settings.MEDIA_ROOT = media_root
     registry.register(replace(IMPORT_TYPES["people"], batch=3))
 
-    def aloud(**what: Any) -> Any:
-        done = actions.bulk_register_people(**what)
+    def aloud(**kwargs: Any) -> Any:
+        registered = actions.bulk_register_people(**kwargs)
         sys.stdout.write("in step\n")
         sys.stdout.flush()
         time.sleep(0.02)
-        return done
+        return registered
 
     people.bulk_register_people = aloud
     run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
@@ -215,12 +232,16 @@ def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Pat
     town = build()
     browser = client("worker", town.gh)
     bring(browser, the_list())
+
     with nursery("core.imports.test_background_imports", "child", tmp_path) as cradle:
         for index in range(10):
             assert cradle.killed_after(f"{index + 1} {settings.MEDIA_ROOT}", 1 + index % 2)
         list(cradle.child(f"12 {settings.MEDIA_ROOT}"))
-    done = Job.objects.get()
-    assert (done.state, done.taken, done.failure) == (State.DONE, 11, "")
-    names = list(Person.objects.values_list("source_key", flat=True))
-    assert sorted(names) == sorted(f"N{index}" for index in range(ROWS))
-    assert [number for _word, number in list_job_counters(done)] == [ROWS, 0, 0, 0]
+
+    finished_job = Job.objects.get()
+
+    assert (finished_job.state, finished_job.taken, finished_job.failure) == (State.DONE, 11, "")
+
+    source_keys = list(Person.objects.values_list("source_key", flat=True))
+    assert sorted(source_keys) == sorted(f"N{index}" for index in range(ROWS))
+    assert [number for _word, number in list_job_counters(finished_job)] == [ROWS, 0, 0, 0]

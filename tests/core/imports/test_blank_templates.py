@@ -1,4 +1,4 @@
-"""A blank list says what may be written in it, and a new steward finds the way to every first list."""
+"""Blank templates explain their columns, and a new steward is led to each import."""
 
 from __future__ import annotations
 
@@ -22,10 +22,11 @@ pytestmark = pytest.mark.django_db
 @pytest.mark.parametrize("code", IMPORT_TYPES)
 def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) -> None:
     with translation.override(language):
-        heads = hints.build_template_headings(IMPORT_TYPES[code])
-        labels = [str(one.label) for one in IMPORT_TYPES[code].fields if one.offered]
-    assert heads != labels
-    sheet = read_spreadsheet(build_csv([heads, ["甲"] * len(heads)]))
+        headings = hints.build_template_headings(IMPORT_TYPES[code])
+        labels = [str(field.label) for field in IMPORT_TYPES[code].fields if field.offered]
+    assert headings != labels
+
+    sheet = read_spreadsheet(build_csv([headings, ["甲"] * len(headings)]))
     assert list(sheet.head) == labels
     assert len(sheet.lines) == 1
 
@@ -34,14 +35,16 @@ def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) 
 def test_every_word_that_is_offered_is_read(language: str, colon: str, mark: str) -> None:
     open_account_books(place=build().gh, kind="collective", name="甲", by=SYSTEM, now=timezone.now())
     with translation.override(language):
-        lists = [
+        choice_columns = [
             (kind, *column)
             for kind in IMPORT_TYPES.values()
             for column in hints.list_column_hints(kind)
             if colon in column[1]
         ]
-        assert len(lists) >= 14
-        for kind, field, hint in lists:
+
+        assert len(choice_columns) >= 14
+
+        for kind, field, hint in choice_columns:
             words = [*hint.partition(colon)[2].split(mark), "城堡"]
             rows = [[word if one == field else "甲" for one in kind.fields if one.offered] for word in words]
             sheet = read_spreadsheet(build_csv([hints.build_template_headings(kind), *rows]))
@@ -53,8 +56,10 @@ def test_every_word_that_is_offered_is_read(language: str, colon: str, mark: str
 def test_a_steward_is_told_who_brings_in_the_list(code: str) -> None:
     steward = client("steward", build().street)
     address = f"/desk/import/{code}/"
+
     assert "/desk/import/places/" in body(steward.get("/desk/", follow=True))
     assert address in body(steward.get("/desk/import/places/"))
+
     page = body(steward.get(address))
     assert "社工、社区书记、街道办" in page
     assert 'type="file"' not in page

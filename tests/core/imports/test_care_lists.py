@@ -1,4 +1,4 @@
-"""The roll of a team and a stack of signed forms: everybody is a resident, and what is wrong is told by its line."""
+"""Importing helpers and care assessments: each row must name a resident, and errors are reported by line."""
 
 from __future__ import annotations
 
@@ -33,52 +33,67 @@ def world() -> World:
 
 def run(kind: str, text: str, by: Viewer) -> ImportPlan:
     sheet = read_spreadsheet(text.encode())
-    what = IMPORT_TYPES[kind]
-    return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=by, now=NOON)
+    import_type = IMPORT_TYPES[kind]
+    return import_list(import_type, sheet, guess_column_mapping(import_type.fields, sheet.head), by=by, now=NOON)
 
 
 def test_a_teams_roll_makes_helpers_once(world: World) -> None:
     plan = run("helpers", ROLL, world.worker)
+
     assert (plan.new, plan.problems) == (1, [])
-    row = Helper.objects.get(person=world.li)
-    assert (row.kind, row.capacity, row.skills, row.slots, row.sex) == ("party", 2, "company,errands", "weekend", "m")
-    again = run("helpers", ROLL, world.worker)
-    assert (again.new, again.changed, again.same) == (0, 0, 1)
+
+    helper = Helper.objects.get(person=world.li)
+    assert (helper.kind, helper.capacity, helper.skills, helper.slots, helper.sex) == (
+        "party",
+        2,
+        "company,errands",
+        "weekend",
+        "m",
+    )
+
+    second_plan = run("helpers", ROLL, world.worker)
+    assert (second_plan.new, second_plan.changed, second_plan.same) == (0, 0, 1)
     assert run("helpers", ROLL.replace(",2,", ",3,"), world.worker).changed == 1
-    row.refresh_from_db()
-    assert row.capacity == 3
+
+    helper.refresh_from_db()
+    assert helper.capacity == 3
 
 
 @pytest.mark.parametrize("rooms", ["两户", "2.0", "２", "二"])
 def test_what_is_ticked_may_be_typed_as_people_do(world: World, rooms: str) -> None:
-    typed = (
+    informal_roll = (
         ROLL.replace(",2,", f",{rooms},").replace("党员", "志愿者").replace("说话,", "说话。,").replace("-12-", ".12.")
     )
-    assert run("helpers", typed, world.worker).problems == []
-    row = Helper.objects.get(person=world.li)
-    assert (row.kind, row.capacity, row.skills) == ("volunteer", 2, "company,errands")
-    assert row.trained_until.isoformat() == "2026-12-31"
+
+    assert run("helpers", informal_roll, world.worker).problems == []
+
+    helper = Helper.objects.get(person=world.li)
+    assert (helper.kind, helper.capacity, helper.skills) == ("volunteer", 2, "company,errands")
+    assert helper.trained_until.isoformat() == "2026-12-31"
 
 
 def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
     plan = run("homes", FORMS, world.worker)
+
     assert (plan.new, plan.problems) == (1, [])
-    row = Assessment.objects.get(person=world.wang)
-    assert (row.needs, row.risk, row.every, row.tips) == ("company", 3, 7, "dog")
+
+    assessment = Assessment.objects.get(person=world.wang)
+    assert (assessment.needs, assessment.risk, assessment.every, assessment.tips) == ("company", 3, 7, "dog")
     assert Consent.objects.get(person=world.wang, purpose="care").recorded_by == world.worker.ref
     assert run("homes", FORMS, world.worker).same == 1
 
 
 def test_every_mistake_is_told_by_its_line_and_nothing_is_stored(world: World) -> None:
     person(world, "李志强", "4")
-    wrong = (
+    invalid_rows = (
         "李志强,GH,党员,2,,,,2026-12-31\n"  # two of that name
         "没有人,GH,党员,2,,,,2026-12-31\n"
         "王桂芳,GH,党员,7,唱歌,,,去年\n"
         "王桂芳,GH,党员,1,,,,2020-01-01\n"
     )
-    plan = run("helpers", ROLL.split("\n", maxsplit=1)[0] + "\n" + wrong, world.worker)
-    assert [(one.line, one.column) for one in plan.problems] == [
+    plan = run("helpers", ROLL.split("\n", maxsplit=1)[0] + "\n" + invalid_rows, world.worker)
+
+    assert [(problem.line, problem.column) for problem in plan.problems] == [
         (2, "门牌"),
         (3, "姓名"),
         (4, "最多结对几户"),
@@ -86,10 +101,12 @@ def test_every_mistake_is_told_by_its_line_and_nothing_is_stored(world: World) -
         (4, "培训管到哪天"),
         (5, "培训管到哪天"),
     ]
+
     plan = run("homes", FORMS.replace(",是", ",不"), world.worker)
-    assert [one.column for one in plan.problems] == ["本人签了字"]
+    assert [problem.column for problem in plan.problems] == ["本人签了字"]
+
     plan = run("homes", FORMS, world.stranger)
-    assert [one.column for one in plan.problems] == ["社区或村"]
+    assert [problem.column for problem in plan.problems] == ["社区或村"]
     assert not Helper.objects.exists()
     assert not Assessment.objects.exists()
 

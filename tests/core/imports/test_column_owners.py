@@ -15,12 +15,14 @@ pytestmark = pytest.mark.django_db  # a column that no field has may be a commun
 
 
 def read_columns(kind, text, answers=None, **columns):
-    """The columns that are read by field, and each question with where its answer comes from."""
+    """Return the heading that each field reads, and the origin of the answer to each column question."""
     draft = ask(kind, text, answers, columns=columns)
-    asked = {
-        key.removeprefix("column:"): str(one.origin) for key, one in draft.asked.items() if key.startswith("column:")
+    answer_origins = {
+        key.removeprefix("column:"): str(question.origin)
+        for key, question in draft.asked.items()
+        if key.startswith("column:")
     }
-    return {code: draft.sheet.head[column] for code, column in draft.mapped.items()}, asked
+    return {code: draft.sheet.head[column] for code, column in draft.mapped.items()}, answer_origins
 
 
 @pytest.mark.parametrize(
@@ -102,16 +104,18 @@ def test_nobody_is_guessed_where_a_row_may_be_about_either(heads):
 
 def test_the_other_columns_follow_the_chosen_person():
     text = f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{OLD},13900001235,甄小河,{YOUNG}"
-    head = {"name": "户主姓名", "id_card": "身份证号", "phone": "联系电话"}
-    assert read_columns("people", text, {"column:name": "户主姓名"}) == (head, {"name": "given"})
-    assert read_columns("people", text, name=0) == (head, {})
+    householder_columns = {"name": "户主姓名", "id_card": "身份证号", "phone": "联系电话"}
+
+    assert read_columns("people", text, {"column:name": "户主姓名"}) == (householder_columns, {"name": "given"})
+    assert read_columns("people", text, name=0) == (householder_columns, {})
 
 
 def test_a_chosen_column_is_not_asked_about():
     text = "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1951"
-    read = {"name": "姓名", "birth_year": "出生年份"}
-    assert read_columns("people", text, birth_year=2) == (read, {"name": "preselected"})
-    assert read_columns("people", text, {"column:birth_year": "出生年份"})[0] == read
+    expected_columns = {"name": "姓名", "birth_year": "出生年份"}
+
+    assert read_columns("people", text, birth_year=2) == (expected_columns, {"name": "preselected"})
+    assert read_columns("people", text, {"column:birth_year": "出生年份"})[0] == expected_columns
 
 
 @pytest.mark.parametrize(
@@ -133,8 +137,11 @@ def test_the_columns_of_a_hotline(heads, read, asked):
 def test_a_child_has_her_own_year_of_birth():
     head = "户主姓名,身份证号,联系电话,住址,成员姓名,与户主关系,成员身份证号\n"
     rows = "".join(
-        f"甄大海,{OLD},13900001235,3幢201,{rest}\n" for rest in (f"禹春兰,妻,{WIFE}", f"甄小河,孙女,{YOUNG}")
+        f"甄大海,{OLD},13900001235,3幢201,{member_cells}\n"
+        for member_cells in (f"禹春兰,妻,{WIFE}", f"甄小河,孙女,{YOUNG}")
     )
+
     assert bring("people", head + rows, community=build().gh) == (2, 0, 0)
-    stored = Person.objects.order_by("pk").values_list("name", "birth_year", "phone")
-    assert list(stored) == [("禹春兰", 1953, ""), ("甄小河", 2016, "")]
+
+    stored_people = Person.objects.order_by("pk").values_list("name", "birth_year", "phone")
+    assert list(stored_people) == [("禹春兰", 1953, ""), ("甄小河", 2016, "")]

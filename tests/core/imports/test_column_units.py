@@ -26,10 +26,10 @@ def assets(title="", head="原值", note="", cells=("90", "35")):
     return f"{title}\n名称,类别,{head}\n厂房,房屋,{cells[0]}\n仓库,房屋,{cells[1]}\n{note}\n"
 
 
-def formatted(*forms, head="原值"):
+def formatted(*number_formats, head="原值"):
     def change(book):
-        for row, form in enumerate(forms, start=2):
-            book.active.cell(row, 3).number_format = form
+        for row, number_format in enumerate(number_formats, start=2):
+            book.active.cell(row, 3).number_format = number_format
 
     return xlsx(["名称", "类别", head], ["厂房", "房屋", 90], ["仓库", "房屋", 35], change=change)
 
@@ -78,14 +78,14 @@ def formatted(*forms, head="原值"):
     ids=range(35),
 )
 def test_a_unit_is_preselected_only_from_clear_evidence(data, answer, evidence):
-    (asked,) = draft_of(data).asked.values()
-    assert (asked.answer, asked.origin) == answer
-    assert evidence in asked.question.evidence
+    (unit_question,) = draft_of(data).asked.values()
+    assert (unit_question.answer, unit_question.origin) == answer
+    assert evidence in unit_question.question.evidence
 
 
 def test_a_rent_for_each_mu_in_the_title_is_no_clear_unit():
     draft = draft_of("单位：元/亩\n资产名称,承租方,年租金\n西鱼塘,禹记水产,800\n", "contracts")
-    assert [one.key for one in draft.open_questions] == ["unit:年租金"]
+    assert [question.key for question in draft.open_questions] == ["unit:年租金"]
 
 
 def test_cells_with_their_own_unit_need_no_question():
@@ -123,7 +123,7 @@ def test_large_sums_are_also_shown_in_wan_or_yi(fen, said):
 def test_a_total_that_disagrees_is_an_open_question(kind, text, difference):
     draft = draft_of(text, kind)
     assert draft.sheet.totals
-    assert [difference in one.text for one in draft.open_questions] == ([True] if difference else [])
+    assert [difference in question.text for question in draft.open_questions] == ([True] if difference else [])
 
 
 def test_a_merged_quantity_counts_once_and_its_rows_go_back():

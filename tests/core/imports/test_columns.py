@@ -1,4 +1,4 @@
-"""Columns are found by what the desk's own empty lists and people call them, and cells that say "nothing" are empty."""
+"""Guessing columns from their headings, and reading placeholders such as "不详" as empty cells."""
 
 from __future__ import annotations
 
@@ -21,11 +21,13 @@ WHEELS = next(one for one in FACILITIES if one.code == "step_free")
 @pytest.mark.parametrize("printed", ["zh-hans", "en"])
 @pytest.mark.parametrize("reader", ["zh-hans", "en"])
 def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: ImportType, printed: str, reader: str) -> None:
-    offered = [one for one in kind.fields if one.offered]
+    offered_fields = [field for field in kind.fields if field.offered]
     with translation.override(printed):
-        head = tuple(str(one.label) for one in offered)
+        head = tuple(str(field.label) for field in offered_fields)
     with translation.override(reader):
-        assert guess_column_mapping(kind.fields, head) == {one.code: column for column, one in enumerate(offered)}
+        assert guess_column_mapping(kind.fields, head) == {
+            field.code: column for column, field in enumerate(offered_fields)
+        }
 
 
 @pytest.mark.parametrize(
@@ -47,7 +49,7 @@ def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(
 
 
 def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
-    building = next(one for one in PEOPLE if one.code == "building")
+    building = next(field for field in PEOPLE if field.code == "building")
     assert [building.normalize_cell(SheetCell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
     assert YEAR.normalize_cell(SheetCell("1944.0")).text == "1944.0"  # read by its own rule
 

@@ -1,4 +1,4 @@
-"""Commas without quotation marks in a CSV file are asked about; nothing is cut off unasked."""
+"""Unquoted commas in a CSV file raise a question; no text is cut off without asking."""
 
 import pytest
 
@@ -45,13 +45,19 @@ def test_a_file_that_loses_nothing_needs_no_answer(kind, text):
 
 
 def test_each_answer():
-    joined, apart, back = (ask("voices", CALLS, {"commas": answer}) for answer in ("join", "apart", "back"))
-    assert (words(joined), list_unmapped_headings(joined.sheet, joined.mapped)) == (
+    joined_draft, split_draft, rejected_draft = (
+        ask("voices", CALLS, {"commas": answer}) for answer in ("join", "apart", "back")
+    )
+
+    assert (words(joined_draft), list_unmapped_headings(joined_draft.sheet, joined_draft.mapped)) == (
         ["灯坏了, 三天了,,请快修", "停水了"],
         [],
     )
-    assert (words(apart), list_unmapped_headings(apart.sheet, apart.mapped)) == (["灯坏了", "停水了"], ["C 列", "E 列"])
-    assert {line: list(faults) for line, faults in back.sheet.faults.items()} == {2: ["words"]}
+    assert (words(split_draft), list_unmapped_headings(split_draft.sheet, split_draft.mapped)) == (
+        ["灯坏了", "停水了"],
+        ["C 列", "E 列"],
+    )
+    assert {line: list(faults) for line, faults in rejected_draft.sheet.faults.items()} == {2: ["words"]}
 
 
 def test_a_cell_that_is_read_as_a_column_of_its_own_is_not_joined():

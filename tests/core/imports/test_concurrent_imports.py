@@ -20,26 +20,28 @@ COLUMNS = {"name": "0", "door": "1", "birth_year": "2", "whose": "GH", "key": "1
 
 @pytest.mark.django_db(transaction=True)
 def test_nobody_is_registered_twice() -> None:
-    gh = build().gh
-    before = Person.objects.count()
-    start = threading.Barrier(2)
-    answers = []
+    community = build().gh
+    people_before = Person.objects.count()
+    barrier = threading.Barrier(2)
+    status_codes = []
 
     def press(browser: Client, staged: str) -> None:
-        start.wait()
-        answers.append(browser.post(staged, COLUMNS).status_code)
+        barrier.wait()
+        status_codes.append(browser.post(staged, COLUMNS).status_code)
         connections.close_all()
 
-    workers = []
+    threads = []
     for name, role in (("gh-worker", "worker"), ("gh-colleague", "secretary")):
-        browser = signed_in(name, role, gh)
-        sent = {"file": SimpleUploadedFile("花名册.csv", ROLL.encode())}
-        staged = browser.post("/desk/import/people/", sent)["Location"]
-        workers.append(threading.Thread(target=press, args=(browser, staged)))
-    for one in workers:
-        one.start()
-    for one in workers:
-        one.join()
-    assert answers == [302, 302]
-    assert Person.objects.count() == before + 40
+        browser = signed_in(name, role, community)
+        form_data = {"file": SimpleUploadedFile("花名册.csv", ROLL.encode())}
+        staged_url = browser.post("/desk/import/people/", form_data)["Location"]
+        threads.append(threading.Thread(target=press, args=(browser, staged_url)))
+
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
+    assert status_codes == [302, 302]
+    assert Person.objects.count() == people_before + 40
     assert sorted(Import.objects.values_list("new", "same")) == [(0, 40), (40, 0)]

@@ -1,4 +1,4 @@
-"""Two rows of hotline lists: the same message, or two. No voice is lost, and none comes in twice."""
+"""Telling duplicate rows of hotline lists from distinct ones: no voice is lost or imported twice."""
 
 from __future__ import annotations
 
@@ -31,19 +31,20 @@ def world(db: None) -> World:
 
 
 def bring(text: str, place: Place, *, size: int = 0) -> ImportPlan:
-    """A list as the desk brings it in, in parts of that many rows; gives the sums."""
+    """Import a list in parts of `size` rows (0: all at once) and return the summed plan."""
     sheet = read_spreadsheet(text.encode())
-    whole = ImportPlan()
-    mapped = guess_column_mapping(VOICES, sheet.head)
+    total = ImportPlan()
+    mapping = guess_column_mapping(VOICES, sheet.head)
     for start in range(0, len(sheet.lines), size or len(sheet.lines)):
         part = sheet.slice_rows(start, start + (size or len(sheet.lines)))
         plan = import_list(
-            IMPORT_TYPES["voices"], part, mapped, by=SYSTEM, now=NOON, community=place, leave_out=True, whole=sheet
+            IMPORT_TYPES["voices"], part, mapping, by=SYSTEM, now=NOON, community=place, leave_out=True, whole=sheet
         )
-        whole.new = whole.new + plan.new
-        whole.same = whole.same + plan.same
-        whole.problems += plan.problems
-    return whole
+        total.new = total.new + plan.new
+        total.same = total.same + plan.same
+        total.problems += plan.problems
+
+    return total
 
 
 def counts(plan: ImportPlan) -> tuple[int, int, int]:
@@ -53,6 +54,7 @@ def counts(plan: ImportPlan) -> tuple[int, int, int]:
 def test_the_second_month_of_a_list_that_numbers_its_rows_comes_in(world: World) -> None:
     october = "序号,时间,反映人,内容\n1,2025/10/3 9:05,王女士,灯坏了\n2,2025/10/4 9:05,李先生,垃圾没人收\n"
     november = "序号,时间,反映人,内容\n1,2025/11/3 9:05,赵先生,井盖翘起来了\n2,2025/11/4 9:05,王女士,灯坏了\n"
+
     assert counts(bring(october, world.gh)) == (2, 0, 0)
     assert counts(bring(november, world.gh)) == (2, 0, 0)
     assert counts(bring(october + november.partition("\n")[2], world.gh)) == (0, 4, 0)
@@ -79,10 +81,11 @@ def test_without_a_day_the_number_of_the_row_counts(world: World) -> None:
 
 
 def test_a_row_that_an_export_repeats_is_one_message(world: World) -> None:
-    named = "时间,反映人,内容\n" + "2025/11/3 9:05,王女士,停水了\n" * 2
-    exact = "时间,内容\n" + "2025/11/3 9:05:41,停水了\n" * 2 + "2025/11/3 9:05:52,停水了\n"
-    assert counts(bring(named, world.gh)) == (1, 1, 0)
-    assert counts(bring(exact, world.gh)) == (2, 1, 0)
+    rows_with_name = "时间,反映人,内容\n" + "2025/11/3 9:05,王女士,停水了\n" * 2
+    rows_with_seconds = "时间,内容\n" + "2025/11/3 9:05:41,停水了\n" * 2 + "2025/11/3 9:05:52,停水了\n"
+
+    assert counts(bring(rows_with_name, world.gh)) == (1, 1, 0)
+    assert counts(bring(rows_with_seconds, world.gh)) == (2, 1, 0)
     assert counts(bring(HOTLINE + "2025110011,王女士,2025/11/4 9:05,停水了\n" * 2, world.gh)) == (1, 1, 0)
 
 
@@ -96,11 +99,13 @@ def test_two_tickets_are_two_voices_whatever_they_say(world: World) -> None:
 def test_a_ticket_that_now_says_more_is_told_and_not_doubled(world: World) -> None:
     bring(HOTLINE + "2025110011,王女士,2025/11/3 9:05,灯不亮\n", world.gh)
     number = Voice.objects.get().thread.number
-    again = bring(HOTLINE + "2025110011,王女士,2025/11/3 9:05:20,灯不亮，三天了\n", world.gh)
-    assert counts(again) == (0, 0, 1)
-    assert number in again.problems[0].what
-    other_source = bring(HOTLINE + "2025110011,李先生,2025/12/3 9:05,井盖翘了\n", world.gh)
-    assert counts(other_source) == (1, 0, 0)
+    second_plan = bring(HOTLINE + "2025110011,王女士,2025/11/3 9:05:20,灯不亮，三天了\n", world.gh)
+
+    assert counts(second_plan) == (0, 0, 1)
+    assert number in second_plan.problems[0].what
+
+    other_caller_plan = bring(HOTLINE + "2025110011,李先生,2025/12/3 9:05,井盖翘了\n", world.gh)
+    assert counts(other_caller_plan) == (1, 0, 0)
 
 
 def test_a_file_saved_again_without_seconds_brings_nothing_in_twice(world: World) -> None:
@@ -111,13 +116,14 @@ def test_a_file_saved_again_without_seconds_brings_nothing_in_twice(world: World
 
 @pytest.mark.parametrize("own", ["1", "2025110011", ""])
 def test_what_an_earlier_version_brought_in_is_known(world: World, own: str) -> None:
-    heard = datetime(2025, 11, 3, 9, 5, 7, tzinfo=ZONE)
-    said = "\u200b灯不亮"  # which that version kept
-    by_words = hashlib.sha256(f"王女士\n{said}".encode()).hexdigest()[:24]
+    heard_at = datetime(2025, 11, 3, 9, 5, 7, tzinfo=ZONE)
+    words = "\u200b灯不亮"  # that version kept the zero-width space
+    words_digest = hashlib.sha256(f"王女士\n{words}".encode()).hexdigest()[:24]
     intake.record_voice(
-        by=SYSTEM, now=NOON, words=said, channel="import", place=world.street, speaker=Speaker(name="王女士"),
-        heard_at=heard, with_slip=False, source_key=f"message:{own or by_words}",
+        by=SYSTEM, now=NOON, words=words, channel="import", place=world.street, speaker=Speaker(name="王女士"),
+        heard_at=heard_at, with_slip=False, source_key=f"message:{own or words_digest}",
     )  # fmt: skip
+
     assert counts(bring(HOTLINE + f"{own},王女士,2025/11/3 9:05:07,灯不亮\n", world.gh)) == (0, 1, 0)
     assert counts(bring("序号,工单编号,来电人,时间,内容\n1,12345678,王女士,2025/11/3 9:05:07,灯不亮\n", world.gh))[
         0
@@ -129,6 +135,7 @@ def test_what_was_undone_comes_in_again(world: World) -> None:
     text = HOTLINE + "2025110011,王女士,2025/11/3 9:05,灯不亮\n"
     bring(text, world.gh)
     voiding.void_mistaken_voice(number=Voice.objects.get().thread.number, by=SYSTEM, now=NOON)
+
     assert counts(bring(text, world.gh)) == (1, 0, 0)
 
 
@@ -137,14 +144,16 @@ def test_words_that_were_forgotten_do_not_come_back(world: World) -> None:
     bring(text, world.gh)
     voice = Voice.objects.get()
     intake.withdraw_voice(number=voice.thread.number, by=world.worker, now=NOON + timedelta(days=1), forget=True)
+
     assert counts(bring(text, world.gh)) == (0, 1, 0)
 
 
 def test_ticket_numbers_that_a_spreadsheet_rounded_are_named_and_not_used(world: World) -> None:
     rows = "2.02511E+17,王女士,2025/11/3 9:05,灯不亮\n2.02511E+17,李先生,2025/11/3 9:07,井盖翘了\n"
     sheet = read_spreadsheet((HOTLINE + rows).encode())
-    [said] = list_ticket_warnings(sheet, guess_column_mapping(VOICES, sheet.head))
-    assert "2 行" in said
+    [warning] = list_ticket_warnings(sheet, guess_column_mapping(VOICES, sheet.head))
+
+    assert "2 行" in warning
     assert counts(bring(HOTLINE + rows, world.gh)) == (2, 0, 0)
     assert counts(bring(HOTLINE + rows, world.gh)) == (0, 2, 0)
     assert set(Voice.objects.values_list("ticket", flat=True)) == {""}

@@ -43,13 +43,14 @@ def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, known):
         bring("people", "姓名,门牌\n孙二,3-202\n", community=world.gh)
     bring("people", "姓名,门牌\n孙二（迁出）,3-202\n", {"state:姓名:迁出": "ended"}, community=world.gh)
     person = Person.objects.get(name="孙二")
+
     client = signed_in(world.worker.name, "worker", world.gh)
-    record = reverse("people:person", args=[person.uuid])
-    page = client.get(record).content.decode()
+    record_url = reverse("people:person", args=[person.uuid])
+    page = client.get(record_url).content.decode()
     assert ("日期不详" in page, "起不在此居住" in page) == (True, False)
 
     record_departure(person=person, on=date(2025, 3, 1), by=SYSTEM, now=NOON)
-    page = client.get(record).content.decode()
+    page = client.get(record_url).content.decode()
     assert ("日期不详" in page, "2025年3月1日起不在此居住" in page) == (False, True)
 
 
@@ -57,14 +58,16 @@ def test_residents_who_died_or_left(world):
     bring("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
     text = "姓名,门牌,死亡日期\n孙一,3-201,2025-03-01\n孙二（迁出）,3-202,\n孙三,3-202,\n"
     answers = {"state:死亡日期:是": "ended", "state:姓名:迁出": "ended"}
-    days = Person.objects.filter(name__startswith="孙").order_by("pk").values_list("name", "left_on")
+    departures = Person.objects.filter(name__startswith="孙").order_by("pk").values_list("name", "left_on")
+
     assert bring("people", text, answers, community=world.gh, by=world.worker) == (2, 1, 0)
-    assert [(name, bool(day)) for name, day in days.all()] == [("孙一", True), ("孙二", True), ("孙三", False)]
-    assert days.first() == ("孙一", date(2025, 3, 1))
+    assert [(name, bool(day)) for name, day in departures.all()] == [("孙一", True), ("孙二", True), ("孙三", False)]
+    assert departures.first() == ("孙一", date(2025, 3, 1))
     assert bring("people", text, answers, community=world.gh) == (0, 0, 3)
     assert "2099" in bring("people", text.replace("2025", "2099"), answers, community=world.gh)[3]
+
     undo_last()
-    assert list(days.all()) == [("孙一", None)]
+    assert list(departures.all()) == [("孙一", None)]
 
 
 def test_helpers_and_those_who_needed_help(world):
@@ -72,28 +75,32 @@ def test_helpers_and_those_who_needed_help(world):
     homes = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n王桂芳,GH,{}\n"
     bring("helpers", helpers.format("2099-12-31,正常"))
     bring("homes", homes.format("有人说说话,1,每周一次,是,正常"))
-    lists = [
+    ending_lists = [
         ("helpers", helpers.format(",退出\n没登记,GH,,退出"), {"state:状态:退出": "ended"}),
         ("homes", homes.format(",,,,去世\n没登记,GH,,,,,去世"), {"state:状态:去世": "ended"}),
     ]
     pair = Pair.objects.create(helper=Helper.objects.get(), person=world.wang, made_at=NOON)
-    assert ["仍在结对中" in bring(*one)[3] for one in lists] == [True, True]
+
+    assert ["仍在结对中" in bring(*import_arguments)[3] for import_arguments in ending_lists] == [True, True]
+
     pair.delete()
-    current = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
-    for one, rows in zip(lists, current, strict=True):
-        assert (bring(*one), bring(*one), rows.count()) == ((0, 1, 1), (0, 0, 2), 0)
+    active_querysets = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
+    for import_arguments, active_rows in zip(ending_lists, active_querysets, strict=True):
+        assert (bring(*import_arguments), bring(*import_arguments), active_rows.count()) == ((0, 1, 1), (0, 0, 2), 0)
         undo_last()
-        assert rows.count() == 1
+        assert active_rows.count() == 1
 
 
 def test_facilities_that_closed(world):
     text = "名称,哪一样,社区,纬度,经度,状态\n惠民菜场,买菜,GH,30.001,120.002,{}\n"
     bring("facilities", text.format("营业"))
-    closed = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业")
+    closed_list = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业")
     answers = {"state:状态:停业": "ended"}
     still_open = Facility.objects.filter(ends_on=None).values_list("name", flat=True)
-    assert (bring("facilities", closed, answers), list(still_open.all())) == ((1, 1, 0), [])
-    assert bring("facilities", closed, answers) == (0, 0, 2)
+
+    assert (bring("facilities", closed_list, answers), list(still_open.all())) == ((1, 1, 0), [])
+    assert bring("facilities", closed_list, answers) == (0, 0, 2)
+
     undo_last()
     assert list(still_open.all()) == ["惠民菜场"]
 
@@ -108,30 +115,35 @@ def test_units_that_were_dissolved(world):
     text = "名称,类别,社区,状态\n青松超市,企业,GH,{0}\n白云药房,企业,GH,{0}\n"
     bring("units", text.format("存续"))
     add_group_member(group=Group.objects.get(name="白云药房"), person=world.li, by=SYSTEM, now=NOON)
-    closed = text.format("注销") + "红叶饭店,企业,GH,注销\n"
+    closed_list = text.format("注销") + "红叶饭店,企业,GH,注销\n"
     answers = {"state:状态:注销": "ended"}
-    ended = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
-    assert bring("units", closed, answers) == (1, 1, 0, "白云药房仍有成员或任职人员，请在“单位和组织”中撤销。")
-    assert (list(ended.all()), bring("units", closed, answers)[:3]) == (["青松超市", "红叶饭店"], (0, 0, 2))
+    ended_names = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
+
+    assert bring("units", closed_list, answers) == (1, 1, 0, "白云药房仍有成员或任职人员，请在“单位和组织”中撤销。")
+    assert (list(ended_names.all()), bring("units", closed_list, answers)[:3]) == (["青松超市", "红叶饭店"], (0, 0, 2))
+
     undo_last()
-    assert list(ended.all()) == []
+    assert list(ended_names.all()) == []
 
 
 def test_workers_who_left(world):
     text = "姓名,职务,社区,状态\n孙一,社工,GH,{0}\n孙二,管理员,,{0}\n"
     bring("logins", text.format("在职"))
-    left = text.format("离职") + "孙三,社工,GH,离职\n"
+    leavers_list = text.format("离职") + "孙三,社工,GH,离职\n"
     answers = {"state:状态:离职": "ended"}
-    active = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
-    assert bring("logins", left, answers) == (0, 1, 1, "该账号不能通过导入停用，请在账号页面操作。")
-    assert (list(active.all()), bring("logins", left, answers)[:3]) == ([False, True], (0, 0, 2))
+    active_flags = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
+
+    assert bring("logins", leavers_list, answers) == (0, 1, 1, "该账号不能通过导入停用，请在账号页面操作。")
+    assert (list(active_flags.all()), bring("logins", leavers_list, answers)[:3]) == ([False, True], (0, 0, 2))
+
     undo_last()
-    assert list(active.all()) == [True, True]
+    assert list(active_flags.all()) == [True, True]
 
 
 def test_closed_and_confidential_tickets(world):
-    assert [one.key for one in ask("voices", HOTLINE).open_questions] == list(CLOSED)
+    assert [question.key for question in ask("voices", HOTLINE).open_questions] == list(CLOSED)
     assert bring("voices", HOTLINE, CLOSED, community=world.gh, by=world.worker) == (3, 0, 0)
+
     voices = Voice.objects.order_by("pk")
     assert list(voices.values_list("state", "speaker_name", "speaker_phone", "for_unit")) == [
         ("answered", "", "", False),
@@ -140,8 +152,9 @@ def test_closed_and_confidential_tickets(world):
     ]
     assert [voice.thread.due is not None for voice in voices] == [False, False, True]
     assert voices[0].heard_at.isoformat() == "2025-11-03T00:05:00+00:00"
-    assert "已拆除" in [row.text for row in Sealed.objects.all()]
+    assert "已拆除" in [sealed.text for sealed in Sealed.objects.all()]
     assert not Notification.objects.exists()
     assert bring("voices", HOTLINE, dict.fromkeys(CLOSED, "keep"), community=world.gh) == (0, 0, 3)
+
     undo_last()
     assert set(voices.values_list("state", flat=True)) == {"mistake"}

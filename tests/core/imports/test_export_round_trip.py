@@ -1,4 +1,4 @@
-"""What is saved from a list of the desk comes in again as nothing new; what may not be seen is not in it."""
+"""An exported list imports again without changes, and holds nothing that the viewer may not see."""
 
 from __future__ import annotations
 
@@ -50,15 +50,16 @@ PAGES = {
 
 def bring(kind: str, data: bytes) -> ImportPlan:
     sheet = read_spreadsheet(data)
-    what = IMPORT_TYPES[kind]
-    return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=SYSTEM, now=NOW)
+    import_type = IMPORT_TYPES[kind]
+    return import_list(import_type, sheet, guess_column_mapping(import_type.fields, sheet.head), by=SYSTEM, now=NOW)
 
 
 def saved(browser: Client, address: str, form: str = "xlsx") -> bytes:
-    answer = browser.get(f"{address}{'&' if '?' in address else '?'}save={form}", headers={"accept-language": "en"})
-    assert answer.status_code == 200
-    assert f".{form}" in answer["Content-Disposition"]
-    return answer.content
+    response = browser.get(f"{address}{'&' if '?' in address else '?'}save={form}", headers={"accept-language": "en"})
+    assert response.status_code == 200
+    assert f".{form}" in response["Content-Disposition"]
+
+    return response.content
 
 
 def rows_of(data: bytes) -> list[tuple[object, ...]]:
@@ -69,71 +70,81 @@ def rows_of(data: bytes) -> list[tuple[object, ...]]:
 @prebuilt
 def town() -> Street:
     """Two estates with a building 5 each, and somebody on every list."""
-    made = build()
+    street = build()
     doors = []
     for code, name in (("B", "桂花北院"), ("C", "桂花南院")):
-        estate = place(made.gh, PlaceKind.COMPOUND, code, name)
+        estate = place(street.gh, PlaceKind.COMPOUND, code, name)
         doors.append(place(place(estate, PlaceKind.BUILDING, "5", "5幢"), PlaceKind.DOOR, "201", "5幢201"))
-    add_person(name="王桂芳", place=made.door, phone="13800001234", birth_year=1944, by=SYSTEM, now=NOW)
-    add_person(name="李志强", place=made.gh, by=SYSTEM, now=NOW)
+
+    add_person(name="王桂芳", place=street.door, phone="13800001234", birth_year=1944, by=SYSTEM, now=NOW)
+    add_person(name="李志强", place=street.gh, by=SYSTEM, now=NOW)
     add_person(name="王桂芳", place=doors[0], phone="+86 571 8800 1234", by=SYSTEM, now=NOW)
     add_person(name="王桂芳", place=doors[1], by=SYSTEM, now=NOW)
-    add_person(name="张银", place=made.yx, by=SYSTEM, now=NOW)
+    add_person(name="张银", place=street.yx, by=SYSTEM, now=NOW)
+
     group(estate, "GH:choir", GroupKind.TEAM, "南院合唱队")
     Group.objects.filter(key="GH:property").update(phone="0571-88001234", hours="每天 7:30-19:30", answers=False)
+
     facts = {"place_path": "BG/GH/", "lat_e7": 300159272, "lon_e7": 1200000000, "source": "演示", "starts_on": TODAY}
     Facility.objects.create(need="park", name="小游园", hours="24/7", step_free="yes", **facts)
     Facility.objects.create(need="market", name="菜场", hours="Mo-Sa 08:00-18:00; PH off", phone="0571-1", **facts)
+
     for minutes, words in enumerate(("路灯不亮", "=楼道里的灯\n也不亮", "-3 楼漏水"), start=3):
-        heard = NOW - timedelta(minutes=minutes)
-        intake.record_voice(by=SYSTEM, now=NOW, words=words, channel="phone", place=made.door, heard_at=heard)
+        heard_at = NOW - timedelta(minutes=minutes)
+        intake.record_voice(by=SYSTEM, now=NOW, words=words, channel="phone", place=street.door, heard_at=heard_at)
+
     assert bring("helpers", HELPERS.encode()).new == 1
     assert bring("homes", HOMES.encode()).new == 1
-    return made
+
+    return street
 
 
 @pytest.mark.parametrize("form", ["xlsx", "csv"])
 @pytest.mark.parametrize("kind", PAGES)
 def test_a_saved_list_comes_in_as_nothing_new(town: Street, kind: str, form: str) -> None:
-    data = saved(client("secretary", town.gh), PAGES[kind], form)
-    plan = bring(kind, data)
+    content = saved(client("secretary", town.gh), PAGES[kind], form)
+    plan = bring(kind, content)
+
     assert plan.problems == []
-    assert (plan.new, plan.changed, plan.same) == (0, 0, len(read_spreadsheet(data).lines))
+    assert (plan.new, plan.changed, plan.same) == (0, 0, len(read_spreadsheet(content).lines))
     assert plan.same
 
 
 def test_everything_below_a_place_is_saved_from_its_page(town: Street) -> None:
-    data = saved(client("secretary", town.gh), f"/desk/places/{town.gh.uuid}/")
-    assert bring("places", data).same == 9
-    assert rows_of(data)[1][:4] == ("楼栋", "3", "3幢", "BG/GH")
+    content = saved(client("secretary", town.gh), f"/desk/places/{town.gh.uuid}/")
+    assert bring("places", content).same == 9
+    assert rows_of(content)[1][:4] == ("楼栋", "3", "3幢", "BG/GH")
 
 
 def test_a_name_that_begins_like_a_formula_stays_text(town: Street) -> None:
     add_person(name="=1+1", place=town.gh, by=SYSTEM, now=NOW)
     book = openpyxl.load_workbook(io.BytesIO(saved(client("secretary", town.gh), "/desk/people/")))
     cells = {row[0].value: row[0] for row in book.active.iter_rows()}
+
     assert cells["=1+1"].data_type == "s"
     assert book.active.freeze_panes == "A2"
     assert b"\n'=1+1," in saved(client("secretary", town.gh, "other"), "/desk/people/", "csv").replace(b"\r", b"")
 
 
 def test_telephones_stay_masked_and_an_import_keeps_the_real_ones(town: Street) -> None:
-    data = saved(client("secretary", town.gh), "/desk/people/")
-    assert "138****1234" in {row[3] for row in rows_of(data)}
+    content = saved(client("secretary", town.gh), "/desk/people/")
+    assert "138****1234" in {row[3] for row in rows_of(content)}
+
     Person.objects.filter(birth_year=1944).update(birth_year=None)
-    assert bring("people", data).changed == 1
+    assert bring("people", content).changed == 1
     assert Person.objects.get(birth_year=1944).phone == "13800001234"
 
 
 def test_a_masked_telephone_of_somebody_new_is_named(town: Street) -> None:
     sheet = read_spreadsheet("姓名,社区,电话\n赵小兰,GH,139****0001\n钱进,GH,13900000002\n".encode())
-    people = IMPORT_TYPES["people"]
-    mapped = guess_column_mapping(people.fields, sheet.head)
+    import_type = IMPORT_TYPES["people"]
+    mapping = guess_column_mapping(import_type.fields, sheet.head)
     with translation.override("en"):
-        (told,) = people.remarks(sheet, mapped)
-    assert "row 2" in told
-    assert "new ones have none" in told
-    assert people.remarks(sheet.slice_rows(1, 1), mapped) == []
+        (remark,) = import_type.remarks(sheet, mapping)
+    assert "row 2" in remark
+    assert "new ones have none" in remark
+    assert import_type.remarks(sheet.slice_rows(1, 1), mapping) == []
+
     upload = io.BytesIO("姓名,社区,电话\n赵小兰,GH,139****0001\n".encode())
     upload.name = "名单.csv"
     page = client("secretary", town.gh).post("/desk/import/people/", {"file": upload}, follow=True)
@@ -145,6 +156,7 @@ def test_nobody_is_asked_which_map_saved_points_are_from(town: Street) -> None:
     upload = io.BytesIO(saved(secretary, PAGES["facilities"]))
     upload.name = "设施名单.xlsx"
     page = secretary.post("/desk/import/facilities/", {"file": upload}, follow=True)
+
     assert page.context["upload"].coordinates == "wgs84"
     assert "确认导入" in page.content.decode()
 
@@ -175,10 +187,12 @@ def test_saving_what_households_need_is_written_down(town: Street) -> None:
 def test_a_saved_voice_with_other_words_is_named_and_one_entered_by_mistake_is_new(town: Street) -> None:
     voice = Voice.objects.latest("pk")
     number = voice.thread.number
-    row = f"台账号,社区,说了什么\n{number},GH,%s\n"
-    plan = bring("voices", (row % "五楼漏水").encode())
-    assert [(one.line, one.column) for one in plan.problems] == [(2, "说了什么")]
+    csv_template = f"台账号,社区,说了什么\n{number},GH,%s\n"
+    plan = bring("voices", (csv_template % "五楼漏水").encode())
+
+    assert [(problem.line, problem.column) for problem in plan.problems] == [(2, "说了什么")]
     assert number in plan.problems[0].what
-    assert bring("voices", (row % "-3 楼漏水").encode()).same == 1
+    assert bring("voices", (csv_template % "-3 楼漏水").encode()).same == 1
+
     Voice.objects.filter(pk=voice.pk).update(state=Voice.State.MISTAKE)
-    assert bring("voices", (row % "-3 楼漏水").encode()).new == 1
+    assert bring("voices", (csv_template % "-3 楼漏水").encode()).new == 1

@@ -1,4 +1,4 @@
-"""A list of shops, clinics and canteens: once, corrected, and every mistake by its line."""
+"""Importing facilities: no duplicates, later corrections, and errors reported by line."""
 
 from __future__ import annotations
 
@@ -39,27 +39,33 @@ def run(text: str) -> ImportPlan:
 
 def test_the_same_list_again_makes_no_doubles_and_a_better_one_corrects(world: World) -> None:
     plan = run(LIST)
+
     assert (plan.new, plan.problems) == (2, [])
+
     market = Facility.objects.get(name="惠民菜场")
     assert (market.need, market.lat_e7, market.step_free, market.place_path) == ("market", 300010000, "yes", "BG/GH/")
-    again = run(LIST)
-    assert (again.new, again.changed, again.same) == (0, 0, 2)
-    better = run(LIST.replace("30.001,", "30.0015,"))
-    assert (better.changed, better.same) == (1, 1)
+
+    repeated_plan = run(LIST)
+    assert (repeated_plan.new, repeated_plan.changed, repeated_plan.same) == (0, 0, 2)
+
+    corrected_plan = run(LIST.replace("30.001,", "30.0015,"))
+    assert (corrected_plan.changed, corrected_plan.same) == (1, 1)
+
     market.refresh_from_db()
     assert market.lat_e7 == 300015000
 
 
 def test_kinds_are_known_by_what_people_call_them(world: World) -> None:
-    said = '设施名称,类别,社区,经纬度\n大众药房,药房,GH,"120.002,30.001"\n东门公厕,公厕,GH,"30.002, 120.003"\n'
-    assert run(said).problems == []
-    found = Facility.objects.order_by("pk").values_list("need", "lat_e7", "lon_e7")
-    assert list(found) == [("pharmacy", 300010000, 1200020000), ("toilet", 300020000, 1200030000)]
+    text = '设施名称,类别,社区,经纬度\n大众药房,药房,GH,"120.002,30.001"\n东门公厕,公厕,GH,"30.002, 120.003"\n'
+    assert run(text).problems == []
+
+    stored_facilities = Facility.objects.order_by("pk").values_list("need", "lat_e7", "lon_e7")
+    assert list(stored_facilities) == [("pharmacy", 300010000, 1200020000), ("toilet", 300020000, 1200030000)]
 
 
 def test_latitude_and_longitude_the_wrong_way_round_are_named(world: World) -> None:
     plan = run(LIST.replace("30.001,120.002", "120.002,30.001"))
-    assert [(one.line, one.column) for one in plan.problems] == [(2, "纬度")]
+    assert [(problem.line, problem.column) for problem in plan.problems] == [(2, "纬度")]
     assert "填反了" in plan.problems[0].what
 
 
@@ -75,49 +81,58 @@ def test_a_point_of_noughts_is_none(world: World) -> None:
 def bring(text: str) -> Facility:
     sheet = read_spreadsheet(text.encode())
     kind = IMPORT_TYPES["facilities"]
-    job = kind.make(by=SYSTEM, now=NOON)
-    assert job.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
-    job.write(ImportJournal())
+    importer = kind.make(by=SYSTEM, now=NOON)
+
+    assert importer.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
+
+    importer.write(ImportJournal())
     return Facility.objects.get()
 
 
 def test_a_list_needs_no_coordinates_and_keeps_those_that_are_known(world: World) -> None:
     assert bring("名称,类别,社区\n药房,药店,GH\n").point is None
     assert bring("名称,类别,社区,纬度,经度\n药房,药店,GH,30.001,120.002\n").point == (1200020000, 300010000)
-    again = bring("名称,类别,社区,开放时间\n药房,药店,GH,每天 8:00-20:00\n")
-    assert (again.point, again.hours) == ((1200020000, 300010000), "Mo-Su 08:00-20:00")
+
+    pharmacy = bring("名称,类别,社区,开放时间\n药房,药店,GH,每天 8:00-20:00\n")
+    assert (pharmacy.point, pharmacy.hours) == ((1200020000, 300010000), "Mo-Su 08:00-20:00")
 
 
 def test_points_of_a_map_app_are_put_right(world: World) -> None:
     sheet = read_spreadsheet("名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n".encode())
     kind = IMPORT_TYPES["facilities"]
-    job = kind.make(by=SYSTEM, now=NOON, coordinates="gcj02")
-    assert job.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
-    job.write(ImportJournal())
+    importer = kind.make(by=SYSTEM, now=NOON, coordinates="gcj02")
+
+    assert importer.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
+
+    importer.write(ImportJournal())
     pharmacy = Facility.objects.get()
     assert (pharmacy.lat_e7, pharmacy.lon_e7) == pytest.approx((302741000, 1201551000), abs=50)
 
 
 def test_the_page_asks_which_map_the_points_come_from(world: World) -> None:
     client = signed_in("office-1", "office", world.street)
-    amap = "名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n"
-    file = SimpleUploadedFile("设施.csv", amap.encode("utf-8-sig"))
-    page = client.post(reverse("imports:facilities"), {"file": file})["Location"]
-    first = client.get(page).content.decode()
-    assert all(name in first for name in ("高德或腾讯地图", "百度地图", "请先在上方选择坐标来源"))
-    client.post(page, {"coordinates": "gcj02"})
-    asked = client.get(page).content.decode()
-    assert "已选择" in asked
-    assert "请先在上方选择坐标来源" not in asked
+    amap_csv = "名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n"
+    file = SimpleUploadedFile("设施.csv", amap_csv.encode("utf-8-sig"))
+    staged_url = client.post(reverse("imports:facilities"), {"file": file})["Location"]
+    unanswered_page = client.get(staged_url).content.decode()
+
+    assert all(name in unanswered_page for name in ("高德或腾讯地图", "百度地图", "请先在上方选择坐标来源"))
+
+    client.post(staged_url, {"coordinates": "gcj02"})
+    answered_page = client.get(staged_url).content.decode()
+    assert "已选择" in answered_page
+    assert "请先在上方选择坐标来源" not in answered_page
+
     columns = {"name": "0", "need": "1", "community": "2", "lat": "3", "lon": "4"}
-    assert client.post(page, columns).status_code == 302
+    assert client.post(staged_url, columns).status_code == 302
+
     pharmacy = Facility.objects.get()
     assert (pharmacy.lat_e7, pharmacy.lon_e7) == pytest.approx((302741000, 1201551000), abs=50)
 
 
 def test_every_mistake_is_said_and_nothing_is_stored(world: World) -> None:
     plan = run(LIST + "饭馆,喝酒,GH,30,120,,,\n食堂,老年食堂,没有村,300,120,八点,,也许\n惠民菜场,买菜,GH,30,120,,,\n")
-    assert [(one.line, one.column) for one in plan.problems] == [
+    assert [(problem.line, problem.column) for problem in plan.problems] == [
         (4, "哪一样"), (5, "社区或村"), (5, "纬度"), (5, "开放时间"), (5, "轮椅进得去"), (6, "名称"),
     ]  # fmt: skip
     assert not Facility.objects.exists()

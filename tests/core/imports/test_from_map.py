@@ -27,13 +27,13 @@ BUILDINGS = "/desk/nearby/from-map/buildings/"
 
 
 def write_node(number: int, lon: float, lat: float = 30.0005, **tags: str) -> str:
-    said = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
-    return f'<node id="{number}" lat="{lat}" lon="{lon}">{said}</node>'
+    tag_elements = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
+    return f'<node id="{number}" lat="{lat}" lon="{lon}">{tag_elements}</node>'
 
 
 def write_way(number: int, nodes: list[int], **tags: str) -> str:
-    said = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
-    return f'<way id="{number}">' + "".join(f'<nd ref="{node}"/>' for node in nodes) + f"{said}</way>"
+    tag_elements = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
+    return f'<way id="{number}">' + "".join(f'<nd ref="{node}"/>' for node in nodes) + f"{tag_elements}</way>"
 
 
 MAP = "".join(
@@ -62,14 +62,16 @@ MAP = "".join(
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    made = build()
+    town = build()
     Place.objects.update(lat_e7=None, lon_e7=None)
     walking_network.invalidate_walking_map()
-    office = signed_in("office-1", "office", made.street)
+    office = signed_in("office-1", "office", town.street)
     upload(office, MAP)
+
     assert office.get(FACILITIES).status_code == 302, "the map is not in use yet"
+
     office.post(address(), {"do": "adopt", "seen": "1"})
-    return made
+    return town
 
 
 def list_ticks(client: Client, url: str) -> list[str]:
@@ -78,34 +80,41 @@ def list_ticks(client: Client, url: str) -> list[str]:
 
 def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    typed = street_map.facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
+    manual_facility = street_map.facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
     Facility.objects.update(lat_e7=None, lon_e7=None)
-    keys = list_ticks(worker, FACILITIES)
-    assert sorted(keys) == ["node/10", "node/11", "node/12", "node/13"]
-    assert worker.post(FACILITIES, {"community": "YX", "ticked": keys, "key": "b"}).status_code == 422
+    osm_keys = list_ticks(worker, FACILITIES)
+
+    assert sorted(osm_keys) == ["node/10", "node/11", "node/12", "node/13"]
+    assert worker.post(FACILITIES, {"community": "YX", "ticked": osm_keys, "key": "b"}).status_code == 422
+
     for _press in range(2):
-        assert worker.post(FACILITIES, {"community": "GH", "ticked": keys, "key": "b"}).status_code == 302
+        assert worker.post(FACILITIES, {"community": "GH", "ticked": osm_keys, "key": "b"}).status_code == 302
+
     assert sorted(Facility.objects.values_list("lon_e7", "name", "hours", "step_free", "source")) == [
         (1200010000, "桂花药店", "Mo-Fr 09:00-17:00", "", "看过"),
         (1200030000, "桂花路口", "", "", "OpenStreetMap"),
         (1200031000, "桂花路口（2）", "", "", "OpenStreetMap"),
         (1200040000, "公共厕所", "", "yes", "OpenStreetMap"),
     ]
+
     undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
-    assert list(Facility.objects.filter(ends_on=None).values_list("pk", "lon_e7")) == [(typed.pk, None)]
-    assert list_ticks(worker, FACILITIES) == keys
+    assert list(Facility.objects.filter(ends_on=None).values_list("pk", "lon_e7")) == [(manual_facility.pk, None)]
+    assert list_ticks(worker, FACILITIES) == osm_keys
 
 
 def test_a_building_is_placed_only_where_estate_and_number_leave_no_doubt(world: World) -> None:
-    how = {"by": SYSTEM, "now": timezone.now()}
-    estate = add_place(parent=world.gh, kind="compound", code="GHY", name="桂花园", **how)
+    by_and_now = {"by": SYSTEM, "now": timezone.now()}
+    estate = add_place(parent=world.gh, kind="compound", code="GHY", name="桂花园", **by_and_now)
     for number in "12345":
-        add_place(parent=estate, kind="building", code=number, name=f"{number}幢", **how)
+        add_place(parent=estate, kind="building", code=number, name=f"{number}幢", **by_and_now)
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    keys = list_ticks(worker, BUILDINGS)
-    signed_in("yx-worker", "worker", world.yx).post(BUILDINGS, {"ticked": keys, "key": "b"})
+    osm_keys = list_ticks(worker, BUILDINGS)
+    signed_in("yx-worker", "worker", world.yx).post(BUILDINGS, {"ticked": osm_keys, "key": "b"})
+
     assert not Place.objects.exclude(lon_e7=None).exists()
-    worker.post(BUILDINGS, {"ticked": keys, "key": "b"})
+
+    worker.post(BUILDINGS, {"ticked": osm_keys, "key": "b"})
     assert sorted(Place.objects.exclude(lon_e7=None).values_list("path", "lon_e7")) == [
         ("BG/GH/GHY/1/", 1200004000),
         ("BG/GH/GHY/2/", 1200008000),

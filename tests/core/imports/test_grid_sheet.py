@@ -70,10 +70,10 @@ def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):
 
 
 def test_the_same_sheet_again_changes_nothing_and_the_first_is_undone_whole(street):
-    finished = import_list(street, SHEET)
+    result_page = import_list(street, SHEET)
     assert preview_list(street, SHEET).response.context["plan"].same == 5
 
-    undo_import(finished)
+    undo_import(result_page)
 
     assert Person.records.count() == Household.objects.count() == 11
     assert not Dwelling.objects.exists()
@@ -83,10 +83,10 @@ def test_the_same_sheet_again_changes_nothing_and_the_first_is_undone_whole(stre
 def test_a_later_list_splits_a_stored_household_and_the_undo_joins_it_again(street):
     import_list(street, "姓名,门牌,出生年份\n禹大成,3-501,1950\n冉来顺,3-501,1985\n")
 
-    finished = import_list(street, "户号,姓名,门牌,出生年份\nH1,禹大成,3-501,1950\nH2,冉来顺,3-501,1985\n")
+    result_page = import_list(street, "户号,姓名,门牌,出生年份\nH1,禹大成,3-501,1950\nH2,冉来顺,3-501,1985\n")
     assert read_households("501") == [("H1", {"禹大成": ""}), ("H2", {"冉来顺": ""})]
 
-    undo_import(finished)
+    undo_import(result_page)
     assert read_households("501") == [("", {"禹大成": "", "冉来顺": ""})]
 
 

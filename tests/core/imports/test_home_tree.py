@@ -34,9 +34,9 @@ MIXED = "姓名,住址\n" + "".join(f"赵{name}兰,{home}\n" for name, home in z
 
 @pytest.fixture(autouse=True)
 def _community(db):
-    how = {"by": SYSTEM, "now": timezone.now()}
-    street = add_place(parent=None, kind="street", code="BG", name="百果街道", **how)
-    add_place(parent=street, kind="community", code="GH", name="桂花社区", **how)
+    by_and_now = {"by": SYSTEM, "now": timezone.now()}
+    street = add_place(parent=None, kind="street", code="BG", name="百果街道", **by_and_now)
+    add_place(parent=street, kind="community", code="GH", name="桂花社区", **by_and_now)
 
 
 def ask(text, **given):
@@ -54,10 +54,10 @@ def ask(text, **given):
 
 def bring(text, **given):
     draft = ask(text, **given)
-    how = {"by": SYSTEM, "now": timezone.now()}
-    source = history.create_import_record(kind="people", name="名单", data=text.encode(), **how)
+    by_and_now = {"by": SYSTEM, "now": timezone.now()}
+    source = history.create_import_record(kind="people", name="名单", data=text.encode(), **by_and_now)
     plan = import_list(
-        IMPORT_TYPES["people"], draft.sheet, draft.mapped, community=draft.community, source=source, **how
+        IMPORT_TYPES["people"], draft.sheet, draft.mapped, community=draft.community, source=source, **by_and_now
     )
     history.mark_import_done(source)
     return plan, source
@@ -69,10 +69,13 @@ def list_homes():
 
 def test_one_address_column_makes_the_tree_once_and_is_undone():
     plan, source = bring(MIXED)
+
     assert (plan.problems, list_homes()) == ([], list(HOMES.values()))
     assert [find_place_by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
-    again = bring(MIXED)[0]
-    assert (again.problems, again.same, Place.objects.count()) == ([], 6, 12)
+
+    second_plan = bring(MIXED)[0]
+    assert (second_plan.problems, second_plan.same, Place.objects.count()) == ([], 6, 12)
+
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
     assert Place.objects.count() == 2
 
@@ -87,13 +90,16 @@ def test_two_spellings_of_an_estate_are_asked_about(answer, second):
     text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花院3幢202\n"
     (question,) = ask(text).open_questions
     bring(text, **{question.key: answer})
+
     assert list_homes() == ["BG/GH/GHY/3/201/", second]
 
 
 def test_a_later_list_adds_a_building_only_when_told_to():
     bring("姓名,住址\n赵春兰,3-201\n")
     text = "姓名,住址\n钱秋生,33-201\n"
-    assert [one.line for one in bring(text)[0].problems] == [2]
+
+    assert [problem.line for problem in bring(text)[0].problems] == [2]
+
     bring(text, **{"buildings:GH": "create"})
     assert list_homes() == ["BG/GH/3/201/", "BG/GH/33/201/"]
 
@@ -126,20 +132,22 @@ def test_an_address_makes_these_places_and_finds_them_again(written, names):
 
 @pytest.mark.parametrize("written", ["201", "201室", "在外地", "3幢201、202", "12号", "1948"])
 def test_what_is_no_address_makes_no_place(written):
-    assert [one.line for one in bring(f"姓名,住址\n赵春兰,{written}\n")[0].problems] == [2]
+    assert [problem.line for problem in bring(f"姓名,住址\n赵春兰,{written}\n")[0].problems] == [2]
     assert Place.objects.count() == 2
 
 
 def test_an_estate_is_not_taken_for_its_second_phase():
     bring("姓名,住址\n赵春兰,桂花园二期3幢201\n")
     bring("姓名,住址\n钱秋生,桂花园3幢201\n", **{"buildings:GH": "create"})
+
     assert list_homes() == ["BG/GH/GHYE/3/201/", "BG/GH/GHY/3/201/"]
     assert find_place_by_address("BG/GH/", "桂花园3幢201").path == "BG/GH/GHY/3/201/"
 
 
 def test_a_row_that_may_be_in_two_estates_goes_back_unless_she_says_which():
     text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,银河湾3幢201\n孙冬梅,3-202\n"
-    assert [one.line for one in bring(text)[0].problems] == [4]
+    assert [problem.line for problem in bring(text)[0].problems] == [4]
+
     bring(text, **{"estate:桂花园|银河湾:1:GH": "银河湾"})
     assert list_homes()[-1] == "BG/GH/YHW/3/202/"
 
@@ -151,6 +159,7 @@ def test_a_sheet_named_after_an_estate_is_asked_about():
     draft = prepare_import_draft(
         IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, community=community, given=given
     )
+
     assert draft.tree == [("桂花社区 · 银河苑", [("3幢", "", 1, 1)])]
 
 
@@ -164,16 +173,19 @@ def test_the_parts_of_a_long_list_share_their_buildings():
     draft = ask("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
     for start in range(3):
         part = draft.sheet.slice_rows(start, start + 1)
-        how = {"by": SYSTEM, "now": timezone.now()}
+        by_and_now = {"by": SYSTEM, "now": timezone.now()}
         assert import_list(
-            IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **how
+            IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **by_and_now
         ).new
+
     assert list_homes() == ["BG/GH/GHY/3/201/", "BG/GH/GHY/3/202/", "BG/GH/YHW/3/201/"]
 
 
 def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
     rows = "姓名,住址\n赵春兰,3幢201\n赵夏兰,同上\n赵秋兰,〃\n赵冬兰,3幢202\n,\n赵梅兰,同上\n"
-    assert [one.line for one in bring(rows)[0].problems] == [7]
+
+    assert [problem.line for problem in bring(rows)[0].problems] == [7]
+
     bring(rows.partition("\n,\n")[0])
     assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == [
         *["BG/GH/3/201/"] * 3,
@@ -184,8 +196,11 @@ def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
 def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
     rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
     sheet = strip_error_column_and_example_rows(read_spreadsheet(rows.encode()))
-    how = {"by": SYSTEM, "now": timezone.now(), "community": Place.objects.get(code="GH")}
+    by_and_now = {"by": SYSTEM, "now": timezone.now(), "community": Place.objects.get(code="GH")}
+
     assert [
-        one.line
-        for one in import_list(IMPORT_TYPES["people"], sheet, guess_column_mapping(PEOPLE, sheet.head), **how).problems
+        problem.line
+        for problem in import_list(
+            IMPORT_TYPES["people"], sheet, guess_column_mapping(PEOPLE, sheet.head), **by_and_now
+        ).problems
     ] == [3]

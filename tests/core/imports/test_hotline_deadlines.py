@@ -39,8 +39,9 @@ def test_the_deadline_is_read_and_rules_where_it_is_earlier(
     world: World, written: str, due: str, waits_until: str
 ) -> None:
     assert counts(bring(LIST.format(written), world.gh)) == (1, 0, 0)
+
     moments = Voice.objects.values_list("heard_at", "handed_at", "ticket_due_at", "due_at").get()
-    assert [f"{one.astimezone(ZONE):%m-%d %H:%M}" for one in moments] == [
+    assert [f"{moment.astimezone(ZONE):%m-%d %H:%M}" for moment in moments] == [
         "03-02 09:05",
         "03-02 09:05",
         due,
@@ -67,8 +68,10 @@ def test_secrecy_is_kept_with_or_without_the_telephone(world: World, answer: str
     text = (
         "工单编号,诉求人,来电号码,是否保密,诉求内容,住址\nDH2603020001,甄女士,13900001234,是,甄女士说楼上搭建,3-201\n"
     )
+
     assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
     assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
+
     voice = Voice.objects.get()
     assert voice.words.text == "***说楼上搭建"
     assert (voice.speaker_label, voice.telephone, voice.place, voice.address) == ("保密来电人", phone, world.gh, "")

@@ -1,4 +1,4 @@
-"""Exports of hotlines as cities write them: columns by other names, rounded tickets, half a day for a time."""
+"""Hotline exports as cities write them: other headings, rounded ticket numbers, times such as "上午"."""
 
 from __future__ import annotations
 
@@ -41,6 +41,7 @@ def world(db: None) -> World:
 )
 def test_another_city_writes_other_heads(world: World, head: str, row: str, said: tuple[str, ...]) -> None:
     assert counts(bring(f"{head}\n{row}\n", world.gh)) == (1, 0, 0)
+
     voice = Voice.objects.select_related("words").get()
     when = f"{voice.heard_at.astimezone(ZONE):%m-%d %H:%M}"
     assert (voice.ticket, when, voice.speaker_name, voice.speaker_phone, voice.where, voice.words.text) == said
@@ -72,6 +73,7 @@ def test_morning_and_afternoon_are_two_calls(world: World) -> None:
 def test_two_callers_may_say_the_same_in_the_same_minute(world: World, callers: tuple[str, str]) -> None:
     rows = [f"2025/11/14 9:05,{name},停水了\n" for name in callers]
     text = "时间,来电人,内容\n" + "".join(rows)
+
     assert counts(bring(text, world.gh)) == (2, 0, 0)
     assert counts(bring(text, world.gh)) == (0, 2, 0)
 
@@ -89,9 +91,10 @@ def test_two_callers_may_say_the_same_in_the_same_minute(world: World, callers: 
 def test_only_tickets_that_a_spreadsheet_rounded_are_left_out_and_named(
     world: World, tickets: tuple[str, str], left: set[str]
 ) -> None:
-    rows = "".join(f"{ticket},2025/11/3 9:0{n},第 {n} 盏灯不亮\n" for n, ticket in enumerate(tickets))
+    rows = "".join(f"{ticket},2025/11/3 9:0{index},第 {index} 盏灯不亮\n" for index, ticket in enumerate(tickets))
     text = f"工单编号,受理时间,诉求内容\n{rows}"
     sheet = read_spreadsheet(text.encode())
+
     assert [
         "2 行" in said for said in IMPORT_TYPES["voices"].remarks(sheet, guess_column_mapping(VOICES, sheet.head))
     ] == [True] * ("" in left)
@@ -114,7 +117,7 @@ def test_a_telephone_saved_as_a_decimal_gains_no_digit(world: World) -> None:
 
 def test_a_wrong_date_is_reported_in_its_own_column(world: World) -> None:
     plan = bring("日期,时间,内容\n3/10/2025,9:05,停水了\n前些天,,停电了\n2025-10-03,饭后,停气了\n", world.gh)
-    assert [one.column for one in plan.problems] == ["哪一天", "哪一天", "什么时候说的"]
+    assert [problem.column for problem in plan.problems] == ["哪一天", "哪一天", "什么时候说的"]
 
 
 def test_the_category_of_the_hotline_is_kept(world: World) -> None:

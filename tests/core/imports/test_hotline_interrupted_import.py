@@ -1,4 +1,4 @@
-"""A hotline's list that is cut off, or brought in by two at once: every message is a voice, and only one."""
+"""An interrupted or concurrent import of a hotline list still stores each message exactly once."""
 
 from __future__ import annotations
 
@@ -32,13 +32,13 @@ from tests.browsers import signed_in
 from tests.child_processes import nursery
 from tests.world import NOON, build
 
-# rows written at a time, and of the list
+# -
 SOME = 10
 ALL = 70
 
 
 def the_list(first: int, last: int) -> str:
-    """Every third message has no ticket number, every second no caller."""
+    """Only every third message has a ticket number, and only every second a caller."""
     rows = [
         f"{'' if n % 3 else 20251103000 + n},{'' if n % 2 else f'来电人{n}'},2025/11/3 9:{n % 60:02},第 {n} 盏灯不亮"
         for n in range(first, last)
@@ -51,7 +51,7 @@ def words() -> list[str]:
 
 
 def every(last: int) -> list[str]:
-    return sorted(f"第 {n} 盏灯不亮" for n in range(last))
+    return sorted(f"第 {number} 盏灯不亮" for number in range(last))
 
 
 def bring(path: Path) -> message_import.MessageImportResult:
@@ -60,13 +60,16 @@ def bring(path: Path) -> message_import.MessageImportResult:
 
 
 def child(word: str) -> None:
-    """In a process of its own: bring a list in by the command or as a job; says when rows are written, not yet kept."""
+    """Import in a child process and report each batch before it commits.
+
+    `word`: "command FILE" or "HOURS MEDIA_ROOT".
+    """
     from django.conf import settings  # noqa: PLC0415
 
-    real = VoicesImport.write
+    original_write = VoicesImport.write
 
     def aloud(self: VoicesImport, journal: ImportJournal) -> None:
-        real(self, journal)
+        original_write(self, journal)
         sys.stdout.write("in step\n")
         sys.stdout.flush()
         time.sleep(0.02)
@@ -74,11 +77,12 @@ def child(word: str) -> None:
     VoicesImport.write = aloud  # type: ignore[method-assign]
     message_import.BATCH = SOME
     registry.register(replace(IMPORT_TYPES["voices"], batch=SOME))
-    hours, _, where = word.partition(" ")
+
+    hours, _, path = word.partition(" ")
     if hours == "command":
-        bring(Path(where))
+        bring(Path(path))
     else:
-        settings.MEDIA_ROOT = where
+        settings.MEDIA_ROOT = path
         run_next_job(lambda: timezone.now() + timedelta(hours=int(hours)))
 
 
@@ -89,18 +93,22 @@ def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path:
     path = tmp_path / "热线.csv"
     path.write_text(the_list(0, ALL // 2), encoding="utf-8")
     file = SimpleUploadedFile("热线.csv", the_list(ALL // 2 - SOME, ALL).encode())
-    staged = worker.post("/desk/import/voices/", {"file": file})["Location"]
+    staged_url = worker.post("/desk/import/voices/", {"file": file})["Location"]
     columns = {"id": "0", "user": "1", "time": "2", "words": "3", "whose": "GH", "key": "1"}
-    assert "/jobs/" in worker.post(staged, columns)["Location"]
+
+    assert "/jobs/" in worker.post(staged_url, columns)["Location"]
+
     with nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
         for steps in (1, 3):
             assert cradle.killed_after(f"command {path}", steps)
         assert 0 < Voice.objects.count() < ALL // 2
         list(cradle.child(f"command {path}"))
         assert words() == every(ALL // 2)
+
         for hour in (1, 2, 3):
             assert cradle.killed_after(f"{hour} {settings.MEDIA_ROOT}", hour)
         list(cradle.child(f"4 {settings.MEDIA_ROOT}"))
+
     assert words() == every(ALL)
     assert sum(Import.objects.values_list("new", flat=True)) == ALL, "and every one can be undone"
     assert list(checks.run_integrity_checks()) == []
@@ -110,23 +118,25 @@ def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path:
 def test_two_who_bring_in_overlapping_months_at_once(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(message_import, "BATCH", SOME)
     build()
-    start = threading.Barrier(2)
+    barrier = threading.Barrier(2)
 
     def clerk(path: Path) -> None:
-        start.wait()
+        barrier.wait()
         while True:
-            with suppress(OperationalError):  # busy for twenty seconds: she starts again
+            with suppress(OperationalError):  # the database stayed busy for twenty seconds: try again
                 bring(path)
                 break
         connections.close_all()
 
-    clerks = []
+    threads = []
     for first, last in ((0, 50), (20, ALL)):
         path = tmp_path / f"{first}.csv"
         path.write_text(the_list(first, last), encoding="utf-8")
-        clerks.append(threading.Thread(target=clerk, args=(path,)))
-    for one in clerks:
-        one.start()
-    for one in clerks:
-        one.join()
+        threads.append(threading.Thread(target=clerk, args=(path,)))
+
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
     assert words() == every(ALL)

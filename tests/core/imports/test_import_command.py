@@ -32,15 +32,17 @@ def import_(tmp_path):
 
 def test_dry_run_then_real_then_again(import_, capsys):
     text = "姓名,门牌\n王桂芳,3-201\n"
+
     assert import_(text, "--community", "GH", "--dry-run") == 0
     assert not Person.objects.exists()
     assert import_(text, "--community", "GH") == 0
     assert import_(text, "--community", "GH") == 0
     assert Person.objects.get().place_path == "BG/GH/3/201/"
-    said = capsys.readouterr().out
-    assert "试运行" in said
-    assert "新增 1" in said
-    assert "无变化 1" in said
+
+    output = capsys.readouterr().out
+    assert "试运行" in output
+    assert "新增 1" in output
+    assert "无变化 1" in output
 
 
 def test_mistakes_are_written_down(import_, capsys, tmp_path):
@@ -73,6 +75,7 @@ def test_no_such_file(capsys, tmp_path):
     parser = argparse.ArgumentParser()
     add_list_import_parsers(parser.add_subparsers(required=True))
     args = parser.parse_args(["units", str(tmp_path / "no.csv")])
+
     assert args.run(args) == 2
     assert "文件不存在" in capsys.readouterr().out
 
@@ -80,11 +83,13 @@ def test_no_such_file(capsys, tmp_path):
 def test_good_rows_come_in_and_the_others_go_into_a_file(import_, capsys, tmp_path):
     errors = tmp_path / "errors.csv"
     text = "姓名,门牌,爱好\n王,3-201,跳舞\n李,99-1,\n"
+
     assert import_(text, "--community", "GH", "--good-rows", "--errors", str(errors)) == 1
     assert Person.objects.get().name == "王"
-    said = capsys.readouterr().out
-    assert "未读取的列：爱好" in said
-    assert "有 1 行未导入" in said
+
+    output = capsys.readouterr().out
+    assert "未读取的列：爱好" in output
+    assert "有 1 行未导入" in output
     assert errors.read_text("gb18030").splitlines()[0] == "姓名,门牌,爱好,哪里不对"
     assert import_(errors.read_text("gb18030").replace("99-1", "3-202"), "--community", "GH") == 0
     assert Person.objects.count() == 2
@@ -95,12 +100,14 @@ def test_an_import_is_undone_by_its_number(import_, capsys):
     add_list_import_parsers(parser.add_subparsers(required=True))
     import_("姓名,门牌\n王桂芳,3-201\n", "--community", "GH")
     number = re.search(r"mulin import undo (\S+)", capsys.readouterr().out)[1]
-    for words, status, told in (
+
+    for arguments, status, expected_text in (
         (["undo"], 0, "新增 1"),
         (["undo", number], 0, "已全部撤销"),
         (["undo", str(uuid4())], 2, "未找到"),
     ):
-        args = parser.parse_args(words)
+        args = parser.parse_args(arguments)
         assert args.run(args) == status
-        assert told in capsys.readouterr().out
+        assert expected_text in capsys.readouterr().out
+
     assert not Person.objects.exists()

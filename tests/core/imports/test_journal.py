@@ -16,30 +16,40 @@ pytestmark = pytest.mark.django_db
 def bring(kind, text):
     sheet = read_spreadsheet(text.encode())
     journal = ImportJournal()
-    job = IMPORT_TYPES[kind].make(by=SYSTEM, now=NOW)
-    assert not job.check(sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)).problems
-    job.write(journal)
+    importer = IMPORT_TYPES[kind].make(by=SYSTEM, now=NOW)
+
+    assert not importer.check(sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)).problems
+
+    importer.write(journal)
     return list(journal.list_written_rows())
 
 
 def test_the_journal_knows_what_a_list_made_and_what_it_changed():
     build()
-    made = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n李建国,GH,,\n")
-    assert [(one.model, one.old) for one in made] == [(Place, None), (Person, None), (Person, None)]
-    (changed,) = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n李建国,GH,,\n")
-    assert changed.pk == Person.objects.get(name="王桂芳").pk
-    assert (changed.old, changed.new) == ({"phone": "13800001234"}, {"phone": "13900001234"})
+    created_rows = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n李建国,GH,,\n")
+
+    assert [(written_row.model, written_row.old) for written_row in created_rows] == [
+        (Place, None),
+        (Person, None),
+        (Person, None),
+    ]
+
+    (changed_row,) = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n李建国,GH,,\n")
+    assert changed_row.pk == Person.objects.get(name="王桂芳").pk
+    assert (changed_row.old, changed_row.new) == ({"phone": "13800001234"}, {"phone": "13900001234"})
 
 
 def test_a_place_and_a_unit_of_a_list_are_taken_down():
     build()
-    (made,) = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
-    (changed,) = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,九幢,GH\n")
-    assert (made.pk, made.old, changed.pk, changed.old) == (
-        changed.pk, None, made.pk, {"name": "9幢", "name_key": "9幢"},
+    (created_row,) = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
+    (changed_row,) = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,九幢,GH\n")
+
+    assert (created_row.pk, created_row.old, changed_row.pk, changed_row.old) == (
+        changed_row.pk, None, created_row.pk, {"name": "9幢", "name_key": "9幢"},
     )  # fmt: skip
-    (unit,) = bring("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
-    assert unit.old is None
+
+    (unit_row,) = bring("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
+    assert unit_row.old is None
 
 
 def test_the_first_twenty_changes_are_kept_and_all_are_counted():
@@ -49,5 +59,6 @@ def test_the_first_twenty_changes_are_kept_and_all_are_counted():
         row.note_change("王桂芳", "电话", None, "13800001234")
         row.note_change("王桂芳", "出生年份", 1944, 1944)
         plan.add_changes(row.changes)
+
     assert (len(plan.changes), plan.altered) == (FIRST_CHANGES, 30)
     assert (plan.changes[0].line, plan.changes[0].old, plan.changes[0].new) == (2, "", "13800001234")

@@ -37,7 +37,7 @@ def run(kind, text, by=SYSTEM, community=None):
 
 
 def said(plan):
-    return [(one.line, one.column) for one in plan.problems]
+    return [(problem.line, problem.column) for problem in plan.problems]
 
 
 def counts(plan):
@@ -54,19 +54,23 @@ PEOPLE = (
 
 def test_people_come_in_with_their_doors_and_households(town):
     plan = run("people", PEOPLE)
+
     assert (counts(plan), plan.problems) == ((3, 0, 0), [])
-    rows = {row.name: row for row in Person.objects.select_related("place", "household__door")}
-    assert {name: row.place_path for name, row in rows.items()} == {
+
+    people = {person.name: person for person in Person.objects.select_related("place", "household__door")}
+    assert {name: person.place_path for name, person in people.items()} == {
         "王桂芳": "BG/GH/3/201/", "𠮷田👵": "BG/GH/4/2-101/", "阿依古丽·买买提": "BG/YX/6/1/",
     }  # fmt: skip
-    assert rows["王桂芳"].phone == "13800001234"
-    assert all(row.household.door == row.place for row in rows.values())
+    assert people["王桂芳"].phone == "13800001234"
+    assert all(person.household.door == person.place for person in people.values())
 
 
 def test_the_same_list_again_makes_no_doubles(town):
     run("people", PEOPLE)
+
     assert counts(run("people", PEOPLE)) == (0, 0, 3)
     assert (Person.objects.count(), Household.objects.count()) == (3, 3)
+
     plan = run("people", PEOPLE.replace("13800001234", "13900001234"))
     assert counts(plan) == (0, 1, 2)
     assert Person.objects.get(name="王桂芳").phone == "13900001234"
@@ -75,20 +79,23 @@ def test_the_same_list_again_makes_no_doubles(town):
 def test_an_empty_cell_changes_nothing(town):
     run("people", PEOPLE)
     run("people", "姓名,社区,门牌,电话,出生年份\n王桂芳,GH,3-201,,\n")
-    row = Person.objects.get(name="王桂芳")
-    assert (row.phone, row.birth_year) == ("13800001234", 1944)
+    person = Person.objects.get(name="王桂芳")
+
+    assert (person.phone, person.birth_year) == ("13800001234", 1944)
 
 
 def test_a_number_of_the_list_finds_her_after_a_move(town):
     run("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
     assert counts(run("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,4-101\n")) == (0, 1, 0)
-    row = Person.objects.select_related("household__door").get()
-    assert (row.place_path, row.household.door.path) == ("BG/GH/4/101/", "BG/GH/4/101/")
+
+    person = Person.objects.select_related("household__door").get()
+    assert (person.place_path, person.household.door.path) == ("BG/GH/4/101/", "BG/GH/4/101/")
 
 
 def test_a_number_with_another_name_is_asked_about(town):
     run("people", "编号,姓名,社区,门牌\nA001,王桂芳,GH,3-201\n")
     plan = run("people", "编号,姓名,社区,门牌\nA001,王桂英,GH,4-101\n")
+
     assert said(plan) == [(2, "姓名")]
     assert "王桂芳（3幢201）" in plan.problems[0].what
     assert counts(run("people", "编号,姓名,社区,门牌,同一位\nA001,王桂英,GH,4-101,是\n")) == (0, 1, 0)
@@ -98,6 +105,7 @@ def test_a_number_with_another_name_is_asked_about(town):
 def test_who_was_registered_by_hand_is_not_doubled(town):
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     assert counts(run("people", PEOPLE)) == (2, 1, 0)
+
     wang.refresh_from_db()
     assert wang.phone == "13800001234"
 
@@ -126,11 +134,12 @@ def test_every_mistake_is_told_and_nothing_comes_in(town):
         "辛,,3-201,,\n"
         "好 的,GH,３幢２０１,,\n",
     )
+
     assert said(plan) == [
         (3, "姓名"), (4, "姓名"), (5, "社区或村"), (6, "门牌"), (7, "门牌"), (8, "电话"), (9, "出生年份"),
         (10, "出生年份"), (11, "出生年份"), (12, "社区或村"), (13, "姓名"),
     ]  # fmt: skip
-    assert all(one.what for one in plan.problems)
+    assert all(problem.what for problem in plan.problems)
     assert not Person.objects.exists()
     assert Place.objects.filter(kind=Kind.DOOR).count() == 1
 
@@ -157,7 +166,7 @@ def test_every_fault_of_a_row_is_told_at_once(town, kind, row, columns):
     plan = run(kind, row)
     assert {line for line, _column in said(plan)} == {2}
     assert sorted(column for _line, column in said(plan)) == sorted(columns)
-    assert all(one.what.endswith("。") for one in plan.problems)
+    assert all(problem.what.endswith("。") for problem in plan.problems)
     assert (plan.rows, counts(plan)) == (1, (0, 0, 0))
 
 
@@ -178,6 +187,7 @@ def test_telephones_whose_nought_is_lost_must_be_text():
     plan = import_list(
         IMPORT_TYPES["people"], Sheet(head, (SheetRow(2, cells),)), {"name": 0, "phone": 1}, by=SYSTEM, now=NOW
     )
+
     assert said(plan) == [(2, "社区或村"), (2, "电话")]
     assert "文本" in plan.problems[1].what
 
@@ -205,9 +215,10 @@ def test_a_worker_brings_in_only_her_own(town):
 def test_somebody_of_another_place_is_not_taken_over(town):
     run("people", "姓名,社区,电话\n王桂芳,YX,13800001234\n")
     head = "姓名,社区,电话,同一位\n"
-    asked = run("people", f"{head}王桂芳,GH,13800001234,\n", by=town.worker)
-    assert said(asked) == [(2, "姓名")]
-    assert "银杏" not in asked.problems[0].what
+    plan = run("people", f"{head}王桂芳,GH,13800001234,\n", by=town.worker)
+
+    assert said(plan) == [(2, "姓名")]
+    assert "银杏" not in plan.problems[0].what
     assert said(run("people", f"{head}王桂芳,GH,13800001234,是\n", by=town.worker)) == [(2, "社区或村")]
     assert Person.objects.get().place == town.yx
     assert counts(run("people", f"{head}王桂芳,GH,13800001234,不是\n", by=town.worker)) == (1, 0, 0)
@@ -228,8 +239,9 @@ PLACES = (
 def test_a_tree_of_places(town):
     assert counts(run("places", PLACES)) == (6, 0, 1)
     assert queries.find_place_by_address("BG/HT/", "荷塘苑8-101").path == "BG/HT/A/8/101/"
-    lotus = Place.objects.get(code="HT")
-    assert (lotus.lat_e7, lotus.lon_e7, lotus.name_en, lotus.parent) == (
+
+    lotus_pond = Place.objects.get(code="HT")
+    assert (lotus_pond.lat_e7, lotus_pond.lon_e7, lotus_pond.name_en, lotus_pond.parent) == (
         301000000,
         1202000000,
         "Lotus Pond",
@@ -237,8 +249,9 @@ def test_a_tree_of_places(town):
     )
     assert counts(run("places", PLACES)) == (0, 0, 7)
     assert counts(run("places", PLACES.replace("荷塘苑", "荷花苑").replace("30.1", "30.2"))) == (0, 2, 5)
-    lotus.refresh_from_db()
-    assert (lotus.lat_e7, Place.objects.get(path="BG/HT/A/").name) == (302000000, "荷花苑")
+
+    lotus_pond.refresh_from_db()
+    assert (lotus_pond.lat_e7, Place.objects.get(path="BG/HT/A/").name) == (302000000, "荷花苑")
 
 
 def test_places_from_nothing():
@@ -262,6 +275,7 @@ def test_what_is_wrong_with_places(town):
         "楼栋,9,又9幢,GH,,\n"
         "小区,3,三幢变小区,GH,,\n",
     )
+
     assert said(plan) == [
         (2, "类别"), (3, "代号"), (4, "名称"), (5, "在哪里下面"), (6, "在哪里下面"), (7, "类别"), (8, "纬度"),
         (9, "经度"), (11, "代号"), (12, "类别"),
@@ -281,8 +295,9 @@ def test_units(town):
     assert counts(run("units", UNITS)) == (2, 1, 0)
     assert counts(run("units", UNITS)) == (0, 0, 3)
     assert Group.objects.get(key="GH:property").phone == "0571-88001234"
-    water = Group.objects.get(name="水务所")
-    assert (water.place, water.answers) == (town.street, True)
+
+    water_works = Group.objects.get(name="水务所")
+    assert (water_works.place, water_works.answers) == (town.street, True)
     assert Group.objects.get(name="邻里社团").answers is False
     assert counts(run("units", UNITS.replace("8-17", "9-17"))) == (0, 1, 2)
 
@@ -301,6 +316,7 @@ def test_what_is_wrong_with_units(town):
         "己,物业,GH,,,\n"
         "庚,物业,3,,,\n",
     )
+
     assert said(plan) == [
         (2, "类别"), (3, "名称"), (4, "在哪里"), (5, "电话"), (6, "承接事项"), (7, "代号"), (9, "名称"), (10, "在哪里"),
     ]  # fmt: skip
@@ -338,16 +354,21 @@ def test_a_fault_in_the_middle_leaves_nothing(town, monkeypatch):
 def test_the_atlas_finds_what_the_database_finds(town, text):
     for code, name in (("A", "甲苑"), ("B", "乙苑")):
         place(place(town.gh, Kind.COMPOUND, code, name), Kind.BUILDING, "8", "8幢")
-    for written in ("4-1-101", "4-2-101", "甲苑8-1"):
-        town.at(written)
-    atlas = PlaceIndex()
+
+    for address in ("4-1-101", "4-2-101", "甲苑8-1"):
+        town.at(address)
+
+    place_index = PlaceIndex()
     try:
-        home = atlas.resolve_address(atlas.find_place_by_name("GH"), text, "door")
+        home = place_index.resolve_address(place_index.find_place_by_name("GH"), text, "door")
     except Wrong:
         home = None
-    found = queries.find_place_by_address("BG/GH/", text)
-    assert (home.place if home and home.door is None else None) == found
-    if found is None:
+
+    stored_place = queries.find_place_by_address("BG/GH/", text)
+
+    assert (home.place if home and home.door is None else None) == stored_place
+
+    if stored_place is None:
         if home is None:
             with pytest.raises(Refusal):
                 get_or_create_door(community=town.gh, text=text, by=SYSTEM, now=NOW)
@@ -356,6 +377,8 @@ def test_the_atlas_finds_what_the_database_finds(town, text):
 
 
 def test_a_long_list_asks_few_questions(town, django_assert_max_num_queries):
-    text = "姓名,社区,门牌,电话\n" + "".join(f"居民{n},GH,3-{n + 300},1380000{n:04}\n" for n in range(1000))
+    text = "姓名,社区,门牌,电话\n" + "".join(
+        f"居民{index},GH,3-{index + 300},1380000{index:04}\n" for index in range(1000)
+    )
     with django_assert_max_num_queries(70):  # SQLite takes 999 values a statement: some forty residents
         assert counts(run("people", text)) == (1000, 0, 0)

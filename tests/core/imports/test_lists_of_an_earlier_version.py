@@ -1,6 +1,5 @@
-"""A database in which an earlier version wrote residents: its lists come in again, and nothing happens.
-
-That version kept the number of the row beside the person, and not which list it was from.
+"""Lists that an earlier version imported change nothing when they are imported again.\n\nThat version stored the
+row number with the person, but not which list it came from.
 """
 
 from __future__ import annotations
@@ -46,12 +45,14 @@ print(sorted(Person.records.values_list("pk", "name", "place_path", "birth_year"
 
 
 def bring(home: Home, file: Path, people: list[tuple[str, ...]], community: str = "GH") -> str:
-    """What the command prints for a roll of these people, counted from 1."""
+    """Import these people, numbered from 1, with the command and return its output."""
     rows = [",".join([str(number), *person]) for number, person in enumerate(people, start=1)]
     file.write_text("\n".join(["编号,姓名,门牌,出生年份,电话", *rows, ""]))
-    done = home.run("import", "people", "--community", community, str(file))
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    process = home.run("import", "people", "--community", community, str(file))
+
+    assert process.returncode == 0, process.stdout + process.stderr
+
+    return process.stdout
 
 
 @pytest.mark.soak  # two minutes of migrating back and forth
@@ -60,11 +61,15 @@ def test_a_roll_that_is_there_already_changes_nothing(tmp_path: Path) -> None:
     with new_home(tmp_path) as home:
         schema_dump.furnish(home.folder, home.url)
         home.ask(AS_THAT_VERSION)
-        before = home.ask(PRINT)
-        assert before.count("BG/GH/") == len(PEOPLE)
+        people_before = home.ask(PRINT)
+
+        assert people_before.count("BG/GH/") == len(PEOPLE)
+
         for people in (PEOPLE, PEOPLE[::-1]):  # as it was, and numbered anew
             assert "新增 0，更新 0，无变化 4" in bring(home, tmp_path / "roll.csv", people)
-        assert home.ask(PRINT) == before
-        others = [("周阿婆", "6-1", "1939", ""), ("竺大伯", "6-2", "1950", "")]  # 1 and 2 in another community
-        assert "新增 2，更新 0，无变化 0" in bring(home, tmp_path / "roll.csv", others, "YX")
-        assert home.ask(PRINT).startswith(before[:-1])
+
+        assert home.ask(PRINT) == people_before
+
+        other_people = [("周阿婆", "6-1", "1939", ""), ("竺大伯", "6-2", "1950", "")]  # 1 and 2 in another community
+        assert "新增 2，更新 0，无变化 0" in bring(home, tmp_path / "roll.csv", other_people, "YX")
+        assert home.ask(PRINT).startswith(people_before[:-1])

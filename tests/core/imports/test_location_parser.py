@@ -37,15 +37,16 @@ def world(db: None) -> World:
 def test_a_place_is_found_and_what_was_written_stays(
     world: World, *, named: str, spot: str, home: str, path: str, where: str
 ) -> None:
-    place, kept = LocationResolver(by=SYSTEM, community=world.street).resolve_location(named, spot, home)
-    assert (place.path, kept) == (path, where)
+    place, kept_text = LocationResolver(by=SYSTEM, community=world.street).resolve_location(named, spot, home)
+    assert (place.path, kept_text) == (path, where)
 
 
 def test_the_chosen_community_is_meant_unless_the_address_names_another_in_full(world: World) -> None:
-    found = LocationResolver(by=world.worker, community=world.gh)
-    assert found.resolve_location("", "银杏树下", "")[0] == world.gh
+    resolver = LocationResolver(by=world.worker, community=world.gh)
+    assert resolver.resolve_location("", "银杏树下", "")[0] == world.gh
+
     with pytest.raises(Wrong, match="您没有银杏里社区的登记权限"):
-        found.resolve_location("", "银杏里社区门口", "")
+        resolver.resolve_location("", "银杏里社区门口", "")
 
 
 @pytest.mark.parametrize(
@@ -60,6 +61,7 @@ def test_the_longer_name_is_meant(world: World) -> None:
     Place.objects.create(
         kind="community", code="XC", path="BG/XC/", name="新村社区", name_key="新村社区", parent=world.street
     )
+
     assert (
         LocationResolver(by=SYSTEM, community=world.street).resolve_location("", "桂花新村社区门口", "")[0] == world.gh
     )

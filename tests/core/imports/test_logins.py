@@ -33,13 +33,20 @@ def world():
 
 
 def bring(rows, by=SYSTEM):
-    data = (HEAD + rows).encode()
-    kind = IMPORT_TYPES["logins"]
+    content = (HEAD + rows).encode()
+    import_type = IMPORT_TYPES["logins"]
     now = timezone.now()
-    sheet = read_spreadsheet(data)
-    source = history.create_import_record(kind="logins", name="人.csv", data=data, by=by, now=now)
+    sheet = read_spreadsheet(content)
+
+    source = history.create_import_record(kind="logins", name="人.csv", data=content, by=by, now=now)
     plan = import_list(
-        kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=by, now=now, leave_out=True, source=source
+        import_type,
+        sheet,
+        guess_column_mapping(import_type.fields, sheet.head),
+        by=by,
+        now=now,
+        leave_out=True,
+        source=source,
     )
     history.mark_import_done(source)
     return plan, source
@@ -55,8 +62,9 @@ def test_roles_places_and_namesakes(world):
         f"周强,街道办,,,\n吴师傅,单位人员,,,{world.property.name}\n郑好,主任,GH,,\n冯一,社工,GH,gh-worker,\n"
     )
     plan, _source = bring(rows)
-    wrong = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
-    assert [(one.line, one.column) for one in plan.problems] == wrong
+    expected_problems = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
+
+    assert [(problem.line, problem.column) for problem in plan.problems] == expected_problems
     assert "无法识别“主任”" in str(plan.problems[2])
     assert "街道办 1" in plan.notes[0]
     assert set(RoleGrant.objects.values_list("login__username", "role", "place__path")) == {
@@ -67,16 +75,18 @@ def test_roles_places_and_namesakes(world):
         ("周强", "office", "BG/"),
     }
     assert Login.objects.get(username="吴师傅").group == world.property
-    again, _source = bring(rows)
-    assert (again.new, again.changed) == (0, 0)
+
+    second_plan, _source = bring(rows)
+    assert (second_plan.new, second_plan.changed) == (0, 0)
 
 
 def test_a_steward_of_one_community_stays_in_it(world):
-    local = Viewer(ref=world.worker.ref, grants=(Grant("access.manage", world.gh.path),))
+    local_steward = Viewer(ref=world.worker.ref, grants=(Grant("access.manage", world.gh.path),))
     bring("周强,社工,GH,zq,\n周强,街道办,,zq,\n")
-    plan, _source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local)
-    assert [one.line for one in plan.problems] == [3, 4]
-    assert {"王芳", "zq"} & {one.username for one in list_logins_without_password(local)} == {"王芳"}
+    plan, _source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local_steward)
+
+    assert [problem.line for problem in plan.problems] == [3, 4]
+    assert {"王芳", "zq"} & {login.username for login in list_logins_without_password(local_steward)} == {"王芳"}
 
 
 def test_slips_open_the_door_until_the_list_is_undone(world):
@@ -84,18 +94,23 @@ def test_slips_open_the_door_until_the_list_is_undone(world):
     steward = client("steward", world.street)
     _plan, source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n")
     key = re.search(r'name="key" value="(.*?)"', steward.get("/desk/logins/slips/").text)[1]
-    sheet = steward.post("/desk/logins/slips/", {"key": key})
-    assert "no-store" in sheet["Cache-Control"]
-    slips = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(sheet.text)))
+    slips_page = steward.post("/desk/logins/slips/", {"key": key})
+
+    assert "no-store" in slips_page["Cache-Control"]
+
+    passwords = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(slips_page.text)))
     assert steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title}).status_code == 302
-    actions.set_password(enters("王芳", slips["王芳"]), password="桂花开了满街都很香啊", by=SYSTEM)
+
+    actions.set_password(enters("王芳", passwords["王芳"]), password="桂花开了满街都很香啊", by=SYSTEM)
     assert "王芳" not in {
         one.username for one in list_logins_without_password(Viewer(grants=(Grant("access.manage", "BG/"),)))
     }
+
     undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
-    assert [one.who for one in undoing.list_unreverted_rows(source)] == ["王芳"]
+    assert [row.who for row in undoing.list_unreverted_rows(source)] == ["王芳"]
     assert not RoleGrant.objects.filter(role="worker", ended_at=None).exists()
+
     with pytest.raises(WrongPassword):
-        enters("李明", slips["李明"])
+        enters("李明", passwords["李明"])
     assert bring("李明,社工,GH,,\n")[0].new == 1
-    assert not [one for one in checks.run_integrity_checks() if "worker" in str(one)]
+    assert not [finding for finding in checks.run_integrity_checks() if "worker" in str(finding)]

@@ -1,4 +1,4 @@
-"""Thousands of rows broken on purpose: each is named with its line, the rest comes in, and again makes no doubles."""
+"""Lists with thousands of invalid rows: each is reported by line, and a second import adds no duplicates."""
 
 from __future__ import annotations
 
@@ -34,17 +34,17 @@ def world(db: None) -> World:
 
 
 def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
-    """Rows of a message file, and which of them are broken in what way, by row."""
-    chance = random.Random(seed)  # noqa: S311
+    """Return the rows of a message file, and the kind (from `KINDS`) of each row by its index."""
+    rng = random.Random(seed)  # noqa: S311
     rows = []
-    how = {}
+    kind_by_index = {}
     for index in range(ROWS):
         row = [str(index), f"U{index % 90}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}"]
-        [kind] = chance.choices([*KINDS], [*KINDS.values()])
+        [kind] = rng.choices([*KINDS], [*KINDS.values()])
         if kind == "no words":
             row[2] = row[4] = "  \u3000"
         elif kind == "no time":
-            row[3] = chance.choice(["上个月", "32/13/2025", "2025-02-30", "2025031"])
+            row[3] = rng.choice(["上个月", "32/13/2025", "2025-02-30", "2025031"])
         elif kind == "long ago":
             row[3] = "1899/1/1"
         elif kind == "next century":
@@ -57,9 +57,11 @@ def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
             row[4] += "𠮷𣑊🏮\u202e=cmd|' /C calc'!A0"
         elif kind == "twice" and index:
             row[0] = rows[-1][0]
+
         rows.append(row)
-        how[index] = kind
-    return rows, how
+        kind_by_index[index] = kind
+
+    return rows, kind_by_index
 
 
 def file_of(path: Path, rows: list[list[str]], encoding: str) -> Path:
@@ -69,34 +71,38 @@ def file_of(path: Path, rows: list[list[str]], encoding: str) -> Path:
 
 
 def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> None:
-    rows, how = broken(1)
+    rows, kind_by_index = broken(1)
     path = file_of(tmp_path / "m.csv", rows, "gb18030")
-    given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
-    outcome = message_import.import_messages_file(path, **given)
-    bad = {index + 2 for index, kind in how.items() if kind not in {"good", "rare signs", "twice"}}
-    named = Counter(line for line, _why, _cells in outcome.rejected)
-    assert set(named) == bad
-    assert max(named.values()) == 1
+    options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
+
+    outcome = message_import.import_messages_file(path, **options)
+    invalid_lines = {index + 2 for index, kind in kind_by_index.items() if kind not in {"good", "rare signs", "twice"}}
+    rejections_by_line = Counter(line for line, _why, _cells in outcome.rejected)
+
+    assert set(rejections_by_line) == invalid_lines
+    assert max(rejections_by_line.values()) == 1
     assert all(re.search("[一-龥]{3}", why) for _line, why, _cells in outcome.rejected)
     assert outcome.read == ROWS == outcome.new + outcome.known + len(outcome.rejected)
-    assert outcome.new == Voice.objects.count() == ROWS - len(bad)
-    again = message_import.import_messages_file(path, **given)
-    assert (again.new, Voice.objects.count()) == (0, outcome.new)
-    back = tmp_path / "back.csv"
-    message_import.write_rejects_file(back, outcome)
-    assert len(list(csv.reader(back.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
+    assert outcome.new == Voice.objects.count() == ROWS - len(invalid_lines)
+
+    second_outcome = message_import.import_messages_file(path, **options)
+    assert (second_outcome.new, Voice.objects.count()) == (0, outcome.new)
+
+    rejects_path = tmp_path / "back.csv"
+    message_import.write_rejects_file(rejects_path, outcome)
+    assert len(list(csv.reader(rejects_path.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
     """A list is all or nothing: every mistake is named with its line, and nothing of it comes in."""
-    chance = random.Random(5)  # noqa: S311
+    rng = random.Random(5)  # noqa: S311
     lines = ["姓名,社区,门牌,手机,出生年份"]
-    bad = set()
+    invalid_lines = set()
     for index in range(ROWS):
         row = [f"赵{chr(0x4E00 + index)}", "桂花新村社区", "3-201", "", "1950"]
-        if chance.random() < 0.9:
-            at, value = chance.choice(
+        if rng.random() < 0.9:
+            column, value = rng.choice(
                 [
                     (0, ""),
                     (0, "王" * 500),
@@ -108,13 +114,16 @@ def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
                     (4, "x"),
                 ]
             )
-            row[at] = value
-            bad.add(index + 2)
+            row[column] = value
+            invalid_lines.add(index + 2)
+
         lines.append(",".join(row))
+
     sheet = read_spreadsheet("\n".join(lines).encode(), most_rows=ALL_ROWS)
     plan = PeopleImport(by=SYSTEM, now=NOON, community=None).check(sheet, guess_column_mapping(PEOPLE, sheet.head))
-    named = {problem.line for problem in plan.problems}
-    assert named == bad
+    reported_lines = {problem.line for problem in plan.problems}
+
+    assert reported_lines == invalid_lines
     assert all(re.search("[一-龥]{3}", problem.what) for problem in plan.problems)
     assert plan.rows == ROWS
     assert Person.objects.count() == 2

@@ -51,7 +51,7 @@ def list_marks():
 
 
 def list_numbers():
-    return {row.person.name: encryption.decrypt_identity_number(row) for row in IdentityNumber.objects.all()}
+    return {number.person.name: encryption.decrypt_identity_number(number) for number in IdentityNumber.objects.all()}
 
 
 def test_a_whole_roll_comes_in_once_and_can_be_undone(take):
@@ -73,6 +73,7 @@ def test_a_whole_roll_comes_in_once_and_can_be_undone(take):
         ("顾秀珍", "disabled", "二级", None),
     ]
     assert take(ROLL) == (0, 0, 5)
+
     undo_last()
     assert (list_people(), list_marks(), list_numbers()) == ([], [], {})
 
@@ -88,6 +89,7 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
         IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
     )
     shown = {one.label: (one.text, one.value) for one in build_parsed_preview("people", draft, plan).rows[2][1]}
+
     assert shown["身份证号"] == ("990101********0248", "1946 年生")
     assert (shown["性别"], shown["与户主关系"]) == (("2-女", "女"), ("妻子", "配偶"))
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
@@ -98,14 +100,16 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
 def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(take):
     take("姓名,门牌,出生年份,低保,残疾等级\n沈桂英,3-101,1935,是,三级\n陆阿根,3-102,1946,,\n")
     before = list_people("birth_date", "birth_year", "sex"), list_marks()
-    later = f"姓名,门牌,身份证号,是否低保,残疾等级,独居\n沈桂英,3-101,{SHEN},否,二级,√\n陆阿根,3-102,,否,/,\n"
-    assert take(later) == (0, 1, 1)
+    later_list = f"姓名,门牌,身份证号,是否低保,残疾等级,独居\n沈桂英,3-101,{SHEN},否,二级,√\n陆阿根,3-102,,否,/,\n"
+
+    assert take(later_list) == (0, 1, 1)
     assert list_marks() == [
         ("沈桂英", "alone", "", None),
         ("沈桂英", "dibao", "", date(2026, 6, 29)),
         ("沈桂英", "disabled", "二级", None),
     ]
     assert list_people("birth_date", "sex")[0] == ("沈桂英", date(1935, 3, 8), "female")
+
     undo_last()
     assert ((list_people("birth_date", "birth_year", "sex"), list_marks()), list_numbers()) == (before, {})
 
@@ -114,6 +118,7 @@ def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
     take(ROLL)
     confirm_resident_marks_still_true(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
     source = undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
+
     assert set(undoing.list_unreverted_rows(source)) == {
         ("陆阿根", "导入后已被修改"),
         ("陆阿根", "导入后登记或核实过标签"),
@@ -123,12 +128,24 @@ def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
 
 def test_an_import_from_before_the_roll_had_these_columns_can_be_undone(take):
     take("姓名,门牌,出生年份\n沈桂英,3-101,1935\n")
-    her = Person.objects.get()
-    values = ["沈桂英", "沈桂英", her.household_id, her.place_id, her.place_path, "", 1935, "", "", her.added_at]
+    person = Person.objects.get()
+    values = [
+        "沈桂英",
+        "沈桂英",
+        person.household_id,
+        person.place_id,
+        person.place_path,
+        "",
+        1935,
+        "",
+        "",
+        person.added_at,
+    ]
     Made.objects.filter(model="people.Person").update(
-        rows=json.dumps({her.pk: [compute_row_checksum([*values, None, None, None]), ""]})
+        rows=json.dumps({person.pk: [compute_row_checksum([*values, None, None, None]), ""]})
     )
     undo_last()
+
     assert list_people() == []
 
 
@@ -173,6 +190,7 @@ def test_a_month_or_a_lunar_day_gives_only_the_year(take, head, cell):
 
 def test_the_number_says_who_is_meant(take):
     take(f"姓名,门牌,身份证号\n沈桂英,3-101,{SHEN}\n")
+
     assert take(f"姓名,门牌,身份证号\n沈桂英,4-101,{SHEN}\n") == (0, 1, 0)  # she moved
     assert take("姓名,门牌,身份证号\n沈桂英,4-102,99010119350308028X\n") == (1, 0, 0)  # a namesake of her year
     assert "已登记在沈桂英名下" in take(f"姓名,门牌,身份证号\n沈桂瑛,4-101,{SHEN}\n")[3]
@@ -191,6 +209,7 @@ def test_a_list_never_replaces_a_number_or_contradicts_one(take):
 def test_a_number_whose_key_is_lost_is_taken_from_the_next_list(take, settings):
     take(ROLL)
     settings.SECRET_KEY = "another " * 8
+
     assert take(ROLL) == (0, 3, 2)
     assert list_numbers() == {"沈桂英": SHEN, "陆阿根": LU, "顾秀珍": GU}
 
@@ -203,11 +222,13 @@ def test_a_number_in_another_column_is_not_stored_in_clear(take):
 
 def test_a_word_that_is_not_understood_is_asked_about(take, town):
     text = "姓名,门牌,与户主关系,低保\n沈桂英,3-101,侄女,A类\n陆阿根,3-102,户主,申请中\n"
+
     assert set(ask("people", text, community=town.gh).asked) == {
         "word:与户主关系:侄女",
         "word:低保:A类",
         "word:低保:申请中",
     }
+
     take(text, {"word:与户主关系:侄女": "other_kin", "word:低保:A类": "yes"})
     assert list_people("relation") == [("沈桂英", "other_kin"), ("陆阿根", "head")]
     assert list_marks() == [("沈桂英", "dibao", "A类", None)]
@@ -232,11 +253,13 @@ def test_a_newcomer_stays_one_whatever_her_hukou_is_like(take):
 
 
 def test_a_communitys_own_column_is_read_by_its_name_once_it_is_approved(take, town):
-    said = {"name": "楼道", "type": "text", "months": 6, "proposed_at": NOW}
-    MarkKind.objects.create(code="own1", place_path=town.gh.path, **said)
-    MarkKind.objects.create(code="own2", place_path=town.yx.path, approved_at=NOW, **said)
+    kind_fields = {"name": "楼道", "type": "text", "months": 6, "proposed_at": NOW}
+    MarkKind.objects.create(code="own1", place_path=town.gh.path, **kind_fields)
+    MarkKind.objects.create(code="own2", place_path=town.yx.path, approved_at=NOW, **kind_fields)
     text = "姓名,门牌,楼道\n沈桂英,3-101,东梯\n"
+
     assert take(text) == (1, 0, 0)
+
     MarkKind.objects.update(approved_at=NOW)
     assert take(text) == (0, 1, 0)
     assert list(Mark.objects.values_list("kind", "value", "check_due_on")) == [("own1", "东梯", date(2026, 12, 30))]
@@ -244,9 +267,11 @@ def test_a_communitys_own_column_is_read_by_its_name_once_it_is_approved(take, t
 
 def test_a_waiting_list_is_encrypted_and_gone_with_its_key(settings):
     staged = staging.stage_upload(ROLL.encode(), kind="people", owner="login:a", name="名单.csv", now=NOW)
+
     assert staged.data == ROLL.encode()
     assert SHEN.encode() not in staged.path.read_bytes()
     assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) == staged
+
     settings.SECRET_KEY = "another " * 8
     assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) is None
 
@@ -260,7 +285,7 @@ def test_checking_a_list_asks_nothing_for_each_row(
         draft = ask("people", text, community=town.gh)
         IMPORT_TYPES["people"].make(by=SYSTEM, now=timezone.now(), community=town.gh).check(draft.sheet, draft.mapped)
 
-    with django_assert_max_num_queries(50) as one:
+    with django_assert_max_num_queries(50) as single_row_queries:
         look("\n".join(ROLL.splitlines()[:2]))
-    with django_assert_num_queries(len(one)):
+    with django_assert_num_queries(len(single_row_queries)):
         look(ROLL)

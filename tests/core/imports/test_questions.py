@@ -29,17 +29,17 @@ LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
 
 def ask_which(draft):
     title = draft.sheet.title
-    second = draft.sheet.lines[1].number
+    second_line = draft.sheet.lines[1].number
     clear = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
     answer = draft.ask_question(
         ImportQuestion("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear)
     )
     if answer == "first":
-        draft.skip_rows([second])
+        draft.skip_rows([second_line])
     elif answer == "back":
-        draft.reject_row(second, "name", "说了退回。")
+        draft.reject_row(second_line, "name", "说了退回。")
     elif answer == "born":
-        draft.set_text(second, "birth_year", "1950")
+        draft.set_text(second_line, "birth_year", "1950")
 
 
 @pytest.fixture(autouse=True)
@@ -62,7 +62,9 @@ def press(browser, page, button, **answers):
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', page.text))
     fields |= dict(re.findall(r'<input type="radio" name="(\w+)" value="([^"]*)"[^>]* checked', page.text))
     fields.pop("mapped")
+
     assert f'name="do" value="{button}"' in page.text
+
     return browser.post(page.request["PATH_INFO"], {**fields, "do": button, **answers}, follow=True)
 
 
@@ -80,12 +82,14 @@ def names():
 
 
 def test_an_open_question_stops_the_import(town, worker):
-    staged = upload(worker)
-    page = worker.get(staged)
+    staged_url = upload(worker)
+    page = worker.get(staged_url)
+
     assert "要哪几位？" in page.text
     assert 'value="store"' not in page.text
     for answer in ({}, {FIELD: "no choice"}):
-        assert worker.post(staged, {"name": "0", "door": "1", "whose": "GH", **answer}).status_code == 422
+        assert worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH", **answer}).status_code == 422
+
     plan = import_list(
         IMPORT_TYPES["people"],
         read_spreadsheet(LIST.encode()),
@@ -94,7 +98,7 @@ def test_an_open_question_stops_the_import(town, worker):
         now=timezone.now(),
         community=town.gh,
     )
-    assert [one.key for one in plan.questions] == ["which"]
+    assert [question.key for question in plan.questions] == ["which"]
     assert names() == []
 
 
@@ -111,6 +115,7 @@ def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatc
     page = press(worker, worker.get(upload(worker)), "check", **{FIELD: answer})
     monkeypatch.setattr(preview, "MAX_INLINE_ROWS", quick)
     press(worker, page, "store")
+
     assert (run_next_job(timezone.now) is not None) == (quick == 0)
     assert list(Person.objects.order_by("pk").values_list("name", "birth_year")) == stored
     assert Import.objects.get().left_out == returned
@@ -119,18 +124,24 @@ def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatc
 
 def test_a_changed_answer_is_shown_before_it_is_stored(worker):
     page = worker.get(upload(worker, f"都要\n{LIST}"))
+
     assert (ticked(page), "标题说都要。" in page.text) == (["all"], True)
+
     page = press(worker, page, "store", **{FIELD: "first"})
     assert ("选项已更改" in page.text, ticked(page), names()) == (True, ["first"], [])
+
     press(worker, page, "store")
     assert names() == ["王桂芳"]
 
 
 def test_a_default_has_to_be_chosen_on_the_page(worker):
     page = worker.get(upload(worker, f"旧表\n{LIST}"))
+
     assert ticked(page) == []
+
     page = press(worker, page, "store")
     assert ("还有问题待确认" in page.text, names()) == (True, [])
+
     press(worker, page, "store", **{FIELD: "all"})
     assert names() == ["王桂芳", "李四"]
 
@@ -138,11 +149,14 @@ def test_a_default_has_to_be_chosen_on_the_page(worker):
 def test_a_remembered_answer_yields_to_new_evidence_and_is_forgotten_by_undoing(town, worker):
     store(worker, "first")
     page = worker.get(upload(worker))
+
     assert (ticked(page), "上次导入同类表格" in page.text) == (["first"], True)
     assert ticked(worker.get(upload(worker, f"都要\n{LIST}"))) == ["all"]
     assert ticked(worker.get(upload(worker, LIST.replace("门牌", "住址")))) == []
+
     colleague = client("worker", town.gh, "colleague")
     assert ticked(colleague.get(upload(colleague))) == []
+
     worker.post(f"/desk/import/past/{Import.objects.get().uuid}/undo/")
     assert ticked(worker.get(upload(worker))) == []
 
@@ -151,7 +165,9 @@ def test_column_choices_are_remembered(worker):
     text = f"都要\n{LIST}".replace("门牌", "住在哪")
     press(worker, worker.get(upload(worker, text), {"mapped": "1", "name": "0", "door": "1", "whose": "GH"}), "store")
     page = worker.get(upload(worker, text.replace("王桂芳", "赵五")))
+
     assert "已沿用您上次导入同类表格时的列对应关系" in page.text
+
     press(worker, page, "store")
     assert Person.objects.get(name="赵五").place_path == "BG/GH/3/201/"
 
@@ -166,14 +182,14 @@ def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
         args = parser.parse_args(["people", str(path), "--community", "GH", *options])
         return args.run(args), capsys.readouterr().out
 
-    for options, words in [
+    for options, expected_text in [
         ((), "--answer which=first  只要第一位"),
         (("--answer", "which=none"), "可以写：all、first、back、born"),
         (("--answer", "which=all", "--answer", "what=all"), "没有“what”这个问题"),
         (("--answer", "which"), "要写成 问题=回答"),
     ]:
         status, said = run(*options)
-        assert (status, words in said, names()) == (2, True, [])
+        assert (status, expected_text in said, names()) == (2, True, [])
     assert (run("--answer", "which=只要第一位")[0], names()) == (0, ["王桂芳"])
     assert "只要第一位。沿用上次导入同类表格的选择。" in run()[1]
     assert run("--afresh")[0] == 2

@@ -12,42 +12,50 @@ LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"
 
 def workbook(rows):
     book = openpyxl.Workbook()
-    out = io.BytesIO()
+    buffer = io.BytesIO()
     for row in rows:
         book.active.append(row)
-    book.save(out)
-    return out.getvalue()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 @pytest.mark.parametrize("encoding", ["gb18030", "utf-8", "utf-8-sig"])
 @pytest.mark.parametrize("separator", [",", "\t"])
 def test_rows_go_back_in_the_file_they_came_in(encoding, separator):
-    data = LIST.replace(",", separator).encode(encoding)
+    content = LIST.replace(",", separator).encode(encoding)
     problems = [RowProblem(2, "姓名", "重复了。"), RowProblem(2, "", "看不懂。"), RowProblem(3, "姓名", "重复了。")]
-    file = build_rejected_rows_file(data, read_spreadsheet(data), problems)
+    file = build_rejected_rows_file(content, read_spreadsheet(content), problems)
+
     assert file.ending == "csv"
+
     text = file.data.decode("gb18030" if encoding == "gb18030" else "utf-8-sig")
     assert text.splitlines()[0] == separator.join(["编号", "姓名", "备注", "哪里不对"])
-    again = strip_error_column_and_example_rows(read_spreadsheet(file.data))
-    assert again.head == ("编号", "姓名", "备注")
-    assert [cell.text for cell in again.lines[0].cells][:2] == ["007", "王桂芳"]
+
+    reread_sheet = strip_error_column_and_example_rows(read_spreadsheet(file.data))
+    assert reread_sheet.head == ("编号", "姓名", "备注")
+    assert [cell.text for cell in reread_sheet.lines[0].cells][:2] == ["007", "王桂芳"]
     assert "姓名：重复了。；看不懂。" in text
 
 
 def test_a_workbook_goes_back_as_a_workbook_with_its_noughts():
-    data = workbook([["编号", "姓名", "户数"], ["007", "王桂芳", 3], ["008", "李建国", 4]])
-    file = build_rejected_rows_file(data, read_spreadsheet(data), [RowProblem(2, "姓名", "重复了。")], more=["同一位"])
+    content = workbook([["编号", "姓名", "户数"], ["007", "王桂芳", 3], ["008", "李建国", 4]])
+    file = build_rejected_rows_file(
+        content, read_spreadsheet(content), [RowProblem(2, "姓名", "重复了。")], more=["同一位"]
+    )
+
     assert file.ending == "xlsx"
+
     rows = list(openpyxl.load_workbook(io.BytesIO(file.data)).active.iter_rows(values_only=True))
     assert rows == [("编号", "姓名", "户数", "同一位", "哪里不对"), ("007", "王桂芳", "3", None, "姓名：重复了。")]
 
 
 def test_a_formula_goes_back_as_words():
-    data = workbook([["姓名", "备注"], ["王桂芳", "x"]])
+    content = workbook([["姓名", "备注"], ["王桂芳", "x"]])
     sheet = read_spreadsheet("姓名,备注\n王桂芳,=1+1\n".encode())
     book = openpyxl.load_workbook(
-        io.BytesIO(build_rejected_rows_file(data, sheet, [RowProblem(2, "", "看不懂。")]).data)
+        io.BytesIO(build_rejected_rows_file(content, sheet, [RowProblem(2, "", "看不懂。")]).data)
     )
+
     assert book.active["B2"].data_type == "s"
 
 

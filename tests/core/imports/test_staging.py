@@ -1,4 +1,4 @@
-"""Uploads nobody decided about: nothing of them stays, whatever became of who was writing them."""
+"""Unconfirmed uploads expire completely, even if the process that wrote them was killed."""
 
 from __future__ import annotations
 
@@ -37,18 +37,21 @@ def test_what_nobody_confirmed_goes_by_itself_after_a_day(now: datetime) -> None
     staged = keep(now)
     staging.save_upload_problems(staged.uuid, [])
     run_minute_tick(now + timedelta(hours=23))
+
     assert names() == {".data", ".json"}
+
     run_minute_tick(now + staging.UPLOAD_LIFETIME)
     assert names() == set()
 
 
 def test_what_a_killed_upload_left_goes_too(now: datetime) -> None:
-    """Killed between its two files; or the list was dropped while its mistakes were being written."""
+    """A process was killed between writing the two files, or the upload was dropped while its errors were saved."""
     staged = keep(now)
     (staging.get_uploads_folder() / f"{staged.uuid}.json").unlink()
     (staging.get_uploads_folder() / f"{staged.uuid}.problems").write_bytes(b"[]")
     for path in staging.get_uploads_folder().iterdir():
         os.utime(path, (now.timestamp(), now.timestamp()))  # files have the real time, not that of the tests
+
     assert staging.delete_expired_uploads(now=now + timedelta(hours=1)) == 0, "perhaps it is only just being written"
     assert staging.delete_expired_uploads(now=now + staging.UPLOAD_LIFETIME + timedelta(minutes=1)) == 2
     assert names() == set()
@@ -58,7 +61,9 @@ def test_what_a_killed_upload_left_goes_too(now: datetime) -> None:
 def test_an_upload_being_written_is_not_swept_by_another(now: datetime) -> None:
     staged = keep(now)
     os.utime(staged.path, (0, 0))
+
     assert staging.delete_expired_uploads(now=now) == 0, "an old file of a young upload is its own"
     assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) == staged
+
     staged.path.unlink()
     assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) is None

@@ -12,9 +12,9 @@ pytestmark = pytest.mark.django_db  # a list of assets is compared with the stor
 
 
 def ask_column(kind, head, *cells, answers=None):
-    first = FIRST.get(kind, "姓名" if kind in PEOPLE else "名称")
+    first_heading = FIRST.get(kind, "姓名" if kind in PEOPLE else "名称")
     rows = "".join(f'某{number},1,"{cell}"\n' for number, cell in enumerate(cells))
-    return ask(kind, f"{first},股数,{head}\n{rows}", answers)
+    return ask(kind, f"{first_heading},股数,{head}\n{rows}", answers)
 
 
 def list_status_questions(draft):
@@ -111,7 +111,7 @@ def test_a_harmless_word_is_not_asked_about(kind, head, cells):
 
 
 def test_an_ended_lease_is_not_imported_unasked():
-    assert [one.key for one in ask_column("contracts", "合同状态", "已解除").open_questions] == [
+    assert [question.key for question in ask_column("contracts", "合同状态", "已解除").open_questions] == [
         "state:合同状态:已解除"
     ]
 
@@ -141,6 +141,7 @@ def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_n
     words = [f"代码{number}" for number in range(2000)]
     draft = ask_column("people", "状态", *words, "代码1999")
     keys = list_status_questions(draft)
+
     assert (len(keys), keys[0]) == (9, "state:状态:代码1999")
     assert "等 1992 行" in draft.asked[keys[-1]].question.text
     assert keys[-1] not in ask_column("people", "状态", *words[1:]).asked

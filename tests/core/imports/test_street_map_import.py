@@ -1,4 +1,4 @@
-"""A real map into an installation where nothing is registered yet, and into one that lives."""
+"""Importing a street map into an empty installation and into one that is in use."""
 
 from __future__ import annotations
 
@@ -39,24 +39,28 @@ def file(tmp_path: Path) -> Path:
     return tmp_path / "valley.osm"
 
 
-def bring(file: Path, **more: object) -> int:
+def bring(file: Path, **overrides: object) -> int:
     return run_import_streets_command(
-        argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **more})
+        argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **overrides})
     )
 
 
 def test_a_fresh_installation_walks_at_once(file: Path) -> None:
     assert bring(file) == 0
+
     home = Place.objects.get(kind=Kind.BUILDING)
     assert (home.name, home.path) == ("长街 7号", "SG/SGA/1/")
+
     shop = Facility.objects.get()
     assert (shop.need, shop.name, shop.step_free, shop.hours != "") == ("pharmacy", "长街药房", "yes", True)
-    ground = walking_network.load_walking_map(timezone.now())
-    assert ground
-    assert ground.credit == "© OpenStreetMap contributors"
+
+    walking_map = walking_network.load_walking_map(timezone.now())
+    assert walking_map
+    assert walking_map.credit == "© OpenStreetMap contributors"
+
     near = {
         one.need.code: one
-        for one in walking_times.list_nearest_facilities(walking_times.compute_walking_times(ground, "adult"), 0)
+        for one in walking_times.list_nearest_facilities(walking_times.compute_walking_times(walking_map, "adult"), 0)
     }
     assert near["pharmacy"].facility == shop
     assert 4 <= near["pharmacy"].minutes <= 6, "four hundred metres"
@@ -75,17 +79,20 @@ def test_again_nothing_comes_twice_and_own_buildings_stay(file: Path) -> None:
 
 def test_a_neighbourhood_that_lives_keeps_its_own_houses(file: Path) -> None:
     build()
-    before = Place.objects.count()
+    places_before = Place.objects.count()
+
     assert bring(file) == 0
-    assert Place.objects.count() == before
+    assert Place.objects.count() == places_before
     assert Facility.objects.get().place_path in {"BG/GH/", "BG/YX/"}
 
 
 def test_a_dry_run_and_a_broken_file_store_nothing(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert bring(file, dry_run=True) == 0
+
     file.write_text(MAP[: len(MAP) // 2], encoding="utf-8")
     assert bring(file) == 2
     assert "无法读取" in capsys.readouterr().out
+
     file.write_text(MAP.replace("highway", "railway"), encoding="utf-8")
     assert bring(file) == 2
     assert "没有可以步行的路" in capsys.readouterr().out

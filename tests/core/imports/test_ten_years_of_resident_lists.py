@@ -124,6 +124,7 @@ class Town:
             columns.append("门牌")
         if self.chance.random() < 0.7:
             columns.insert(0, "编号")
+
         first = self.chance.randint(1, 9000)  # these are some of the people of a large community
         rows = [{**one.row(community), "编号": str(at)} for at, one in enumerate(people, start=first)]
         asked = self.bring(community, columns, people, rows)
@@ -136,8 +137,10 @@ class Town:
                     more.append((one, ""))
                 else:
                     (answered if answer.ask else more).append((one, same))
+
             asked = self.again(community, columns, answered) + self.again(community, COLUMNS, more)
             columns = COLUMNS
+
         assert not asked, asked
 
     def again(self, community: str, columns: list[str], told: list[Told]) -> list[Asked]:
@@ -199,9 +202,11 @@ class Town:
         After 不是 a door alone does not tell that: a mother and a daughter may share a name and a door.
         """
         assert row.name == one.name
+
         if not one.record:
             one.record = row.pk
             return
+
         kept = Person.objects.get(pk=one.record)
         taken = list[str]()
         if len(one.homes) == 1:
@@ -210,6 +215,7 @@ class Town:
                 f"{one} is registered twice"
             )
             taken = ["home", *(["phone"] if row.phone else [])]
+
         merge_people(keep=kept, other=row, taken=taken, by=SYSTEM, now=self.now)
 
 
@@ -221,16 +227,21 @@ def live(seed: int, years: int, people: int) -> int:
     town = Town(build(), random.Random(seed))  # noqa: S311
     for number in range(people):
         town.add("GH" if number % 2 else "YX", town.chance.randint(1930, 2015))
+
     for year in range(years):
         for community in ("GH", "YX"):
             town.roll(community)
+
         for _event in range(people // 5):
             town.happen(NOW.year + year)
+
         town.now += timedelta(days=365)
         here = {one.record: one for one in town.everybody if one.record}
         rows = {row.pk: row for row in Person.objects.filter(pk__in=here)}
+
         assert len(here) == len(rows) == sum(one.record > 0 for one in town.everybody)
         assert all(row.name == here[pk].name and row.birth_year in {None, here[pk].born} for pk, row in rows.items())
+
     return town.steps
 
 

@@ -27,11 +27,11 @@ def town():
 
 
 def bring(kind, text, by=SYSTEM):
-    data = text.encode()
-    source = history.create_import_record(kind=kind, name="名单.csv", data=data, by=by, now=NOW)
-    sheet = read_spreadsheet(data)
-    mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
-    plan = import_list(IMPORT_TYPES[kind], sheet, mapped, by=by, now=NOW, leave_out=True, source=source)
+    content = text.encode()
+    source = history.create_import_record(kind=kind, name="名单.csv", data=content, by=by, now=NOW)
+    sheet = read_spreadsheet(content)
+    mapping = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
+    plan = import_list(IMPORT_TYPES[kind], sheet, mapping, by=by, now=NOW, leave_out=True, source=source)
     history.mark_import_done(source)
     return source, plan
 
@@ -41,21 +41,23 @@ def undo(source, by=SYSTEM):
 
 
 def whys(source):
-    return [(one.who, one.why) for one in undoing.list_unreverted_rows(source)]
+    return [(row.who, row.why) for row in undoing.list_unreverted_rows(source)]
 
 
 def test_a_wrong_list_of_residents_is_gone_with_its_doors(town):
-    before = Place.objects.count(), Household.objects.count()
+    counts_before = Place.objects.count(), Household.objects.count()
     source, _plan = bring("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n赵六,YX,\n")
+
     assert (source.place_path, source.new, Person.objects.count()) == ("BG/", 3, 3)
     assert undo(source) == Import.State.UNDONE
-    assert (Place.objects.count(), Household.objects.count()) == before
+    assert (Place.objects.count(), Household.objects.count()) == counts_before
     assert (Person.objects.count(), Made.objects.count()) == (0, 0)
 
 
 def test_changed_values_go_back_and_new_people_are_gone(town):
     bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
     source, plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n张三,GH,4-101,\n")
+
     assert (plan.new, plan.changed, source.place_path) == (1, 1, "BG/GH/")
     assert undo(source) == Import.State.UNDONE
     assert Person.objects.get().phone == "13800001234"
@@ -67,6 +69,7 @@ def test_what_somebody_changed_since_stays_and_is_named(town):
     for name in ("王桂芳", "张三"):
         person = Person.objects.get(name=name)
         update_person(person=person, name=name, phone="13700001234", by=SYSTEM, now=NOW)
+
     assert undo(source) == Import.State.PARTLY
     assert sorted(whys(source)) == [("张三", "导入后已被修改"), ("王桂芳", "导入后已被修改")]
     assert sorted(Person.objects.values_list("name", "phone")) == [("张三", "13700001234"), ("王桂芳", "13700001234")]
@@ -75,31 +78,35 @@ def test_what_somebody_changed_since_stays_and_is_named(town):
 def test_nobody_is_removed_who_was_used(town):
     source, _plan = bring("people", "姓名,社区,门牌\n王桂芳,GH,3-305\n李建国,GH,3-306\n")
     person = Person.objects.get(name="王桂芳")
-    given = record_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
+    consent = record_consent(person=person, purpose=Purpose.NEWS, wording="好", by=SYSTEM, now=NOW)
+
     assert undo(source) == Import.State.PARTLY
     assert whys(source) == [("王桂芳", "已登记本人的授权同意")]
-    given.delete()
+
+    consent.delete()
     assert undo(source) == Import.State.UNDONE  # pressed again when nothing stands in the way any more
     assert not Person.objects.exists()
 
 
 def test_two_lists_are_undone_one_after_the_other(town):
-    first, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n")
-    second, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n")
-    assert undo(second) == undo(first) == Import.State.UNDONE
+    first_import, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13800001234\n")
+    second_import, _plan = bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-305,13900001234\n")
+
+    assert undo(second_import) == undo(first_import) == Import.State.UNDONE
     assert not Person.objects.exists()
 
 
 def test_places_and_units_and_facilities_are_taken_back(town):
-    before = Place.objects.count()
-    places, _plan = bring(
+    places_before = Place.objects.count()
+    places_import, _plan = bring(
         "places", "类别,代号,名称,在哪里下面\n小区,XX,新小区,GH\n楼栋,9,9幢,GH/XX\n楼栋,3,三号楼,GH\n"
     )
-    units, _plan = bring("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
-    shops, _plan = bring("facilities", "名称,哪一样,社区,纬度,经度\n老王药店,药店,GH,31.2,121.4\n")
-    assert (Place.objects.count(), Facility.objects.filter(ends_on=None).count()) == (before + 2, 1)
-    assert undo(places) == undo(units) == undo(shops) == Import.State.UNDONE
-    assert (Place.objects.count(), Place.objects.get(path="BG/GH/3/").name) == (before, "3幢")
+    units_import, _plan = bring("units", "名称,类别,社区\n好邻居物业,物业,GH\n")
+    facilities_import, _plan = bring("facilities", "名称,哪一样,社区,纬度,经度\n老王药店,药店,GH,31.2,121.4\n")
+
+    assert (Place.objects.count(), Facility.objects.filter(ends_on=None).count()) == (places_before + 2, 1)
+    assert undo(places_import) == undo(units_import) == undo(facilities_import) == Import.State.UNDONE
+    assert (Place.objects.count(), Place.objects.get(path="BG/GH/3/").name) == (places_before, "3幢")
     assert not Facility.objects.filter(ends_on=None).exists()
     assert not Group.objects.filter(name="好邻居物业").exists()
 
@@ -107,6 +114,7 @@ def test_places_and_units_and_facilities_are_taken_back(town):
 def test_a_place_where_something_is_registered_stays(town):
     source, _plan = bring("places", "类别,代号,名称,在哪里下面\n楼栋,9,9幢,GH\n")
     bring("people", "姓名,社区,门牌\n王桂芳,GH,9-101\n")
+
     assert undo(source) == Import.State.PARTLY
     assert whys(source) == [("9幢", "已有下级地点")]
 
@@ -116,7 +124,9 @@ def test_an_import_is_undone_once_and_not_while_it_is_written(town):
     Import.objects.update(state=Import.State.WRITING)
     with pytest.raises(Refusal, match="正在导入"):
         undo(source)
+
     Import.objects.update(state=Import.State.DONE)
+
     assert undoing.begin_import_undo(source, by=SYSTEM, now=LATER)
     assert not undoing.begin_import_undo(source, by=SYSTEM, now=LATER)  # two presses
 
@@ -124,6 +134,8 @@ def test_an_import_is_undone_once_and_not_while_it_is_written(town):
 def test_old_values_go_with_whom_they_are_about(town):
     bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13800001234\n")
     bring("people", "姓名,社区,门牌,电话\n王桂芳,GH,3-201,13900001234\n")
+
     assert Changed.objects.get().person == Person.objects.get()
+
     Person.objects.all().delete()
     assert not Changed.objects.exists()

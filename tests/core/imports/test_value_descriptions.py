@@ -1,4 +1,4 @@
-"""Values as read, for every kind of list; and that a file of returned rows reads exactly as its original did."""
+"""The parsed values shown for each kind of list; a file of rejected rows must read exactly as its original did."""
 
 import csv
 import io
@@ -100,13 +100,13 @@ def rows_of(kind):
 
 
 def as_csv(rows, encoding="utf-8"):
-    out = io.StringIO()
-    csv.writer(out).writerows(rows)
-    return out.getvalue().encode(encoding)
+    buffer = io.StringIO()
+    csv.writer(buffer).writerows(rows)
+    return buffer.getvalue().encode(encoding)
 
 
 def read_list(kind, data, place, choose=None, memory=None, *, given=()):
-    """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
+    """Return the sheet, its draft and its plan. `choose`, if given, answers each question that is still unanswered."""
     sheet = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data))
     answers = dict(given)
     columns = (
@@ -116,12 +116,17 @@ def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     )
     while True:
         draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
-        new = [one.question for key, one in draft.asked.items() if key not in answers] if choose else []
-        if not new:
+        unanswered = (
+            [asked_question.question for key, asked_question in draft.asked.items() if key not in answers]
+            if choose
+            else []
+        )
+        if not unanswered:
             break
-        answers[new[0].key] = choose(new[0])
-    job = IMPORT_TYPES[kind].make(by=SYSTEM, now=timezone.now(), community=place)
-    return sheet, draft, job.check(draft.sheet, draft.mapped)
+        answers[unanswered[0].key] = choose(unanswered[0])
+
+    importer = IMPORT_TYPES[kind].make(by=SYSTEM, now=timezone.now(), community=place)
+    return sheet, draft, importer.check(draft.sheet, draft.mapped)
 
 
 def test_every_kind_has_a_sample():
@@ -133,9 +138,10 @@ def test_every_kind_shows_its_values_where_they_differ(village):
     figures = {}
     for kind in IMPORT_TYPES:
         *_rest, draft, plan = read_list(kind, as_csv(rows_of(kind)), village.place)
-        readings = build_parsed_preview(kind, draft, plan)
-        shown[kind] = [f"{cell.text} → {cell.value}" for cell in readings.rows[0][1] if cell.value]
-        figures[kind] = [tuple(one) for one in readings.figures]
+        parsed_preview = build_parsed_preview(kind, draft, plan)
+        shown[kind] = [f"{cell.text} → {cell.value}" for cell in parsed_preview.rows[0][1] if cell.value]
+        figures[kind] = [tuple(figure) for figure in parsed_preview.figures]
+
     assert shown == {kind: expected for kind, (_text, expected) in LISTS.items()}
     assert figures["stakes"] == [("股数", "30.5 股", "7.5 股", 3, "13 股", 4)]
     assert figures["people"] == [("出生年份", "", "1948", 2, "1950", 3)]
@@ -146,26 +152,32 @@ def files(draw, kind):
     """The sample of a kind as an office might have it: with a title, odd cells, formats, merged cells and a note."""
     head, *rows = rows_of(kind)
     rows = [[float(text) if text.replace(".", "", 1).isdecimal() else text for text in row] for row in rows]
-    first = 2 if kind == "places" else 1  # the cells before it tell the rows apart
-    cells = st.tuples(st.integers(0, 2), st.integers(first, len(head) - 1))
-    for (row, column), odd in draw(st.dictionaries(cells, st.sampled_from(ODD_CELLS), max_size=3)).items():
-        rows[row][column] = odd
+    first_free_column = 2 if kind == "places" else 1  # the cells before it tell the rows apart
+
+    cell_positions = st.tuples(st.integers(0, 2), st.integers(first_free_column, len(head) - 1))
+    for (row, column), odd_value in draw(
+        st.dictionaries(cell_positions, st.sampled_from(ODD_CELLS), max_size=3)
+    ).items():
+        rows[row][column] = odd_value
+
     head = [*head, "备注"]
     rows = [[*row, draw(st.sampled_from(("", "", "已注销", "已解除")))] for row in rows]
     title = draw(st.sampled_from(TITLES))
     note = draw(st.sampled_from(NOTES))
     table = [[title], head, *rows, note.split(",")]
+
     if draw(st.booleans()):
-        plain = [[f"{cell:.15g}" if isinstance(cell, float) else cell for cell in row] for row in table]
-        return as_csv(plain, draw(st.sampled_from(("utf-8", "gb18030", "utf-16"))))
-    forms = draw(st.dictionaries(cells, st.sampled_from(FORMATS), max_size=3))
-    merged = draw(st.sets(st.integers(first + 1, len(head) - 1), max_size=2))
+        plain_table = [[f"{cell:.15g}" if isinstance(cell, float) else cell for cell in row] for row in table]
+        return as_csv(plain_table, draw(st.sampled_from(("utf-8", "gb18030", "utf-16"))))
+
+    formats = draw(st.dictionaries(cell_positions, st.sampled_from(FORMATS), max_size=3))
+    merged_columns = draw(st.sets(st.integers(first_free_column + 1, len(head) - 1), max_size=2))
 
     def change(book):
-        for (row, column), form in forms.items():
+        for (row, column), cell_format in formats.items():
             cell = book.active.cell(row + 3, column + 1)
-            setattr(cell, *(("font", Font(strike=True)) if form == "struck" else ("number_format", form)))
-        for column in merged:
+            setattr(cell, *(("font", Font(strike=True)) if cell_format == "struck" else ("number_format", cell_format)))
+        for column in merged_columns:
             book.active.merge_cells(start_row=3, end_row=4, start_column=column, end_column=column)
 
     return xlsx(*table, change=change)
@@ -194,33 +206,45 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
         return data.draw(st.sampled_from([value for value, _label in question.choices]), label=question.key)
 
     original = data.draw(files(kind))
-    optional = [one.code for one in IMPORT_TYPES[kind].fields if not one.required and one.code != "term"]
-    by_hand = RememberedChoices(columns=dict.fromkeys(data.draw(st.sets(st.sampled_from(optional), max_size=1))))
-    sheet, draft, plan = read_list(kind, original, village.place, choose, by_hand)
-    back = [line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]]
-    if not back:
+    optional_codes = [field.code for field in IMPORT_TYPES[kind].fields if not field.required and field.code != "term"]
+    manual_choices = RememberedChoices(
+        columns=dict.fromkeys(data.draw(st.sets(st.sampled_from(optional_codes), max_size=1)))
+    )
+    sheet, draft, plan = read_list(kind, original, village.place, choose, manual_choices)
+
+    rejected_lines = [
+        line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]
+    ]
+    if not rejected_lines:
         return
+
     file = rejected_rows.build_rejected_rows_file(
         original,
         sheet,
-        [RowProblem(line, "", "要改，请核对。") for line in back],
+        [RowProblem(line, "", "要改，请核对。") for line in rejected_lines],
         choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
         quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
-    # Whether to create buildings is asked anew on purpose (see the next test); she answers as before.
-    repeated = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
-    *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand, given=repeated)
-    before = values_of(kind, draft, plan)
-    after = values_of(kind, again, plan_again)
-    assert again.open_questions == []
-    assert len(after) >= len({line.cells[0].text for line in draft.sheet.lines if line.number in back})
-    assert after == {name: before[name] for name in after}
+
+    # Whether to create buildings is asked again on purpose (see the next test), so repeat those answers.
+    repeated_answers = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
+    *_rest, second_draft, second_plan = read_list(
+        kind, file.data, village.place, memory=manual_choices, given=repeated_answers
+    )
+    original_values = values_of(kind, draft, plan)
+    reread_values = values_of(kind, second_draft, second_plan)
+
+    assert second_draft.open_questions == []
+    assert len(reread_values) >= len(
+        {line.cells[0].text for line in draft.sheet.lines if line.number in rejected_lines}
+    )
+    assert reread_values == {name: original_values[name] for name in reread_values}
 
 
 def test_a_returned_file_asks_again_before_it_creates_a_building(village):
     original = as_csv([["姓名", "门牌"], ["赵五", "9幢101"]])
-    create = {"buildings:HT": "create"}
-    sheet, draft, plan = read_list("people", original, village.place, given=create)
+    create_answer = {"buildings:HT": "create"}
+    sheet, draft, plan = read_list("people", original, village.place, given=create_answer)
     file = rejected_rows.build_rejected_rows_file(
         original,
         sheet,
@@ -228,10 +252,10 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
         choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
     )
 
-    _sheet, unanswered, refused = read_list("people", file.data, village.place)
-    assert unanswered.asked["buildings:HT"][1:] == ("back", "preselected")
-    assert values_of("people", unanswered, refused)["赵五"][1] == ["door"]
+    _sheet, unanswered_draft, refused_plan = read_list("people", file.data, village.place)
+    assert unanswered_draft.asked["buildings:HT"][1:] == ("back", "preselected")
+    assert values_of("people", unanswered_draft, refused_plan)["赵五"][1] == ["door"]
 
-    _sheet, answered, accepted = read_list("people", file.data, village.place, given=create)
-    assert values_of("people", answered, accepted) == values_of("people", draft, plan)
-    assert values_of("people", answered, accepted)["赵五"][1] == []
+    _sheet, answered_draft, accepted_plan = read_list("people", file.data, village.place, given=create_answer)
+    assert values_of("people", answered_draft, accepted_plan) == values_of("people", draft, plan)
+    assert values_of("people", answered_draft, accepted_plan)["赵五"][1] == []

@@ -30,14 +30,16 @@ def test_a_row_that_would_be_misread_is_sent_back_with_the_cause() -> None:
     }
     plan = run(
         "people",
-        "姓名,社区,门牌,联系方式\n" + "".join(f"甄{'甲乙丙丁戊己'[n]},{row}\n" for n, row in enumerate(causes)),
+        "姓名,社区,门牌,联系方式\n" + "".join(f"甄{'甲乙丙丁戊己'[index]},{row}\n" for index, row in enumerate(causes)),
     )
+
     assert [cause in problem.what for cause, problem in zip(causes.values(), plan.problems, strict=True)] == [True] * 6
     assert not Person.objects.exists()
 
 
 def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
     town = build()
+
     assert not run("people", "姓名,门牌\n甄大海,6组52-1号\n禹春兰,6-53-7\n", community=town.yx).problems
     assert not run("people", "姓名,门牌\n郦水根,6组7号\n", community=town.yx).problems
     assert dict(Person.objects.values_list("name", "place__name")) == {
@@ -50,18 +52,20 @@ def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
 
 def test_a_committee_stands_for_its_place() -> None:
     town = build()
-    atlas = PlaceIndex(doors=False)
+    place_index = PlaceIndex(doors=False)
+
     for name in ("银杏村委会", "银杏村民委员会", "银杏村村委会", "银杏村委"):
-        assert atlas.get_community(name, "community") == town.yx
+        assert place_index.get_community(name, "community") == town.yx
     for name in ("桂花新村社区居委会", "桂花新村居民委员会", "桂花新村社区党群服务中心"):
-        assert atlas.find_place_by_name(name) == town.gh
-    assert [atlas.find_place_by_name(name) for name in ("村委会", "荷花村委会")] == [None, None]
+        assert place_index.find_place_by_name(name) == town.gh
+    assert [place_index.find_place_by_name(name) for name in ("村委会", "荷花村委会")] == [None, None]
 
 
 def test_a_small_hour_is_asked_about_unless_the_list_has_a_24_hour_clock() -> None:
     gh = world.build().gh
     head = "受理时间,内容,电话\n"
     plan = bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 9:10,停电了,999999195103050113\n", gh)
+
     assert ["03:05 还是 15:05" in plan.problems[0].what, "身份证号" in plan.problems[1].what] == [True, True]
     assert not bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 15:10,停电了,\n", gh).problems
-    assert sorted(f"{one.heard_at.astimezone(ZONE):%H:%M}" for one in Voice.objects.all()) == ["03:05", "15:10"]
+    assert sorted(f"{voice.heard_at.astimezone(ZONE):%H:%M}" for voice in Voice.objects.all()) == ["03:05", "15:10"]

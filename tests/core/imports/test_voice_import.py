@@ -1,4 +1,4 @@
-"""A hotline's export in the browser: each row a voice, once; what is wrong stays out alone and can be mended."""
+"""Importing a hotline's export in the browser: each row becomes one voice; invalid rows can be corrected later."""
 
 from __future__ import annotations
 
@@ -29,45 +29,58 @@ def world(db: None) -> World:
 
 
 def bring(browser: Client, text: str) -> tuple[str, str]:
-    """Upload, look, press; the addresses of the upload and of its job, which is done."""
-    sent = browser.post("/desk/import/voices/", {"file": SimpleUploadedFile("12345.csv", text.encode("gb18030"))})
-    staged = str(sent["Location"])
-    page = browser.get(staged).content.decode()
+    """Upload a list, confirm it and run its job. Return the URLs of the staged upload and of the job."""
+    response = browser.post("/desk/import/voices/", {"file": SimpleUploadedFile("12345.csv", text.encode("gb18030"))})
+    staged_url = str(response["Location"])
+    page = browser.get(staged_url).content.decode()
     form = re.search(r'<form method="post">.*?</form>', page, re.DOTALL)
+
     assert form, page
-    job = str(browser.post(staged, dict(re.findall(r'name="(\w+)" value="(\w+)"', form[0])))["Location"])
+
+    job_url = str(browser.post(staged_url, dict(re.findall(r'name="(\w+)" value="(\w+)"', form[0])))["Location"])
     run_next_job(timezone.now)
-    return staged, job
+    return staged_url, job_url
 
 
 def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(registry._types._items, "voices", replace(IMPORT_TYPES["voices"], batch=5))
-    rows = [f"A2025{n:04},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(12)]
-    good = rows[:]
+    rows = [
+        f"A2025{index:04},来电人{index},1380000{index:04},桂花新村,3-201,2025/3/1 9:10:11,第 {index} 户漏水"
+        for index in range(12)
+    ]
+    valid_rows = rows[:]
     rows[3] = rows[3].replace("2025/3/1 9:10:11", "上个月")
     rows[8] = rows[8].replace("第 8 户漏水", "")
     rows[11] = rows[11].replace("第 11 户漏水", "长" * 20_001)
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    staged, job = bring(worker, HEAD + "\n".join(rows))
-    page = worker.get(job).content.decode()
+    staged_url, job_url = bring(worker, HEAD + "\n".join(rows))
+    page = worker.get(job_url).content.decode()
+
     assert re.findall(r"<b>(\d+)</b>", page) == ["9", "0", "0", "3"]
     assert Voice.objects.count() == 9
+
     voice = Voice.objects.select_related("words").get(words__text="第 0 户漏水")
     assert (voice.words.text, voice.spot, voice.speaker_name) == ("第 0 户漏水", world.door, "来电人0")
     assert voice.place == world.door.parent, "a hotline says where it leaks, not who lives there"
     assert (voice.channel, voice.telephone) == ("import", "13800000000")
-    page = worker.get(staged).content.decode()
+
+    page = worker.get(staged_url).content.decode()
     assert [f"第 {line} 行" in page for line in (5, 10, 13, 6)] == [True, True, True, False]
-    back = worker.get(f"{staged}left-out.csv").content.decode("gb18030")
-    assert len(back.splitlines()) == 4
-    assert "无法识别日期“上个月”" in back
-    mended = back.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
-    mended = mended.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
-    bring(worker, mended)
+
+    rejected_text = worker.get(f"{staged_url}left-out.csv").content.decode("gb18030")
+    assert len(rejected_text.splitlines()) == 4
+    assert "无法识别日期“上个月”" in rejected_text
+
+    corrected_text = rejected_text.replace("上个月", "2025/3/1 9:10:11").replace("长" * 20_001, "第 11 户漏水")
+    corrected_text = corrected_text.replace("3/1 9:10:11,,", "3/1 9:10:11,第 8 户漏水,")
+    bring(worker, corrected_text)
     assert Voice.objects.count() == 12
-    _staged, job = bring(worker, HEAD + "\n".join(good))
-    assert re.findall(r"<b>(\d+)</b>", worker.get(job).content.decode()) == ["0", "0", "12", "0"]
-    assert list(staging.get_uploads_folder().glob("*.json")) != []  # the first upload waits a day for who mends it
+
+    _staged, job_url = bring(worker, HEAD + "\n".join(valid_rows))
+    assert re.findall(r"<b>(\d+)</b>", worker.get(job_url).content.decode()) == ["0", "0", "12", "0"]
+    # The first upload is kept for a day, for corrections.
+    assert list(staging.get_uploads_folder().glob("*.json")) != []
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -75,12 +88,14 @@ def test_a_community_is_meant_where_a_compound_bears_its_name(world: World) -> N
     name = {"name": "桂花新村", "name_key": build_name_key("桂花新村")}
     Place.objects.create(kind=Kind.COMPOUND, code="BY", path=f"{world.gh.path}BY/", parent=world.gh, **name)
     bring(signed_in("gh-worker", "worker", world.gh), "内容,社区\n路灯坏了,桂花新村\n")
+
     assert Voice.objects.get().place == world.gh
 
 
 def test_rows_of_another_community_are_not_hers_to_bring(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    staged, _job = bring(worker, "内容,社区\n路灯坏了,桂花新村\n路灯坏了,银杏里\n")
+    staged_url, _job = bring(worker, "内容,社区\n路灯坏了,桂花新村\n路灯坏了,银杏里\n")
+
     assert Voice.objects.get().place == world.gh
-    assert "您没有银杏里社区的登记权限" in worker.get(staged).content.decode()
-    assert signed_in("yx-worker", "worker", world.yx).get(f"{staged}left-out.csv").status_code == 404
+    assert "您没有银杏里社区的登记权限" in worker.get(staged_url).content.decode()
+    assert signed_in("yx-worker", "worker", world.yx).get(f"{staged_url}left-out.csv").status_code == 404

@@ -1,4 +1,4 @@
-"""Voices of the wrong file: one press and they count nowhere, each keeps its number, and what was built on stays."""
+"""Undoing an import of voices: they count nowhere but keep their numbers, and those already handled stay."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ LISTS = (
     "/desk/voices/",
     "/search/?q=盏灯不亮",
     "/office/office.csv",
-)  # name voices
+)  # pages that list voices
 OTHERS = (
     "/",
     "/matters/",
@@ -49,16 +49,18 @@ def test_a_worker_undoes_the_wrong_file(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     bring(worker, HEAD + ROWS)
     numbers = set(Voice.objects.values_list("thread__number", flat=True))
-    answered = Voice.objects.order_by("pk")[1]
+    answered_voice = Voice.objects.order_by("pk")[1]
     intake.answer_voice_directly(
-        number=answered.thread.number, text="换好了", by=world.worker, now=answered.recorded_at
+        number=answered_voice.thread.number, text="换好了", by=world.worker, now=answered_voice.recorded_at
     )
-    address = f"/desk/import/past/{Import.objects.get().uuid}/"
-    page = worker.post(f"{address}undo/", follow=True).content.decode()
-    assert f"{answered.thread.number} 已处理（已当场答复）" in page
+    import_url = f"/desk/import/past/{Import.objects.get().uuid}/"
+    page = worker.post(f"{import_url}undo/", follow=True).content.decode()
+
+    assert f"{answered_voice.thread.number} 已处理（已当场答复）" in page
     assert list(Voice.objects.order_by("pk").values_list("state", flat=True)) == ["mistake", "answered", "mistake"]
     assert set(Voice.objects.values_list("thread__number", flat=True)) == numbers
     assert list(checks.run_integrity_checks()) == []
+
     bring(worker, HEAD + ROWS)
     assert Voice.objects.filter(state="waiting").count() == 2, "the right file after all"
 
@@ -83,9 +85,11 @@ def test_no_page_counts_them(world: World) -> None:
 def test_what_the_command_brought_in_can_be_undone(world: World, tmp_path: Path) -> None:
     path = tmp_path / "热线.csv"
     path.write_text(HEAD + ROWS, encoding="utf-8")
-    given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}}
-    assert message_import.import_messages_file(path, dry=True, **given).source is None
-    source = message_import.import_messages_file(path, dry=False, **given).source
+    options = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}}
+
+    assert message_import.import_messages_file(path, dry=True, **options).source is None
+
+    source = message_import.import_messages_file(path, dry=False, **options).source
     assert source is not None
     assert (str(source), source.new, source.state) == ("热线.csv", 3, Import.State.DONE)
     assert undoing.undo_whole_import(source, by=SYSTEM, now=later(hours=1)).state == Import.State.UNDONE

@@ -21,7 +21,7 @@ EACH = 3
 
 
 def count(row: int) -> None:
-    """An effect that shows when it happened twice."""
+    """Increment the row's counter, so that a repeated effect shows."""
     Series.objects.get_or_create(place_code="COUNT", year=row)
     Series.objects.filter(place_code="COUNT", year=row).update(last=F("last") + 1)
 
@@ -45,22 +45,24 @@ def in_steps(work: JobRun) -> None:
             if work.facts.get("aloud"):
                 say("in step", start)
                 time.sleep(0.01)
+
         if work.facts.get("aloud"):
             say("after step", start)
+
     work.report_counters(rows=rows)
 
 
-def know(run: object = in_steps, **more: object) -> None:
-    jobs.register(KIND, run, title="数一数", tells={"rows": "行"}, **more)
+def know(run: object = in_steps, **options: object) -> None:
+    jobs.register(KIND, run, title="数一数", tells={"rows": "行"}, **options)
 
 
-def ask(rows: int = 9, **more: object) -> Job:
-    return jobs.enqueue_job(KIND, by=SYSTEM, now=timezone.now(), facts={"rows": rows, "aloud": True}, **more)
+def ask(rows: int = 9, **options: object) -> Job:
+    return jobs.enqueue_job(KIND, by=SYSTEM, now=timezone.now(), facts={"rows": rows, "aloud": True}, **options)
 
 
 def child(word: str) -> None:
-    """In a process of its own: work with a clock that is ahead by so many hours, so that every lease has run out."""
+    """Run jobs in a child process, with the clock `word` hours ahead so that every lease has expired."""
     know()
-    ahead = timedelta(hours=int(word))
-    while run_next_job(lambda: timezone.now() + ahead):
+    clock_offset = timedelta(hours=int(word))
+    while run_next_job(lambda: timezone.now() + clock_offset):
         pass

@@ -1,4 +1,4 @@
-"""Asking, taking, leases, pauses, giving up."""
+"""The job queue: enqueueing, claiming, leases, retry delays and giving up."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ NOW = timezone.now()
 
 
 class Clock:
-    """A clock that only goes when it is told."""
+    """A clock that moves only when a test advances it."""
 
     def __init__(self) -> None:
         self.now = timezone.now() + timedelta(minutes=1)
@@ -34,14 +34,15 @@ class Clock:
     def __call__(self) -> datetime:
         return self.now
 
-    def forward(self, **by: int) -> None:
-        self.now += timedelta(**by)
+    def forward(self, **duration: int) -> None:
+        self.now += timedelta(**duration)
 
 
 @pytest.mark.django_db
 def test_a_job_is_done_in_steps_and_tells_its_figures() -> None:
     know()
     job = run_next_job(Clock()) if ask(7) else None
+
     assert job is not None
     assert (job.state, job.done, job.size, job.taken) == (State.DONE, 7, 7, 1)
     assert list_job_counters(job) == [("行", 7)]
@@ -51,14 +52,15 @@ def test_a_job_is_done_in_steps_and_tells_its_figures() -> None:
 
 @pytest.mark.django_db
 def test_a_long_job_lets_others_write_between_its_steps(monkeypatch: pytest.MonkeyPatch) -> None:
-    rests: list[float] = []
+    pauses: list[float] = []
     moments = iter(range(100))  # every step takes a second
-    monkeypatch.setattr(work, "time", SimpleNamespace(monotonic=lambda: next(moments), sleep=rests.append))
+    monkeypatch.setattr(work, "time", SimpleNamespace(monotonic=lambda: next(moments), sleep=pauses.append))
     know()
     ask()
     run_next_job(timezone.now)
-    assert len(rests) == (3 if connection.vendor == "sqlite" else 0)
-    assert all(rest > 0.1 for rest in rests), "whoever waits looks every tenth of a second"
+
+    assert len(pauses) == (3 if connection.vendor == "sqlite" else 0)
+    assert all(pause > 0.1 for pause in pauses), "whoever waits looks every tenth of a second"
 
 
 @pytest.mark.django_db
@@ -78,10 +80,11 @@ def test_the_askers_rollback_leaves_no_job() -> None:
 @pytest.mark.django_db
 def test_the_same_key_is_the_same_job() -> None:
     know()
-    first = ask(5, key="night:2026-11-24")
-    second = ask(8, key="night:2026-11-24")
-    assert first.pk == second.pk
-    assert second.asked["rows"] == 5
+    first_job = ask(5, key="night:2026-11-24")
+    second_job = ask(8, key="night:2026-11-24")
+
+    assert first_job.pk == second_job.pk
+    assert second_job.asked["rows"] == 5
     assert ask().pk != ask().pk
 
 
@@ -98,19 +101,20 @@ def test_workers_never_run_the_same_job() -> None:
     for _ in range(20):
         ask(4)
     together(4, lambda: [None for _ in iter(lambda: run_next_job(timezone.now), None)])
+
     assert set(Job.objects.values_list("state", "taken")) == {(State.DONE, 1)}
     assert counted() == [20] * 4
 
 
 def together(many: int, do: object) -> None:
-    """The same from many threads at once."""
-    raised: list[BaseException] = []
+    """Call a function from several threads at once, and assert that none raised."""
+    errors: list[BaseException] = []
 
     def one() -> None:
         try:
             do()  # type: ignore[operator]
         except BaseException as error:  # noqa: BLE001 - told below
-            raised.append(error)
+            errors.append(error)
         finally:
             connection.close()
 
@@ -119,33 +123,37 @@ def together(many: int, do: object) -> None:
         thread.start()
     for thread in threads:
         thread.join()
-    assert not raised
+    assert not errors
 
 
 @pytest.mark.django_db
 def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
     clock = Clock()
-    seen: list[str] = []
+    events: list[str] = []
 
     def slow(work: JobRun) -> None:
         with work.step(done=1, size=2, row=1):
             count(0)
+
         clock.forward(minutes=5)
-        other = claim_next_job(clock())
-        assert other is not None
-        assert other.pk == work.job.pk
+        claimed_job = claim_next_job(clock())
+
+        assert claimed_job is not None
+        assert claimed_job.pk == work.job.pk
+
         try:
             with work.step(done=2, size=2, row=2):
-                seen.append("in")
+                events.append("in")
                 count(1)
         except LostLease:
-            seen.append("lost")
+            events.append("lost")
             raise
 
     know(slow)
     ask()
     job = run_next_job(clock)
-    assert seen == ["lost"]
+
+    assert events == ["lost"]
     assert counted() == [1]
     assert job is not None
     assert (job.state, job.done, job.taken) == (State.RUNNING, 1, 2)
@@ -154,20 +162,21 @@ def test_a_worker_that_lost_its_lease_writes_nothing_more() -> None:
 @pytest.mark.django_db(transaction=True)
 def test_nobody_takes_a_job_in_the_middle_of_a_step() -> None:
     clock = Clock()
-    taken: list[Job | None] = []
+    claimed_jobs: list[Job | None] = []
 
     def slow(work: JobRun) -> None:
         with work.step(done=1, size=1):
             count(0)
             clock.forward(minutes=5)
-            thread = threading.Thread(target=lambda: (taken.append(claim_next_job(clock())), connection.close()))
+            thread = threading.Thread(target=lambda: (claimed_jobs.append(claim_next_job(clock())), connection.close()))
             thread.start()
         thread.join()
 
     know(slow)
     ask()
     job = run_next_job(clock)
-    assert taken == [None]
+
+    assert claimed_jobs == [None]
     assert job is not None
     assert (job.state, job.taken) == (State.DONE, 1)
 
@@ -183,12 +192,14 @@ def test_what_is_raised_is_tried_again_later_and_its_text_is_kept_nowhere() -> N
 
     know(broken, attempts=3)
     ask()
+
     for failures in (1, 2):
         job = run_next_job(clock)
         assert job is not None
         assert (job.state, job.failures, job.failure, job.refused) == (State.WAITING, failures, "ValueError", False)
         assert run_next_job(clock) is None, "not before the pause is over"
         clock.now += compute_retry_delay(failures)
+
     job = run_next_job(clock)
     assert job is not None
     assert (job.state, job.failures, job.failure) == (State.FAILED, 3, "ValueError")
@@ -204,6 +215,7 @@ def test_a_refusal_ends_a_job_at_once_with_its_sentence() -> None:
     know(refuse)
     ask()
     job = run_next_job(Clock())
+
     assert job is not None
     assert (job.state, job.failure, job.refused) == (State.FAILED, "名单已经不在了。", True)
 
@@ -218,6 +230,7 @@ def test_a_refusal_speaks_the_language_of_the_asker() -> None:
         ask()
     with translation.override("zh-hans"):
         job = run_next_job(Clock())
+
     assert job is not None
     assert job.failure == "The uploaded list has expired. Upload it again."
 
@@ -226,13 +239,15 @@ def test_a_refusal_speaks_the_language_of_the_asker() -> None:
 def test_a_stopping_worker_hands_the_job_on_between_two_steps() -> None:
     know()
     ask(9)
-    answers = iter([False, True])
-    job = run_next_job(Clock(), lambda: next(answers))
+    stop_signals = iter([False, True])
+    job = run_next_job(Clock(), lambda: next(stop_signals))
+
     assert job is not None
     assert (job.state, job.done, job.holder) == (State.WAITING, 3, "")
-    again = run_next_job(Clock())
-    assert again is not None
-    assert again.state == State.DONE
+
+    resumed_job = run_next_job(Clock())
+    assert resumed_job is not None
+    assert resumed_job.state == State.DONE
     assert counted() == [1] * 9
 
 
@@ -245,6 +260,7 @@ def test_a_job_that_kills_its_worker_every_time_is_given_up() -> None:
         assert claim_next_job(clock()) is not None
         assert claim_next_job(clock()) is None
         clock.forward(minutes=3)
+
     assert claim_next_job(clock()) is None
     assert list(Job.objects.values_list("state", "failure", "taken")) == [(State.FAILED, "killed", 3)]
 
@@ -255,15 +271,17 @@ def test_killed_workers_are_forgiven_when_a_step_was_finished() -> None:
     job = ask(9)
     clock = Clock()
     for step in (3, 6):
-        mine = claim_next_job(clock())
-        assert mine is not None
-        work = JobRun(mine, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False)
+        claimed_job = claim_next_job(clock())
+        assert claimed_job is not None
+        work = JobRun(claimed_job, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False)
         with work.step(done=step, size=9, row=step):
             pass
         clock.forward(minutes=3)
-    done = run_next_job(clock)
-    assert done is not None
-    assert (done.pk, done.state, counted()) == (job.pk, State.DONE, [1] * 3)
+
+    finished_job = run_next_job(clock)
+
+    assert finished_job is not None
+    assert (finished_job.pk, finished_job.state, counted()) == (job.pk, State.DONE, [1] * 3)
 
 
 @pytest.mark.django_db
@@ -272,8 +290,10 @@ def test_a_job_nobody_knows_any_more_is_given_up() -> None:
     ask()
     Job.objects.update(kind="test.gone")
     job = run_next_job(Clock())
+
     assert job is not None
     assert (job.state, job.failure) == (State.FAILED, "unknown kind")
+
     with pytest.raises(LookupError):
         jobs.enqueue_job("test.gone", by=SYSTEM, now=NOW)
 
@@ -283,21 +303,29 @@ def test_the_operator_lets_a_job_that_was_given_up_go_on() -> None:
     know(attempts=1)
     job = ask(6)
     clock = Clock()
-    mine = claim_next_job(clock())
-    assert mine is not None
-    with JobRun(mine, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False).step(done=3, size=6, row=3):
+    claimed_job = claim_next_job(clock())
+
+    assert claimed_job is not None
+
+    with JobRun(claimed_job, clock=clock, lease=timedelta(minutes=2), stopping=lambda: False).step(
+        done=3, size=6, row=3
+    ):
         pass
+
     clock.forward(minutes=3)
     assert claim_next_job(clock()) is None
+
     operator = Viewer(ref="login:1", grants=(Grant("system.run"),))
     with pytest.raises(Http404):
         queueing.retry_failed_job(job, by=Viewer(ref="login:2"), now=clock())
+
     queueing.retry_failed_job(job, by=operator, now=clock())
     with pytest.raises(Refusal):
         queueing.retry_failed_job(job, by=operator, now=clock())
-    done = run_next_job(clock)
-    assert done is not None
-    assert (done.state, counted()) == (State.DONE, [1] * 3)
+
+    finished_job = run_next_job(clock)
+    assert finished_job is not None
+    assert (finished_job.state, counted()) == (State.DONE, [1] * 3)
 
 
 @pytest.mark.django_db
@@ -305,8 +333,10 @@ def test_a_later_moment_is_waited_for() -> None:
     know()
     clock = Clock()
     jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1}, at=clock() + timedelta(hours=1))
+
     assert run_next_job(clock) is None
     assert not queries.list_overdue_jobs(clock()).exists()
+
     clock.forward(hours=2)
     assert queries.list_overdue_jobs(clock()).count() == 1
     assert run_next_job(clock) is not None
@@ -327,6 +357,7 @@ def test_jobs_that_ended_long_ago_are_forgotten() -> None:
     ask(1)
     run_next_job(clock)
     ask(1)
+
     assert queueing.delete_old_jobs(now=clock() + timedelta(days=89)) == 0
     assert queueing.delete_old_jobs(now=clock() + timedelta(days=91)) == 1
     assert [job.state for job in Job.objects.all()] == [State.WAITING]
@@ -337,8 +368,10 @@ def test_jobs_of_a_clock_that_ran_ahead_do_not_wait_for_the_day_it_showed() -> N
     know()
     clock = Clock()
     clock.forward(days=400)
-    taken = jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
+    claimed_job = jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
+
     assert claim_next_job(clock()) is not None, "and its worker is killed"
+
     jobs.enqueue_job(KIND, by=SYSTEM, now=clock(), facts={"rows": 1})
     clock.forward(days=-400)
     assert run_next_job(clock) is None
@@ -346,6 +379,7 @@ def test_jobs_of_a_clock_that_ran_ahead_do_not_wait_for_the_day_it_showed() -> N
     assert queueing.reset_far_future_jobs(now=clock()) == 0
     assert run_next_job(clock) is not None
     assert run_next_job(clock) is None, "a worker that lives has time to say so"
+
     clock.forward(minutes=6)
-    assert run_next_job(clock) == taken
+    assert run_next_job(clock) == claimed_job
     assert set(Job.objects.values_list("state", flat=True)) == {State.DONE}

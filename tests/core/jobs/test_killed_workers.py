@@ -16,16 +16,18 @@ def kill(times: int, home: Path) -> None:
     know()
     rows = 6 * times
     job = ask(rows)
-    killed = 0
+    kill_count = 0
     with nursery("core.jobs.counting_job", "child", home) as cradle:
         for index in range(times):
-            said = cradle.killed_after(str(index + 1), 1 + index % 4)
-            killed += bool(said)
+            output_lines = cradle.killed_after(str(index + 1), 1 + index % 4)
+            kill_count += bool(output_lines)
             job.refresh_from_db()
             assert job.state == State.RUNNING, "the killed worker's job is still under its lease"
         list(cradle.child(str(times + 1)))
+
     job.refresh_from_db()
-    assert killed == times
+
+    assert kill_count == times
     assert job.state == State.DONE
     assert job.taken == times + 1
     assert counted() == [1] * rows

@@ -1,4 +1,4 @@
-"""A long reckoning keeps its lease alive while its worker lives, and no longer."""
+"""A long computation renews its lease while its worker is alive, and no longer."""
 
 from __future__ import annotations
 
@@ -35,40 +35,42 @@ def reckon_for_long(_word: str) -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_the_lease_is_renewed_while_it_reckons() -> None:
-    seen = []
+    lease_ends = []
 
     def run(work: JobRun) -> None:
         with work.keep_lease_alive():
-            first = Job.objects.get(pk=work.job.pk).lease_until
+            first_lease_end = Job.objects.get(pk=work.job.pk).lease_until
             for _ in range(1000):
-                seen.append(Job.objects.get(pk=work.job.pk).lease_until)
-                if seen[-1] != first:
+                lease_ends.append(Job.objects.get(pk=work.job.pk).lease_until)
+                if lease_ends[-1] != first_lease_end:
                     break
                 time.sleep(0.01)
-        seen.append(first)
+        lease_ends.append(first_lease_end)
 
     know(run, lease=timedelta(milliseconds=200))
     ask()
     job = run_next_job(timezone.now)
+
     assert job is not None
     assert job.state == State.DONE
-    assert seen[-2] > seen[-1]
-    assert not [one for one in threading.enumerate() if one.name == "lease"]
+    assert lease_ends[-2] > lease_ends[-1]
+    assert not [thread for thread in threading.enumerate() if thread.name == "lease"]
 
 
 @pytest.mark.django_db(transaction=True)
 def test_whoever_lost_the_lease_meanwhile_has_no_effect() -> None:
     def run(work: JobRun) -> None:
         with work.keep_lease_alive():
-            other = claim_next_job(timezone.now() + SOON)
-            assert other is not None
-            assert other.pk == work.job.pk
+            claimed_job = claim_next_job(timezone.now() + SOON)
+            assert claimed_job is not None
+            assert claimed_job.pk == work.job.pk
         count(0)
 
     know(run)
     job = ask()
     run_next_job(timezone.now)
     job.refresh_from_db()
+
     assert job.state == State.RUNNING
     assert job.taken == 2
     assert counted() == []
@@ -80,16 +82,19 @@ def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
     job = ask()
     with nursery("core.jobs.test_lease_renewal", "reckon_for_long", tmp_path) as cradle:
         assert cradle.killed_after("", 1) == ["reckoning"]
+
     assert not list_claimable_jobs(timezone.now()).exists()
+
     know(lambda work: count(0))
-    done = run_next_job(lambda: timezone.now() + SOON)
-    assert done is not None
-    assert (done.pk, done.state, done.taken, done.lost) == (job.pk, State.DONE, 2, 1)
+    finished_job = run_next_job(lambda: timezone.now() + SOON)
+    assert finished_job is not None
+    assert (finished_job.pk, finished_job.state, finished_job.taken, finished_job.lost) == (job.pk, State.DONE, 2, 1)
     assert counted() == [1]
 
 
 def test_no_job_of_the_night_waits_out_a_long_lease() -> None:
     assert nightly.VERIFY in _kinds
+
     for name in _kinds:
         kind = find_job_type(name)
         assert kind is not None
@@ -105,6 +110,7 @@ def test_a_stopping_worker_does_not_begin() -> None:
     know(run)
     ask()
     job = run_next_job(timezone.now, lambda: True)
+
     assert job is not None
     assert job.state == State.WAITING
     assert counted() == []

@@ -23,7 +23,7 @@ def at(minutes: float) -> datetime:
 
 @dataclass
 class Hall:
-    """A meeting and who may decide there."""
+    """A called meeting and the people on its roll."""
 
     town: Street
     number: str
@@ -35,7 +35,7 @@ class Hall:
         return Meeting.objects.select_related("thread", "convenor").get(thread__number=self.number)
 
     def does(self, action: Callable[..., Any], moment: datetime, /, **facts: Any) -> Any:
-        """One action of the secretary at a moment."""
+        """Run an action on this meeting as the secretary, at the given moment."""
         return action(number=self.number, by=self.town.secretary, now=moment, **facts)
 
     def come(self, *people: Person, minute: float = -5) -> None:
@@ -44,17 +44,19 @@ class Hall:
 
 
 def council(members: int = 21, procedure: str = "council", *, posted: bool = True) -> Hall:
-    """Wanted, called, with everybody listed; the notice hangs in time."""
+    """Create and call a meeting with an agenda item and a full roll; by default its notice is posted in time."""
     town = build()
-    opened = actions.create_meeting(
+    meeting = actions.create_meeting(
         procedure=procedure, title="停车怎么停", place=town.gh, convenor=town.committee, by=town.secretary, now=NOW
     )
-    hall = Hall(town, opened.thread.number, [], {})
-    hall.people = [add_person(name=f"成员{n}", place=town.door, by=SYSTEM, now=NOW) for n in range(members)]
+    hall = Hall(town, meeting.thread.number, [], {})
+    hall.people = [add_person(name=f"成员{index}", place=town.door, by=SYSTEM, now=NOW) for index in range(members)]
+
     hall.does(actions.add_agenda_item, NOW, title="北门装道闸")
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼")
     hall.does(actions.add_to_meeting_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
     hall.does(actions.publish_agenda_item_material, NOW, order=1, text="两种道闸的报价")
     if posted:
         hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门宣传栏")
+
     return hall

@@ -14,5 +14,5 @@ def compute_meeting_headcount(
     meeting: Meeting | rules.MeetingState, at: datetime, item: int | None = None
 ) -> Headcount:
     """Count a meeting's voters at a moment; for one agenda item, without those recused from it."""
-    held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
-    return rules.compute_headcount_at(held.procedure or rules.NO_PROCEDURE, held, at, item)
+    state = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
+    return rules.compute_headcount_at(state.procedure or rules.NO_PROCEDURE, state, at, item)

@@ -5,7 +5,7 @@ from datetime import UTC, date, datetime, timedelta
 
 from mulin.core.meetings.rules import AgendaItemState, MeetingPhase, MeetingState, PostedNotice, Procedure, Seat, Share
 
-START = datetime(2026, 11, 24, 11, 0, tzinfo=UTC)  # 19:00 on the wall
+START = datetime(2026, 11, 24, 11, 0, tzinfo=UTC)  # 19:00 local time
 COUNCIL = Procedure(
     code="council",
     starts_on=date(2000, 1, 1),
@@ -25,11 +25,11 @@ def minutes(count):
     return START + timedelta(minutes=count)
 
 
-def seats(count, **more):
-    return {f"s{n}": Seat("member", "", START, **more) for n in range(count)}
+def seats(count, **seat_fields):
+    return {f"s{index}": Seat("member", "", START, **seat_fields) for index in range(count)}
 
 
-def meeting(present=14, entitled=21, **more):
+def meeting(present=14, entitled=21, **overrides):
     facts = {
         "phase": MeetingPhase.OPEN,
         "kind": "council",
@@ -43,11 +43,12 @@ def meeting(present=14, entitled=21, **more):
         "seats": seats(present),
         "notices": (PostedNotice(START - timedelta(days=3), "大门口"),),
     }
-    return MeetingState(**facts | more)
+    return MeetingState(**facts | overrides)
 
 
-def left(held, *gone, at):
-    """The same meeting when those seats go at that moment."""
+def left(held, *leaving_seats, at):
+    """Return a copy of the meeting state in which the given seats left at that moment."""
     return replace(
-        held, seats={uuid: replace(seat, left_at=at) if uuid in gone else seat for uuid, seat in held.seats.items()}
+        held,
+        seats={uuid: replace(seat, left_at=at) if uuid in leaving_seats else seat for uuid, seat in held.seats.items()},
     )

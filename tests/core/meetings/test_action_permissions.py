@@ -38,12 +38,13 @@ UNCHECKED = {actions.request_meeting: Step(actions.cancel_meeting)}
 )
 def test_calling_a_meeting(s: Scene) -> None:
     open_meeting = partial(s.do, actions.create_meeting, title="停车", place=s.world.gh, by=s.secretary)
-    row = open_meeting(procedure="council", convenor=s.world.committee)
-    do = partial(s.do, number=row.thread.number, by=s.secretary)
+    meeting = open_meeting(procedure="council", convenor=s.world.committee)
+    do = partial(s.do, number=meeting.thread.number, by=s.secretary)
     s.party("invited unit", s.world.unit)
     s.party("member", s.world.wang)
+
     do(actions.add_agenda_item, title="北门装道闸")
-    actions.add_agenda_item(number=row.thread.number, title="路灯", **s.system)
+    actions.add_agenda_item(number=meeting.thread.number, title="路灯", **s.system)
     do(actions.correct_agenda_item, order=1, title="南门装道闸")
     do(actions.remove_agenda_item, order=2, reason="下次再议")
     do(actions.classify_agenda_item, order=1, subject="everyday")
@@ -59,9 +60,15 @@ def test_calling_a_meeting(s: Scene) -> None:
     do(actions.cancel_meeting, reason="改期")
     do(actions.record_mediation_consent, number=open_meeting(procedure="mediation").thread.number, given=True)
 
-    dated = {"code": "council", "starts_on": s.today + timedelta(days=30), "source": "街道的办法"}
-    s.do(procedures.create_procedure_version, figures={"notice_days": 8}, **dated, by=s.clerk)
-    s.do(procedures.override_procedure_locally, place=s.world.gh, figures={"notice_days": 9}, **dated, by=s.secretary)
+    version_fields = {"code": "council", "starts_on": s.today + timedelta(days=30), "source": "街道的办法"}
+    s.do(procedures.create_procedure_version, figures={"notice_days": 8}, **version_fields, by=s.clerk)
+    s.do(
+        procedures.override_procedure_locally,
+        place=s.world.gh,
+        figures={"notice_days": 9},
+        **version_fields,
+        by=s.secretary,
+    )
 
 
 @who_may(
@@ -89,12 +96,12 @@ def test_holding_a_meeting(s: Scene) -> None:
         actions.create_meeting(procedure=code, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system)
         for code in ("talk", "council")
     )
-    for row, days in ((talk, 9), (council, 60)):
-        how = {"number": row.thread.number, **s.system}
-        actions.add_agenda_item(title="北门装道闸", **how)
-        actions.call_meeting(starts_at=s.now + timedelta(days=days), room="二楼", **how)
-        actions.record_notice_posted(posted_at=s.now, where="东门", **how)
-    actions.add_to_meeting_roll(lines=[actions.NewRollLine("member", name=name) for name in "甲乙丙"], **how)
+    for meeting, days in ((talk, 9), (council, 60)):
+        meeting_args = {"number": meeting.thread.number, **s.system}
+        actions.add_agenda_item(title="北门装道闸", **meeting_args)
+        actions.call_meeting(starts_at=s.now + timedelta(days=days), room="二楼", **meeting_args)
+        actions.record_notice_posted(posted_at=s.now, where="东门", **meeting_args)
+    actions.add_to_meeting_roll(lines=[actions.NewRollLine("member", name=name) for name in "甲乙丙"], **meeting_args)
     head = appoint_to_office(
         group=s.world.committee, title="主任", holder_name="俞主任", starts_on=date(2024, 1, 1), **s.system
     )
@@ -103,20 +110,22 @@ def test_holding_a_meeting(s: Scene) -> None:
     s.wait(days=9)
     do = partial(s.do, number=talk.thread.number, by=s.secretary)
     chair = do(actions.sign_in_attendee, office=head).uuid
-    hers, wrong = do(
+    seat, mistaken_seat = do(
         actions.record_sign_in_sheet, lines=[actions.SignInLine(person=s.world.li), actions.SignInLine(name="签错的")]
     )
-    do(actions.reassign_meeting_sign_in, seat=hers.uuid, person=s.world.wang)
-    do(actions.remove_sign_in, seat=wrong.uuid)
+    do(actions.reassign_meeting_sign_in, seat=seat.uuid, person=s.world.wang)
+    do(actions.remove_sign_in, seat=mistaken_seat.uuid)
     do(actions.record_meeting_chair, seat=chair)
+
     do(actions.open_meeting_sitting)
-    do(actions.record_attendee_recusal, seat=hers.uuid, order=1)
-    do(actions.sign_out_attendee, seat=hers.uuid, now=s.wait(minutes=5))
-    do(actions.record_attendee_return, seat=hers.uuid, now=s.wait(minutes=5))
+    do(actions.record_attendee_recusal, seat=seat.uuid, order=1)
+    do(actions.sign_out_attendee, seat=seat.uuid, now=s.wait(minutes=5))
+    do(actions.record_attendee_return, seat=seat.uuid, now=s.wait(minutes=5))
     do(actions.record_agenda_item_result, order=1, text="先试一个月")
     do(actions.close_meeting)
+
     do(actions.post_minutes, text="先试一个月。")
-    do(actions.object_to_minutes, seat=hers.uuid, text="是两个月")
+    do(actions.object_to_minutes, seat=seat.uuid, text="是两个月")
     s.wait(days=30)
     do(actions.confirm_minutes, version=1, signed=[chair])
     do(actions.annotate_minutes, text="后来改成两个月")

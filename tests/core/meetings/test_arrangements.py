@@ -28,32 +28,35 @@ def world(db):
 @pytest.fixture
 def meeting(world):
     room("活动室", None)
-    made = actions.create_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at(0, 9))
-    actions.add_agenda_item(number=made.thread.number, title="划车位", by=SYSTEM, now=at(0, 9))
-    actions.call_meeting(number=made.thread.number, starts_at=at(9, 14), room="活动室", by=SYSTEM, now=at(0, 9))
-    return made
+    talk = actions.create_meeting(title="停车", place=world.gh, kind="talk", by=SYSTEM, now=at(0, 9))
+    actions.add_agenda_item(number=talk.thread.number, title="划车位", by=SYSTEM, now=at(0, 9))
+    actions.call_meeting(number=talk.thread.number, starts_at=at(9, 14), room="活动室", by=SYSTEM, now=at(0, 9))
+    return talk
 
 
 def test_who_comes_hears_that_the_room_is_closed_and_that_it_is_open_again(world, meeting):
     following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at(0, 10), comes=True)
     Facility.objects.update(ends_on=at(0, 12).date())
     arrangement_checks.check_arrangements(now=at(1, 9))
+
     assert [
         task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.setback")
     ] == ["停车 · 场地已停用"]
     assert ring(world.wang, at(1, 9)) == ["“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"]
+
     Facility.objects.update(ends_on=None)
     arrangement_checks.check_arrangements(now=at(2, 9))
     assert ring(world.wang, at(2, 9)) == ["活动室已恢复使用，“停车”在原地点照常召开。"]
 
 
 def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_closed_room(world, meeting):
-    how = {"number": meeting.thread.number, "by": SYSTEM, "now": at(0, 10)}
-    said = heard(world, speaker=intake.Speaker(phone="00000007777"), place=world.gh)
-    opened(world, said.voice.thread.number)
-    actions.add_agenda_item(title="楼道灯", about=said.voice.thread.number, **how)
-    actions.invite_to_meeting(unit=world.property, **how)
+    meeting_args = {"number": meeting.thread.number, "by": SYSTEM, "now": at(0, 10)}
+    receipt = heard(world, speaker=intake.Speaker(phone="00000007777"), place=world.gh)
+    opened(world, receipt.voice.thread.number)
+    actions.add_agenda_item(title="楼道灯", about=receipt.voice.thread.number, **meeting_args)
+    actions.invite_to_meeting(unit=world.property, **meeting_args)
     ring_everybody(at(0, 11))
+
     for day, ends_on, words in [
         (1, at(0, 12).date(), "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"),
         (2, None, "活动室已恢复使用，“停车”在原地点照常召开。"),
@@ -71,6 +74,7 @@ def test_who_comes_hears_that_the_room_is_no_longer_open_at_that_time(world, mee
     FormerHours.objects.create(facility=Facility.objects.get(), hours="", replaced_at=at(0, 12))
     Facility.objects.update(hours="08:00-12:00")
     arrangement_checks.check_arrangements(now=at(1, 9))
+
     assert ring(world.wang, at(1, 9)) == [
         "“停车”：活动室的开放时间改了，原定的时间可能不开门。去以前请先打电话问社区。"
     ]
@@ -83,23 +87,27 @@ def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, 
     def tasks():
         return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=at(1, 9), only="meetings.gone")]
 
-    how = {"by": SYSTEM, "now": at(0, 10)}
-    lines = [actions.NewRollLine(capacity, one) for one in (world.wang, world.li)]
-    hers, _other = actions.add_to_meeting_roll(number=meeting.thread.number, lines=lines, **how)
-    record_departure(person=world.wang, died=died, **how)
+    by_and_now = {"by": SYSTEM, "now": at(0, 10)}
+    lines = [actions.NewRollLine(capacity, person) for person in (world.wang, world.li)]
+    wangs_line, _lis_line = actions.add_to_meeting_roll(number=meeting.thread.number, lines=lines, **by_and_now)
+
+    record_departure(person=world.wang, died=died, **by_and_now)
     assert tasks() == ["停车"] * asked
-    undo_departure(person=world.wang, **how)
+
+    undo_departure(person=world.wang, **by_and_now)
     assert tasks() == []
-    record_departure(person=world.wang, died=died, **how)
-    actions.remove_from_meeting_roll(number=meeting.thread.number, listed=hers.uuid, **how)
+
+    record_departure(person=world.wang, died=died, **by_and_now)
+    actions.remove_from_meeting_roll(number=meeting.thread.number, listed=wangs_line.uuid, **by_and_now)
     assert tasks() == []
 
 
 def test_a_unit_cannot_accept_an_invitation_after_the_hours_of_the_meeting(world, meeting):
     number = meeting.thread.number
     actions.invite_to_meeting(number=number, unit=world.property, by=SYSTEM, now=at(0, 10))
-    invited = Invitation.objects.get(unit=world.property).uuid
-    how = {"number": number, "invited": invited, "answer": "comes", "by": world.unit}
-    actions.answer_invitation(now=at(9, 15.9), **how)
+    invitation_uuid = Invitation.objects.get(unit=world.property).uuid
+    answer_args = {"number": number, "invited": invitation_uuid, "answer": "comes", "by": world.unit}
+
+    actions.answer_invitation(now=at(9, 15.9), **answer_args)
     with pytest.raises(Refusal, match="会议时间已过"):
-        actions.answer_invitation(now=at(9, 16), **how)
+        actions.answer_invitation(now=at(9, 16), **answer_args)

@@ -28,56 +28,67 @@ pytestmark = pytest.mark.django_db
 def test_a_long_sheet_takes_no_more_queries_than_a_short_one():
     hall = council(12)
     hall.come(hall.people[0])
-    asked = []
+    query_counts = []
     for minute, people in enumerate((hall.people[1:2], hall.people[2:])):
-        with CaptureQueriesContext(connection) as made:
-            hall.does(actions.record_sign_in_sheet, at(minute), lines=[SignInLine(person=one) for one in people])
-        asked.append(len(made))
-    assert asked[0] == asked[1]
+        with CaptureQueriesContext(connection) as captured_queries:
+            hall.does(actions.record_sign_in_sheet, at(minute), lines=[SignInLine(person=person) for person in people])
+        query_counts.append(len(captured_queries))
+
+    assert query_counts[0] == query_counts[1]
     assert compute_meeting_headcount(hall.row, at(5)).present == 12
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_each_line_of_a_sheet_knows_of_those_above_it_and_is_refused_alone():
     hall = council(2)
-    first, second = hall.people
+    first_person, second_person = hall.people
     lines = [
-        SignInLine(person=first, at=at(0), went=at(10)),
-        SignInLine(person=first, at=at(20)),
-        SignInLine(person=first, at=at(21)),
+        SignInLine(person=first_person, at=at(0), went=at(10)),
+        SignInLine(person=first_person, at=at(20)),
+        SignInLine(person=first_person, at=at(21)),
         SignInLine(listed=uuid4()),
         SignInLine(name="周老师", capacity="guest"),
         SignInLine(name="周老师", unit=hall.town.committee),
-        SignInLine(person=second, at=at(5), went=at(4)),
+        SignInLine(person=second_person, at=at(5), went=at(4)),
     ]
-    came, back, *refused, guest, namesake, too_early = hall.does(actions.record_sign_in_sheet, at(30), lines=lines)
-    assert came == back == refused[0].seat
-    assert [type(one) for one in (*refused, namesake, too_early)] == [AlreadyThere, Refusal, Namesake, Refusal]
+    arrival, return_seat, *refusals, guest, namesake, too_early = hall.does(
+        actions.record_sign_in_sheet, at(30), lines=lines
+    )
+
+    assert arrival == return_seat == refusals[0].seat
+    assert [type(outcome) for outcome in (*refusals, namesake, too_early)] == [AlreadyThere, Refusal, Namesake, Refusal]
     assert namesake.seat == guest
-    assert queries.load_meeting_state(hall.row).seats[str(came.uuid)].away == ((at(10), at(20)),)
-    assert list(Attendance.objects.order_by("pk").values_list("person", flat=True)) == [first.pk, None, second.pk]
+    assert queries.load_meeting_state(hall.row).seats[str(arrival.uuid)].away == ((at(10), at(20)),)
+    assert list(Attendance.objects.order_by("pk").values_list("person", flat=True)) == [
+        first_person.pk,
+        None,
+        second_person.pk,
+    ]
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_refused_line_can_be_sent_again_and_a_done_one_changes_nothing():
     hall = council(1)
     lines = [SignInLine(person=hall.people[0], act=uuid4())]
+
     assert "尚未到签到时间" in str(hall.does(actions.record_sign_in_sheet, NOW, lines=lines)[0])
+
     seats = hall.does(actions.record_sign_in_sheet, at(0), lines=lines)
-    entries = Entry.objects.count()
+    entry_count = Entry.objects.count()
     assert hall.does(actions.record_sign_in_sheet, at(9), lines=lines) == seats == [Attendance.objects.get()]
-    assert (Entry.objects.count(), hall.row.thread.changed_at) == (entries, at(0))
+    assert (Entry.objects.count(), hall.row.thread.changed_at) == (entry_count, at(0))
 
 
 def test_a_kept_meeting_is_read_once():
     hall = council(1)
     with (
-        CaptureQueriesContext(connection) as made,
+        CaptureQueriesContext(connection) as captured_queries,
         actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW),
     ):
         orders = [hall.does(actions.add_agenda_item, NOW, title=title).order for title in ("路灯", "长凳", "车棚")]
+
     assert orders == [2, 3, 4]
-    assert sum('FROM "records_entry"' in one["sql"] for one in made) == 1
+    assert sum('FROM "records_entry"' in query["sql"] for query in captured_queries) == 1
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -89,6 +100,7 @@ def test_a_kept_meeting_forgets_what_was_undone():
             hall.does(actions.add_agenda_item, NOW, title="路灯")
             raise KeyError
         assert hall.does(actions.add_agenda_item, NOW, title="长凳").order == 2
+
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -97,4 +109,5 @@ def test_actions_on_a_kept_meeting_ask_the_gate_and_fail_together():
     with pytest.raises(Http404), actions.batch_meeting_actions(hall.number, by=hall.town.secretary, now=NOW):  # noqa: PT012
         hall.does(actions.add_agenda_item, NOW, title="路灯")
         actions.add_agenda_item(number=hall.number, title="车棚", by=ANONYMOUS, now=NOW)
+
     assert hall.row.agenda.count() == len(queries.load_meeting_state(hall.row).items) == 1

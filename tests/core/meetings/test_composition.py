@@ -1,4 +1,4 @@
-"""How many representatives, committee members and women a meeting's list needs, with the figures it is refused in."""
+"""How many representatives, committee members and women a meeting's roll needs, and how refusals word the figures."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -12,7 +12,11 @@ from tests.core.meetings.procedures import START, meeting
 
 
 def roll(**capacities):
-    return {f"{capacity}{n}": RollLineState(capacity) for capacity, many in capacities.items() for n in range(many)}
+    return {
+        f"{capacity}{index}": RollLineState(capacity)
+        for capacity, count in capacities.items()
+        for index in range(count)
+    }
 
 
 @pytest.mark.parametrize(
@@ -28,15 +32,18 @@ def roll(**capacities):
     ],
 )
 def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
-    found = list_representative_roll_violations(SHIPPED["village_delegates"], meeting(roll=roll(**lines), women=women))
-    assert [words in one for one in found] == ([True] if words else [])
+    violations = list_representative_roll_violations(
+        SHIPPED["village_delegates"], meeting(roll=roll(**lines), women=women)
+    )
+    assert [words in violation for violation in violations] == ([True] if words else [])
 
 
 def test_a_hearing_says_how_many_affected_are_missing():
-    lines = {str(n): RollLineState("representative", affected=n < 5) for n in range(16)}
+    lines = {str(index): RollLineState("representative", affected=index < 5) for index in range(16)}
     (finding,) = list_meeting_action_violations(
         SHIPPED["major_hearing"], meeting(roll=lines), "notice", START - timedelta(days=15)
     )
+
     assert finding.words == "利害关系人不足：16 名代表中至少需 6 名，现有 5 名。"
 
 
@@ -51,6 +58,7 @@ def test_a_hearing_says_how_many_affected_are_missing():
 )
 def test_what_a_call_has_to_say(code, accepted, refused):
     called = meeting(**accepted)
+
     assert [
         len(list(list_meeting_announcement_faults(SHIPPED[code], one))) for one in (called, replace(called, **refused))
     ] == [

@@ -32,56 +32,74 @@ def test_other_words_than_those_on_the_wall_are_not_voted_on() -> None:
     hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门")
     with pytest.raises(Refusal, match="唯一的议题"):
         hall.does(actions.remove_agenda_item, NOW, order=1, reason="不想议")
+
     for title, unannounced in (("南门不装道闸", True), ("南门装道闸", False)):
         hall.does(actions.correct_agenda_item, at(-60), order=1, title=title)
         assert queries.load_meeting_state(hall.row).items[1].unannounced == unannounced
+
     assert hall.does(actions.add_agenda_item, NOW, title="再一项").order == 3
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
     hall = council(3)
-    never, mover, seconder = hall.people
-    act = uuid4()
-    hall.does(actions.sign_in_attendee, at(-5), person=never, act=act)
+    absentee, mover, seconder = hall.people
+    absentee_seat = uuid4()
+    hall.does(actions.sign_in_attendee, at(-5), person=absentee, act=absentee_seat)
     hall.come(mover, seconder)
     hall.does(actions.open_meeting_sitting, at(0))
-    how = {"number": hall.number, "by": hall.town.secretary, "now": at(5)}
-    motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **how).uuid
-    room.second_motion(motion=motion, seat=hall.seats[seconder], **how)
-    room.close_debate(motion=motion, **how)
-    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **how)
+
+    meeting_args = {"number": hall.number, "by": hall.town.secretary, "now": at(5)}
+    motion = room.propose_motion(item=1, text="装", mover=hall.seats[mover], **meeting_args).uuid
+    room.second_motion(motion=motion, seat=hall.seats[seconder], **meeting_args)
+    room.close_debate(motion=motion, **meeting_args)
+    room.record_vote_count(motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **meeting_args)
+
     with pytest.raises(Refusal, match="已开始审议"):
         hall.does(actions.correct_agenda_item, at(6), order=1, title="别的")
+
     with pytest.raises(Refusal, match="已有发言、动议或评议记录"):
         hall.does(actions.remove_sign_in, at(6), seat=hall.seats[mover])
-    hall.does(actions.remove_sign_in, at(6), seat=act)
+
+    hall.does(actions.remove_sign_in, at(6), seat=absentee_seat)
     state = queries.load_meeting_state(hall.row)
+
     assert find_reason_vote_is_invalid(state, load_meeting_room_state(hall.row).motions[str(motion)])
-    people = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at(6))
-    assert ([one.n for one in people], get_attendee_by_name(people, "3").name) == ([2, 3], seconder.name)
+
+    attendees = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at(6))
+    assert ([attendee.n for attendee in attendees], get_attendee_by_name(attendees, "3").name) == (
+        [2, 3],
+        seconder.name,
+    )
+
     with pytest.raises(Refusal, match="已删除"):
-        hall.does(actions.sign_in_attendee, at(7), person=never, act=act)
+        hall.does(actions.sign_in_attendee, at(7), person=absentee, act=absentee_seat)
     assert not list(checks.run_integrity_checks())
 
 
 @pytest.mark.parametrize("heard", [False, True])
 def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> None:
     world = build()
-    how = {"by": world.clerk, "now": later(minutes=1)}
-    said = Speaker(person=world.wang)
+    by_and_now = {"by": world.clerk, "now": later(minutes=1)}
+    speaker = Speaker(person=world.wang)
     slip = intake.record_voice(
-        words="灯坏了", channel="counter", place=world.door, speaker=said, by=world.worker, now=NOON
+        words="灯坏了", channel="counter", place=world.door, speaker=speaker, by=world.worker, now=NOON
     )
-    hers = slip.voice.thread.number
-    matters.open_matter(number=hers, title="灯坏了", description="楼道", category="other", klass="ordinary", **how)
+    voice_number = slip.voice.thread.number
+    matters.open_matter(
+        number=voice_number, title="灯坏了", description="楼道", category="other", klass="ordinary", **by_and_now
+    )
+
     number = actions.create_meeting(kind="talk", title="说说", place=world.gh, by=world.clerk, now=NOON).thread.number
-    actions.add_agenda_item(number=number, title="停车", about=hers, **how)
-    actions.call_meeting(number=number, starts_at=later(days=9), room="二楼", **how)
-    waiting = Notification.objects.filter(about=number, done_at=None).values_list("text", flat=True)
+    actions.add_agenda_item(number=number, title="停车", about=voice_number, **by_and_now)
+    actions.call_meeting(number=number, starts_at=later(days=9), room="二楼", **by_and_now)
+    pending_texts = Notification.objects.filter(about=number, done_at=None).values_list("text", flat=True)
     if heard:
-        notifications.record_contact_attempt(numbers=[hers], reached=True, **how)
-    actions.correct_agenda_item(number=number, order=1, title="停车", **how)
-    assert ["无需到会" in text for text in waiting.all()] == [True] * heard
-    actions.correct_agenda_item(number=number, order=1, title="停车", about=hers, **how)
-    assert "请您参加" in waiting.order_by("pk").last()
+        notifications.record_contact_attempt(numbers=[voice_number], reached=True, **by_and_now)
+
+    actions.correct_agenda_item(number=number, order=1, title="停车", **by_and_now)
+
+    assert ["无需到会" in text for text in pending_texts.all()] == [True] * heard
+
+    actions.correct_agenda_item(number=number, order=1, title="停车", about=voice_number, **by_and_now)
+    assert "请您参加" in pending_texts.order_by("pk").last()

@@ -25,7 +25,9 @@ def test_adults_and_their_doors_are_counted_until_the_day_they_leave():
         ("外村人", town.yx, 1960),
     ):
         add_person(name=name, place=place, birth_year=born, by=SYSTEM, now=NOW)
+
     Person.objects.filter(name="要搬走的").update(left_on=date(2026, 11, 25))
+
     assert count_electorate(town.gh.path, date(2026, 11, 24)) == {"adults": 4, "households": 2}
     assert count_electorate(town.gh.path, date(2026, 11, 25)) == {"adults": 3, "households": 1}
     assert count_electorate(town.three.path, date(2027, 1, 1)) == {"adults": 3, "households": 2}

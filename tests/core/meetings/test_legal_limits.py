@@ -30,12 +30,17 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
     ],
 )
 def test_which_figures_fall_short_of_the_law(code, name, allowed, lax):
-    found = [is_laxer_than_law(SHIPPED[code], name, value) for value in (*allowed, *lax)]
-    assert found == [False] * len(allowed) + [True] * len(lax)
+    verdicts = [is_laxer_than_law(SHIPPED[code], name, value) for value in (*allowed, *lax)]
+    assert verdicts == [False] * len(allowed) + [True] * len(lax)
 
 
 def test_what_the_sub_district_made_stricter_binds_where_a_law_sets_the_figure():
-    bound, free = (replace(SHIPPED[code], notice_days=12, sources={}) for code in ("assembly", "delegates"))
-    assert [is_laxer_than_subdistrict(bound, "notice_days", days) for days in (12, 11)] == [False, True]
-    assert not is_laxer_than_subdistrict(free, "notice_days", 1)
-    assert (is_notice_period_statutory(bound), is_notice_period_statutory(free)) == (True, False)
+    statutory_procedure, local_procedure = (
+        replace(SHIPPED[code], notice_days=12, sources={}) for code in ("assembly", "delegates")
+    )
+    assert [is_laxer_than_subdistrict(statutory_procedure, "notice_days", days) for days in (12, 11)] == [False, True]
+    assert not is_laxer_than_subdistrict(local_procedure, "notice_days", 1)
+    assert (is_notice_period_statutory(statutory_procedure), is_notice_period_statutory(local_procedure)) == (
+        True,
+        False,
+    )

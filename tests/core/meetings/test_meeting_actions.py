@@ -40,7 +40,7 @@ def town():
 
 @pytest.fixture
 def matter(town):
-    """A thread that wants a meeting."""
+    """The number of a matter that needs a meeting."""
     with write_to_register(by=SYSTEM, now=NOW) as writer:
         thread = writer.open_thread(
             kind="matter",
@@ -52,15 +52,16 @@ def matter(town):
             public=True,
         )
         writer.add_entry(thread, "noted", {})
+
     return thread.number
 
 
 @pytest.fixture
 def heard():
-    """What meetings tell the others."""
-    told = []
-    with event_bus._handlers.override({MeetingDecided: (told.append,)}):
-        yield told
+    """The `MeetingDecided` events published during the test."""
+    published_events = []
+    with event_bus._handlers.override({MeetingDecided: (published_events.append,)}):
+        yield published_events
 
 
 def wanted(matter):
@@ -80,19 +81,23 @@ def nothing_found():
 
 def test_a_matter_at_the_top_gets_a_meeting(town, matter):
     meeting = wanted(matter)
+
     assert (meeting.state, meeting.kind, meeting.place, meeting.convenor) == ("wanted", "council", town.gh, town.office)
     assert meeting.thread.number.startswith("GH-2026-")
     assert (meeting.thread.title, meeting.thread.public) == ("商议：路灯", True)
     assert meeting.agenda.get().about == matter
     assert request_meeting(number=matter, title="路灯", place_path="BG/GH/3/", now=NOW) == meeting  # not a second one
     assert Meeting.objects.count() == 1
+
     nothing_found()
 
 
 def test_who_has_to_move_is_asked_by_one_press(town, matter):
     meeting = wanted(matter)
     Thread.objects.filter(number=matter).update(holder_ref=str(town.property.uuid))
+
     assert list(queries.list_uninvited_responsible_units(meeting, Group.objects.all())) == [town.property]
+
     invite_to_meeting(number=meeting.thread.number, unit=town.property, by=town.secretary, now=NOW)
     assert not queries.list_uninvited_responsible_units(meeting, Group.objects.all())
 
@@ -107,17 +112,22 @@ def test_a_whole_meeting(town, matter, heard):
     record_agenda_item_result(
         number=number, order=1, text="换声控灯", by=town.secretary, now=START + timedelta(hours=1)
     )
+
     assert heard == [MeetingDecided(number, matter, "换声控灯", town.secretary.ref, START + timedelta(hours=1))]
+
     close_meeting(number=number, summary="定了换灯。", by=town.secretary, now=START + timedelta(hours=2))
     meeting = Meeting.objects.select_related("thread").get()
     assert (meeting.state, meeting.summary, meeting.thread.state) == ("held", "定了换灯。", "held")
+
     verbs = list(Entry.objects.filter(thread=meeting.thread).order_by("seq").values_list("verb", flat=True))
     assert verbs == [
         "wanted", "item_added", "called", "signed_in", "signed_in", "signed_in", "signed_out", "disposed", "closed",
     ]  # fmt: skip
-    said = "".join(Entry.objects.filter(thread=meeting.thread).values_list("payload", flat=True))
-    assert "王桂芳" not in said  # nobody is named in the register
-    assert "俞主任" not in said
+
+    payloads = "".join(Entry.objects.filter(thread=meeting.thread).values_list("payload", flat=True))
+    assert "王桂芳" not in payloads  # nobody is named in the register
+    assert "俞主任" not in payloads
+
     nothing_found()
 
 
@@ -145,6 +155,7 @@ def test_verify_finds_what_was_changed_behind_the_register(town, matter, heard, 
     close_meeting(number=number, summary="定了", by=town.secretary, now=START)
     nothing_found()
     tamper()
+
     assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
 
@@ -154,13 +165,17 @@ def test_what_was_left_over_waits_for_another_meeting(town, matter, heard):
     record_agenda_item_result(
         number=number, order=1, text="材料不全,下次再议", postponed=True, by=town.secretary, now=START
     )
+
     assert heard == []
+
     close_meeting(number=number, summary="留到下次", by=town.secretary, now=START)
-    new = Meeting.objects.get(state="wanted")
-    assert new.agenda.get().about == matter
-    cancel_meeting(number=new.thread.number, reason="停电", by=town.secretary, now=START)
+    next_meeting = Meeting.objects.get(state="wanted")
+    assert next_meeting.agenda.get().about == matter
+
+    cancel_meeting(number=next_meeting.thread.number, reason="停电", by=town.secretary, now=START)
     assert Meeting.objects.get(state="wanted").agenda.get().about == matter
     assert Meeting.objects.count() == 3
+
     nothing_found()
 
 
@@ -171,31 +186,36 @@ def test_a_handler_that_fails_undoes_the_decision(town, matter):
     with event_bus._handlers.override({MeetingDecided: (broken,)}):
         number = called(town, matter)
         sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
-        before = Entry.objects.count()
+        entries_before = Entry.objects.count()
         with pytest.raises(RuntimeError):
             record_agenda_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
-        assert Entry.objects.count() == before
+        assert Entry.objects.count() == entries_before
         assert AgendaItem.objects.get().disposition == ""
         nothing_found()
 
 
 def test_a_meeting_nobody_asked_for(town):
     meeting = create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k")
+
     assert create_meeting(kind="talk", title="春季恳谈", place=town.gh, by=town.secretary, now=NOW, key="k") == meeting
+
     item = add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i")
     assert add_agenda_item(number=meeting.thread.number, title="乱停车", by=town.secretary, now=NOW, key="i") == item
+
     nothing_found()
-    for wrong in ({"kind": "ball"}, {"title": ""}, {"title": "长" * 500}, {"place": town.three}):
+    for invalid_fields in ({"kind": "ball"}, {"title": ""}, {"title": "长" * 500}, {"place": town.three}):
         with pytest.raises(Refusal):
-            create_meeting(**{"kind": "talk", "title": "会", "place": town.gh, **wrong}, by=SYSTEM, now=NOW)
+            create_meeting(**{"kind": "talk", "title": "会", "place": town.gh, **invalid_fields}, by=SYSTEM, now=NOW)
 
 
 def test_agenda_items_name_threads_that_exist(town, matter):
     number = create_meeting(kind="talk", title="恳谈", place=town.gh, by=town.secretary, now=NOW).thread.number
+
     assert (
         add_agenda_item(number=number, title="路灯", about=f" {matter.lower()} ", by=town.secretary, now=NOW).about
         == matter
     )
+
     for about in ("GH-2026-999999-0", "GH-2026-000999-9", "随便"):
         with pytest.raises(Refusal):
             add_agenda_item(number=number, title="x", about=about, by=town.secretary, now=NOW)
@@ -205,14 +225,18 @@ def test_nobody_signs_in_twice(town, matter):
     number = called(town, matter)
     wang = add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     seat = sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a")
+
     assert sign_in_attendee(number=number, person=wang, by=town.secretary, now=START, key="a") == seat
+
     with pytest.raises(Refusal):
         sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)
+
     sign_out_attendee(number=number, seat=seat.uuid, by=town.secretary, now=START)
     sign_in_attendee(number=number, person=wang, by=town.secretary, now=START)  # came back
     sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
     with pytest.raises(Refusal, match="姓名后注明门牌"):
         sign_in_attendee(number=number, name="同名的人", by=town.secretary, now=START)
+
     sign_in_attendee(number=number, name="同名的人 3-201", by=town.secretary, now=START)
     nothing_found()
 
@@ -235,10 +259,11 @@ def test_names_at_the_door(town, matter):
 def test_calling_again_tells_when_somebody_was_faster(town, matter):
     meeting = wanted(matter)
     number = meeting.thread.number
-    before = compute_meeting_version(meeting)
-    call_meeting(number=number, starts_at=START, room="二楼", by=town.secretary, now=NOW, based_on=before)
+    old_version = compute_meeting_version(meeting)
+    call_meeting(number=number, starts_at=START, room="二楼", by=town.secretary, now=NOW, based_on=old_version)
+
     with pytest.raises(Changed):
-        call_meeting(number=number, starts_at=START, room="三楼", by=town.secretary, now=NOW, based_on=before)
+        call_meeting(number=number, starts_at=START, room="三楼", by=town.secretary, now=NOW, based_on=old_version)
     assert Meeting.objects.get().room == "二楼"
 
 
@@ -255,7 +280,7 @@ def test_what_is_no_call(town, matter, wrong):
 def test_who_may(town, matter):
     number = called(town, matter)
     for viewer in (ANONYMOUS, town.worker, town.stranger):
-        for act in (
+        for action in (
             lambda: call_meeting(number=number, starts_at=START, room="r", by=viewer, now=NOW),  # noqa: B023
             lambda: add_agenda_item(number=number, title="x", by=viewer, now=NOW),  # noqa: B023
             lambda: sign_in_attendee(number=number, name="x", by=viewer, now=START),  # noqa: B023
@@ -265,7 +290,8 @@ def test_who_may(town, matter):
             lambda: create_meeting(kind="talk", title="x", place=town.gh, by=viewer, now=NOW),  # noqa: B023
         ):
             with pytest.raises(Http404):
-                act()
+                action()
+
     with pytest.raises(Http404):
         call_meeting(number="GH-2026-000777-1", starts_at=START, room="r", by=town.secretary, now=NOW)
     assert Thread.objects.filter(kind="meeting").count() == 1

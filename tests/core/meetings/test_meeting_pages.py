@@ -43,6 +43,7 @@ def matter(town):
             public=True,
         )
         writer.add_entry(thread, "noted", {})
+
     return thread.number
 
 
@@ -65,24 +66,34 @@ def test_a_page_asks_the_same_few_questions(town, number, secretary, rows):
         person = add_person(name=f"王{index:02}", place=town.at(f"3-{301 + index}"), by=SYSTEM, now=NOW)
         sign_in_attendee(number=number, person=person, by=SYSTEM, now=timezone.now())
         add_agenda_item(number=number, title=f"议题{index}", by=SYSTEM, now=timezone.now())
-    secretary.get("/desk/meetings/")  # the duty telephone and one's seat are asked once a minute
+
+    secretary.get("/desk/meetings/")  # warms the one-minute caches of the duty telephone and the user's seat
     with no_query_per_row():
         assert secretary.get(f"/desk/meetings/{number}/?q=王").status_code == 200
+
     with no_query_per_row():
         assert secretary.get("/desk/meetings/").status_code == 200
 
 
 def test_a_meeting_without_a_procedure_is_called_and_leads_to_the_room(town, secretary):
-    new = secretary.post(
+    response = secretary.post(
         "/desk/meetings/new/", {"way": "free:talk", "title": "春季恳谈", "place": town.gh.pk, "key": "a"}
     )
     number = Meeting.objects.get().thread.number
-    assert new["Location"] == f"/desk/meetings/{number}/call/"
+
+    assert response["Location"] == f"/desk/meetings/{number}/call/"
+
     address = f"/desk/meetings/{number}/"
-    began = timezone.localtime() - timedelta(hours=1)
-    typed = {"way": "free:talk", "title": "春季恳谈", "starts_at": began.strftime("%Y-%m-%dT%H:%M"), "room": "活动室"}
-    assert secretary.post(f"{address}call/", typed).status_code == 302
+    an_hour_ago = timezone.localtime() - timedelta(hours=1)
+    form_data = {
+        "way": "free:talk",
+        "title": "春季恳谈",
+        "starts_at": an_hour_ago.strftime("%Y-%m-%dT%H:%M"),
+        "room": "活动室",
+    }
+    assert secretary.post(f"{address}call/", form_data).status_code == 302
     assert secretary.post(f"{address}item/", {"title": "停车"}).status_code == 302
+
     page = body(secretary.get(address))
     assert f'href="{address}room/"' in page
     assert "未选规程" in page
@@ -109,24 +120,28 @@ def test_what_is_wrong_is_said(number, secretary, act, typed, words):
 
 @pytest.mark.parametrize("year", ["1899", "2999"])
 def test_years_that_are_mistyped(town, number, secretary, year):
-    typed = {"way": "free:talk", "title": "会", "starts_at": f"{year}-01-01T09:00", "room": "活动室"}
-    page = secretary.post(f"/desk/meetings/{number}/call/", typed)
+    form_data = {"way": "free:talk", "title": "会", "starts_at": f"{year}-01-01T09:00", "room": "活动室"}
+    page = secretary.post(f"/desk/meetings/{number}/call/", form_data)
+
     assert page.status_code == 422
     assert re.search("请(检查|核对).*年份", body(page))
 
 
 def test_two_secretaries_call_one_meeting(town, number, secretary):
     address = f"/desk/meetings/{number}/call/"
-    first = re.search(r'name="based_on" value="(\w{16})"', body(secretary.get(address))).group(1)
+    first_version = re.search(r'name="based_on" value="(\w{16})"', body(secretary.get(address))).group(1)
     starts_at = f"{timezone.localdate() + timedelta(days=20)}T09:00"
-    typed = {"way": "free:talk", "title": "会", "starts_at": starts_at, "room": "活动室", "based_on": first}
-    assert secretary.post(address, typed).status_code == 302
-    late = secretary.post(address, {**typed, "room": "二楼大厅"})
-    assert late.status_code == 422
-    assert "活动室" in body(late)
-    assert 'value="二楼大厅"' in body(late)
-    again = re.search(r'name="based_on" value="(\w{16})"', body(late)).group(1)
-    assert secretary.post(address, {**typed, "room": "二楼大厅", "based_on": again}).status_code == 302
+    form_data = {"way": "free:talk", "title": "会", "starts_at": starts_at, "room": "活动室", "based_on": first_version}
+
+    assert secretary.post(address, form_data).status_code == 302
+
+    stale_response = secretary.post(address, {**form_data, "room": "二楼大厅"})
+    assert stale_response.status_code == 422
+    assert "活动室" in body(stale_response)
+    assert 'value="二楼大厅"' in body(stale_response)
+
+    current_version = re.search(r'name="based_on" value="(\w{16})"', body(stale_response)).group(1)
+    assert secretary.post(address, {**form_data, "room": "二楼大厅", "based_on": current_version}).status_code == 302
     assert Meeting.objects.get().room == "二楼大厅"
 
 
@@ -138,5 +153,6 @@ def test_who_is_let_in(town, number):
             assert browser.get(address).status_code == 404
         for act in ("call", "item", "cancel"):
             assert browser.post(f"/desk/meetings/{number}/{act}/").status_code == 404
+
     assert worker.get("/desk/meetings/").status_code == 404
     assert number not in body(stranger.get("/desk/meetings/"))

@@ -22,45 +22,52 @@ def desk(town):
 
 
 def test_the_filled_button_follows_the_steps(town, desk):
-    page = begun(desk, town)
+    meeting_url = begun(desk, town)
     steps = (
         ("新增议题", "item/", {"title": "北门装道闸"}),
         ("应到名单", "roll/", {"names": "周师傅\n吴阿姨", "capacity": "member"}),
         ("张贴通知", "posted/", {"posted_at": in_days(0), "where": "东门宣传栏"}),
     )
-    for label, part, typed in steps:
-        assert read_filled_button(desk.get(page).text) == (label, page + part)
-        assert desk.post(page + part, typed).status_code == 302
-    shown = desk.get(page).text
-    assert read_filled_button(shown) == ("进入会场", page + "room/")
-    main = lxml.html.fromstring(shown).find(".//main")
+
+    for label, part, form_data in steps:
+        assert read_filled_button(desk.get(meeting_url).text) == (label, meeting_url + part)
+        assert desk.post(meeting_url + part, form_data).status_code == 302
+
+    html = desk.get(meeting_url).text
+    assert read_filled_button(html) == ("进入会场", meeting_url + "room/")
+
+    main = lxml.html.fromstring(html).find(".//main")
     assert main.xpath(".//form") == []
+
     history = main.xpath(".//ol[@class='timeline']/li/header/b/text()")
     assert history == ["张贴通知", "名单新增 2 人", "新增议题", "确定时间地点", "新建会议"]
 
 
 def test_a_cancelled_meeting_offers_no_change(town, desk):
-    page = begun(desk, town, way="free:talk")
-    desk.post(page + "cancel/", {"reason": "下大雪"})
-    shown = desk.get(page).text
-    assert read_filled_button(shown) is None
-    assert "下大雪" in shown
-    assert [part for part in ("call/", "item/", "cancel/", "room/") if page + part in shown] == []
+    meeting_url = begun(desk, town, way="free:talk")
+    desk.post(meeting_url + "cancel/", {"reason": "下大雪"})
+    html = desk.get(meeting_url).text
+
+    assert read_filled_button(html) is None
+    assert "下大雪" in html
+    assert [part for part in ("call/", "item/", "cancel/", "room/") if meeting_url + part in html] == []
 
 
 def test_the_list_is_filtered_by_state_and_kind(town, desk):
     begun(desk, town)
     desk.post("/desk/meetings/new/", {"way": "free:talk", "title": "春季恳谈", "place": town.gh.pk})
+
     for query, expected in (("state=wanted", "待安排"), ("kind=council", "待召开")):
         assert [row[1] for row in read_rows(desk.get(f"/desk/meetings/?{query}").text)] == [expected]
     assert desk.get("/desk/meetings/?state=wanted&save=csv").content.decode().count("\n") == 2
 
 
 def test_several_lines_of_the_roll_are_named_and_removed_at_once(town, desk):
-    roll = begun(desk, town) + "roll/"
-    desk.post(roll, {"names": "周师傅\n吴阿姨\n李老师", "capacity": "member"})
-    ticked = "&".join(f"id={line.uuid}" for line in Listed.objects.exclude(name="李老师"))
-    assert desk.post(f"{roll}?do=name&{ticked}", {"named": "yes"}).status_code == 302
+    roll_url = begun(desk, town) + "roll/"
+    desk.post(roll_url, {"names": "周师傅\n吴阿姨\n李老师", "capacity": "member"})
+    selection_query = "&".join(f"id={line.uuid}" for line in Listed.objects.exclude(name="李老师"))
+
+    assert desk.post(f"{roll_url}?do=name&{selection_query}", {"named": "yes"}).status_code == 302
     assert set(Listed.objects.filter(named=True).values_list("name", flat=True)) == {"周师傅", "吴阿姨"}
-    assert desk.post(f"{roll}?do=strike&{ticked}").status_code == 302
+    assert desk.post(f"{roll_url}?do=strike&{selection_query}").status_code == 302
     assert list(Meeting.objects.get().roll.values_list("name", flat=True)) == ["李老师"]

@@ -14,7 +14,7 @@ def said(verb, at=NOW, **payload):
     return EntryData(verb, "login:x", "", at, payload)
 
 
-def called(at=NOW, starts_at=START, room="二楼", **more):
+def called(at=NOW, starts_at=START, room="二楼", **extra_payload):
     return said(
         "called",
         at,
@@ -24,7 +24,7 @@ def called(at=NOW, starts_at=START, room="二楼", **more):
         title="会",
         convenor="",
         notice="",
-        **more,
+        **extra_payload,
     )
 
 
@@ -85,10 +85,12 @@ def test_people_sign_in_before_it_begins_and_sign_out():
     state = replay_meeting_entries(
         [WANTED, CALLED, said("signed_in", early, seat="s", capacity="", office="", came_at=early.isoformat())]
     )
-    after = apply_meeting_entry(state, said("signed_out", START, seat="s", left_at=START.isoformat()))
-    assert after.seats["s"].left_at == START
+    signed_out_state = apply_meeting_entry(state, said("signed_out", START, seat="s", left_at=START.isoformat()))
+
+    assert signed_out_state.seats["s"].left_at == START
+
     with pytest.raises(Refusal):
-        apply_meeting_entry(after, said("signed_out", START, seat="s", left_at=START.isoformat()))
+        apply_meeting_entry(signed_out_state, said("signed_out", START, seat="s", left_at=START.isoformat()))
 
 
 def test_a_meeting_may_be_written_down_afterwards_and_called_anew():

@@ -29,41 +29,47 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall = council()
     hall.come(*hall.people[:14])
     hall.does(actions.record_meeting_chair, at(-1), seat=hall.seats[hall.people[0]])
+
     assert hall.does(actions.open_meeting_sitting, at(0)).phase == "open"
     assert queries.list_procedure_violations(hall.row, "vote", at(41), 1) == []
     with pytest.raises(Refusal, match="已达法定人数"):
         hall.does(actions.adjourn_without_quorum, at(41))
+
     hall.does(actions.sign_out_attendee, at(42), seat=hall.seats[hall.people[13]])
-    (lost,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
-    assert lost.words == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
-    broken = hall.does(actions.adjourn_without_quorum, at(50)).broken[0]
-    assert (broken.entitled, broken.present, hall.row.state) == (21, 13, "inquorate")
+    (quorum_violation,) = queries.list_procedure_violations(hall.row, "vote", at(50), 1)
+    assert quorum_violation.words == "19:42 起不足法定人数：应到 21 人，在场 13 人，至少需 14 人。"
+    broken_sitting = hall.does(actions.adjourn_without_quorum, at(50)).broken[0]
+    assert (broken_sitting.entitled, broken_sitting.present, hall.row.state) == (21, 13, "inquorate")
     nothing_found()
 
     with pytest.raises(Refusal, match="另定时间"):
         hall.does(actions.sign_in_attendee, at(55), person=hall.people[20])
-    again = START + timedelta(days=7)
-    hall.does(actions.call_meeting, at(60), starts_at=again, room="二楼")
+
+    second_start = START + timedelta(days=7)
+    hall.does(actions.call_meeting, at(60), starts_at=second_start, room="二楼")
     assert list(hall.row.agenda.values_list("title", flat=True)) == ["北门装道闸"]
     assert queries.load_meeting_state(hall.row).sitting == 2
     with pytest.raises(Refusal, match="未登记通知张贴情况"):
-        hall.does(actions.open_meeting_sitting, again)
+        hall.does(actions.open_meeting_sitting, second_start)
+
     hall.does(actions.record_notice_posted, at(70), posted_at=at(70), where="东门宣传栏")
     for person in hall.people:
-        hall.does(actions.sign_in_attendee, again, person=person)
-    assert compute_meeting_headcount(hall.row, again).words() == "应到 21 人，在场 21 人"
-    hall.does(actions.open_meeting_sitting, again)
-    hall.does(actions.record_agenda_item_result, again + timedelta(hours=1), order=1, text="装刷卡道闸")
-    hall.does(actions.close_meeting, again + timedelta(hours=1))
+        hall.does(actions.sign_in_attendee, second_start, person=person)
+    assert compute_meeting_headcount(hall.row, second_start).words() == "应到 21 人，在场 21 人"
+
+    hall.does(actions.open_meeting_sitting, second_start)
+    hall.does(actions.record_agenda_item_result, second_start + timedelta(hours=1), order=1, text="装刷卡道闸")
+    hall.does(actions.close_meeting, second_start + timedelta(hours=1))
     assert hall.row.state == "held"
-    assert hall.row.thread.due is not None  # by when the minutes are wanted
+    assert hall.row.thread.due is not None  # the deadline for the minutes
     nothing_found()
-    told = [
-        entry_text.describe_entry("meeting", line)[1]
-        for line in load_thread_entries(hall.row.thread)
-        if line.verb == "broken_off"
+
+    descriptions = [
+        entry_text.describe_entry("meeting", entry)[1]
+        for entry in load_thread_entries(hall.row.thread)
+        if entry.verb == "broken_off"
     ]
-    assert told == ["应到 21 人，在场 13 人"]
+    assert descriptions == ["应到 21 人，在场 13 人"]
 
 
 def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew():
@@ -72,20 +78,28 @@ def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew()
         hall.does(
             actions.record_notice_posted, START - timedelta(days=1), posted_at=START - timedelta(days=1), where="东门"
         )
+
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.does(actions.record_notice_posted, NOW, posted_at=NOW + timedelta(hours=1), where="东门")
+
     hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门", photo=photo())
     (notice,) = queries.load_meeting_state(hall.row).notices
+
     assert Attachment.objects.get(role="notice", audience="public").sha256 == notice.photo
+
     hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
     assert (
         len(queries.load_meeting_state(hall.row).notices) == 1
     )  # another room on the same evening: it still tells the day
+
     hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
     assert queries.load_meeting_state(hall.row).notices == ()
     assert [
-        one.code for one in queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1)) if one.blocks
+        violation.code
+        for violation in queries.list_procedure_violations(hall.row, "open", START + timedelta(days=1))
+        if violation.blocks
     ] == ["posted"]
+
     nothing_found()
 
 
@@ -95,8 +109,9 @@ def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
     hall.does(actions.publish_agenda_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
     hall.come(*hall.people)
     hall.does(actions.open_meeting_sitting, at(0))
+
     assert queries.list_procedure_violations(hall.row, "vote", at(1), 1) == []
-    assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
+    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
         "unannounced",
         "material",
     ]
@@ -105,11 +120,15 @@ def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
 def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
     hall = council(3)
     hall.does(actions.add_agenda_item, NOW, title="再加一件")
-    late = START - timedelta(days=1)
-    hall.does(actions.publish_agenda_item_material, late, order=2, text="上个月就发过", handed_at=NOW)
+    day_before = START - timedelta(days=1)
+    hall.does(actions.publish_agenda_item_material, day_before, order=2, text="上个月就发过", handed_at=NOW)
     hall.come(*hall.people)
     hall.does(actions.open_meeting_sitting, at(0))
-    assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == ["unannounced"]
+
+    assert [violation.code for violation in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == [
+        "unannounced"
+    ]
+
     with pytest.raises(Refusal, match="不能晚于当前时间"):
         hall.does(actions.publish_agenda_item_material, at(2), order=2, text="明天才发", handed_at=at(60))
 
@@ -117,23 +136,28 @@ def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
 def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     hall = council(3)
     hall.come(*hall.people)
-    first = hall.people[0]
-    with pytest.raises(actions.AlreadyThere, match="已签到") as there:
-        hall.does(actions.sign_in_attendee, at(0), person=first, act=uuid4())
-    assert there.value.seat.uuid == hall.seats[first]  # another recorder goes on with the seat she has
+    person = hall.people[0]
+    with pytest.raises(actions.AlreadyThere, match="已签到") as refusal:
+        hall.does(actions.sign_in_attendee, at(0), person=person, act=uuid4())
+    assert refusal.value.seat.uuid == hall.seats[person]  # a second recorder can go on with the existing seat
+
     hall.does(actions.open_meeting_sitting, at(0))
-    hall.does(actions.sign_out_attendee, at(10), seat=hall.seats[first])
-    back = hall.does(actions.sign_in_attendee, at(20), person=first)
-    assert back.uuid == hall.seats[first]  # her card again: she is back
-    held = queries.load_meeting_state(hall.row)
-    assert [compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
-    hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[first], order=1)
+    hall.does(actions.sign_out_attendee, at(10), seat=hall.seats[person])
+    returned_seat = hall.does(actions.sign_in_attendee, at(20), person=person)
+    assert returned_seat.uuid == hall.seats[person]  # signing in again records the return
+
+    state = queries.load_meeting_state(hall.row)
+    assert [compute_meeting_headcount(state, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
+
+    hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[person], order=1)
     assert compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3 人，在场 3 人，其中回避 1 人"
+
     act = uuid4()
-    for _sent in range(2):
+    for _attempt in range(2):
         guest = hall.does(actions.sign_in_attendee, at(30), name="路过的人", capacity="guest", at=at(3), act=act)
     assert (guest.uuid, guest.came_at) == (act, at(3))
     assert Attendance.objects.count() == 4
+
     nothing_found()
 
 
@@ -143,14 +167,18 @@ def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
     hall.does(actions.open_meeting_sitting, at(0))
     hall.does(actions.record_agenda_item_result, at(50), order=1, text="留到下次", postponed=True)
     hall.does(actions.close_meeting, at(60))
-    late = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
-    hall.does(actions.sign_out_attendee, at(90), seat=late.uuid, at=at(30))
+    late_seat = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
+    hall.does(actions.sign_out_attendee, at(90), seat=late_seat.uuid, at=at(30))
+
     assert compute_meeting_headcount(hall.row, at(20)).present == 3
+
     with pytest.raises(Refusal, match="已结束"):
         hall.does(actions.sign_in_attendee, at(95), name="后来的人")
+
     hall.does(actions.post_minutes, at(100), text="到会三人。")
     with pytest.raises(Refusal, match="已结束"):
         hall.does(actions.sign_in_attendee, at(110), name="又一位", at=at(6))
+
     nothing_found()
 
 
@@ -160,47 +188,58 @@ def test_one_vote_for_each_door_and_one_person_stands_for_one():
     hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
+
     assert compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
+
     with pytest.raises(Refusal, match="不能委托他人参会"):
         hall.does(actions.sign_in_attendee, at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 
 
 def test_those_with_power_are_asked_by_name_and_everybody_reads_what_they_answered():
     hall = council(3)
-    mayor = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
-    roads = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
-    for wrong in ({"office": hall.town.head}, {}, {"office": hall.town.head, "unit": hall.town.bureau}):
+    head_invitation = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
+    bureau_invitation = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
+    for invalid_target in ({"office": hall.town.head}, {}, {"office": hall.town.head, "unit": hall.town.bureau}):
         with pytest.raises(Refusal):
-            hall.does(actions.invite_to_meeting, NOW, **wrong)
-    hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="comes", words="一定到")
-    hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="declines", words="那天在区里开会")
+            hall.does(actions.invite_to_meeting, NOW, **invalid_target)
+
+    hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
+    hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="declines", words="那天在区里开会")
     hall.does(actions.sign_in_attendee, START, unit=hall.town.bureau, name="城管科来的人")
     head, bureau = queries.list_meeting_invitees(hall.row)
+
     assert (head.title, head.answer, head.words, head.came_at) == (
         "桂花新村居委会 主任 俞主任", "不参加", "那天在区里开会", None,
     )  # fmt: skip
-    assert (bureau.row, bureau.title, bureau.answer, bureau.came_at) == (roads, "城管科", "", START)
-    committee = hall.does(actions.invite_to_meeting, START, unit=hall.town.committee)
+    assert (bureau.row, bureau.title, bureau.answer, bureau.came_at) == (bureau_invitation, "城管科", "", START)
+
+    committee_invitation = hall.does(actions.invite_to_meeting, START, unit=hall.town.committee)
     hall.does(actions.sign_in_attendee, START, office=hall.town.head)
-    came = {one.row: one.came_at for one in queries.list_meeting_invitees(hall.row)}
-    assert came[mayor] == came[committee] == START, "who holds an office there comes for the unit too"
+    arrival_by_invitation = {invitee.row: invitee.came_at for invitee in queries.list_meeting_invitees(hall.row)}
+    assert arrival_by_invitation[head_invitation] == arrival_by_invitation[committee_invitation] == START, (
+        "who holds an office there comes for the unit too"
+    )
     assert not Sealed.objects.filter(text="一定到").exists()  # the answer that no longer holds is not kept
     assert "区里" not in "".join(Entry.objects.values_list("payload", flat=True))
+
     nothing_found()
 
 
 def test_on_another_day_those_who_had_said_yes_are_asked_again():
     hall = council(3)
-    mayor = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
-    roads = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
-    hall.does(actions.answer_invitation, NOW, invited=mayor.uuid, answer="comes", words="一定到")
-    hall.does(actions.answer_invitation, NOW, invited=roads.uuid, answer="declines")
+    head_invitation = hall.does(actions.invite_to_meeting, NOW, office=hall.town.head)
+    bureau_invitation = hall.does(actions.invite_to_meeting, NOW, unit=hall.town.bureau)
+    hall.does(actions.answer_invitation, NOW, invited=head_invitation.uuid, answer="comes", words="一定到")
+    hall.does(actions.answer_invitation, NOW, invited=bureau_invitation.uuid, answer="declines")
     hall.does(actions.call_meeting, NOW, starts_at=START, room="三楼")
-    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["参加", "不参加"], (
+
+    assert [invitee.answer for invitee in queries.list_meeting_invitees(hall.row)] == ["参加", "不参加"], (
         "only the room changed"
     )
+
     hall.does(actions.call_meeting, NOW, starts_at=START + timedelta(days=1), room="三楼")
-    assert [one.answer for one in queries.list_meeting_invitees(hall.row)] == ["", "不参加"]
+    assert [invitee.answer for invitee in queries.list_meeting_invitees(hall.row)] == ["", "不参加"]
+
     nothing_found()
 
 
@@ -217,20 +256,27 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
     seat = hall.seats[hall.people[0]]
     with pytest.raises(Refusal, match="纪要尚未公布"):
         hall.does(actions.confirm_minutes, at(50), version=1)
+
     hall.does(actions.post_minutes, at(50), text="定了装道闸。")
     hall.does(actions.object_to_minutes, at(60), seat=seat, text="我说的是先试三个月")
     with pytest.raises(Changed):
         hall.does(actions.post_minutes, at(61), text="别人改的", based_on=0)
+
     hall.does(actions.post_minutes, at(62), text="定了装道闸，先试三个月。", based_on=1)
     with pytest.raises(Refusal, match="已被修改"):
         hall.does(actions.confirm_minutes, at(70), version=1)
+
     with pytest.raises(Refusal, match="尚未确认"):
         hall.does(actions.annotate_minutes, at(70), text="补一句")
-    confirmed = hall.does(actions.confirm_minutes, at(70), version=2, signed=[seat]).minutes
-    assert confirmed.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
-    assert len(confirmed.objections) == 1
+
+    confirmed_minutes = hall.does(actions.confirm_minutes, at(70), version=2, signed=[seat]).minutes
+
+    assert confirmed_minutes.sha256 == hashlib.sha256("定了装道闸，先试三个月。".encode()).hexdigest()
+    assert len(confirmed_minutes.objections) == 1
+
     with pytest.raises(Refusal, match="已确认，不能修改，可以补充说明"):
         hall.does(actions.post_minutes, at(80), text="偷偷改")
+
     with pytest.raises(Refusal, match="不能修改"):
         hall.does(actions.object_to_minutes, at(80), seat=seat, text="晚了")
     assert (
@@ -238,6 +284,7 @@ def test_minutes_are_corrected_objected_to_confirmed_and_then_only_added_to():
         == "道闸 12 月 1 日装好。"
     )
     assert hall.row.state == "confirmed"
+
     nothing_found()
 
 
@@ -258,9 +305,11 @@ def test_verify_finds_what_was_changed_behind_the_register(tamper):
     held(hall)
     for text in ("甲", "乙"):
         hall.does(actions.post_minutes, at(50), text=text)
+
     hall.does(actions.object_to_minutes, at(60), seat=hall.seats[hall.people[0]], text="不对")
     nothing_found()
     tamper()
+
     assert {finding.where for finding in checks.run_integrity_checks()} == {hall.number}
 
 
@@ -269,31 +318,39 @@ def test_a_person_is_forgotten_and_names_go_after_their_years():
     held(hall)
     hall.does(actions.post_minutes, at(50), text="甲")
     hall.does(actions.object_to_minutes, at(60), seat=hall.seats[hall.people[0]], text="我没有这样说")
-    part = personal_data.find_personal_data_store("meetings")
-    assert {row.text for row in part.lines(hall.people[0])} >= {"我没有这样说"}
-    part.erase(hall.people[0], SYSTEM, at(90))
-    assert list(part.lines(hall.people[0])) == []
+    store = personal_data.find_personal_data_store("meetings")
+
+    assert {line.text for line in store.lines(hall.people[0])} >= {"我没有这样说"}
+
+    store.erase(hall.people[0], SYSTEM, at(90))
+    assert list(store.lines(hall.people[0])) == []
+
     nothing_found()
-    kept = retention.find_retention_category("meetings.names")
-    years = START + timedelta(days=kept.days + 1)
-    while retention.delete_expired_batch(kept, now=years):
+
+    category = retention.find_retention_category("meetings.names")
+    after_retention = START + timedelta(days=category.days + 1)
+    while retention.delete_expired_batch(category, now=after_retention):
         pass
     assert set(Attendance.objects.values_list("name", flat=True)) == {"（已删除）"}
     assert set(Listed.objects.values_list("name", flat=True)) == {"（已删除）"}
+
     nothing_found()
 
 
 def test_the_usual_procedures_stand_in_the_table_with_their_sources():
-    found = {one.code: one for one in queries.list_procedures_in_force(NOW.date())}
-    assert found["council"].source("quorum").startswith("?")
-    assert found["council"].source("majority") == "local"
-    for course in (one for one in found.values() if one.steps):
-        assert set(course.steps) <= set(found)
+    procedures_by_code = {procedure.code: procedure for procedure in queries.list_procedures_in_force(NOW.date())}
+
+    assert procedures_by_code["council"].source("quorum").startswith("?")
+    assert procedures_by_code["council"].source("majority") == "local"
+
+    for multi_step_procedure in (procedure for procedure in procedures_by_code.values() if procedure.steps):
+        assert set(multi_step_procedure.steps) <= set(procedures_by_code)
         with pytest.raises(Refusal, match="包含多次会议"):
-            queries.get_procedure_in_force(course.code, NOW.date())
-    row = ProcedureVersion.objects.get(code="council")
-    row.ends_on = NOW.date() - timedelta(days=1)
-    row.save()
+            queries.get_procedure_in_force(multi_step_procedure.code, NOW.date())
+
+    version = ProcedureVersion.objects.get(code="council")
+    version.ends_on = NOW.date() - timedelta(days=1)
+    version.save()
     with pytest.raises(Refusal, match="该议事规程不存在"):
         queries.get_procedure_in_force("council", NOW.date())
 

@@ -63,7 +63,7 @@ def test_attendance(town):
     may: keep
         any                 secretary office
     """,
-    roll=lambda viewer, row: row in list_visible_meeting_roll(row.meeting, viewer),
+    roll=lambda viewer, roll_line: roll_line in list_visible_meeting_roll(roll_line.meeting, viewer),
 )
 def test_list_of_those_entitled(town):
     return {

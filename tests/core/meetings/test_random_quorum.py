@@ -1,4 +1,4 @@
-"""Random evenings through the fold: the quorum of every minute against a register kept by hand."""
+"""Random sequences of arrivals and departures: the quorum at every minute is compared with a simple model."""
 
 from dataclasses import replace
 
@@ -24,6 +24,7 @@ def entry(what, who, other, minute):
         return "signed_out", {"seat": f"p{who}", "left_at": at}
     if what == "back":
         return "came_back", {"seat": f"p{who}", "at": at}
+
     return "stood_aside", {"seat": f"p{who}", "order": 1, "at": at}
 
 
@@ -51,6 +52,7 @@ class ByHand:
             self.known.add(who)
         if what == "proxy":
             self.stands[who] = other
+
         if what == "aside":
             self.aside.add(who)
         elif what == "out":
@@ -79,11 +81,15 @@ def test_every_minute_counts_who_is_there_and_no_others(acts):
         else:
             assert allowed, (what, who, other)
             hand.note(what, who, other)
+
         seen.append(hand.counts())
+
     for minute, (present, _aside) in enumerate(seen):
         assert compute_headcount_at(PROCEDURE, state, minutes(minute)).present == present
+
     last = compute_headcount_at(PROCEDURE, state, minutes(len(acts)), 1)
     assert (last.present, last.conflicted) == seen[-1]
+
     few = [present < 6 for present, _aside in seen]  # two thirds of nine
     since = find_quorum_lost_time(PROCEDURE, state, minutes(len(acts)))
     if not few[-1]:

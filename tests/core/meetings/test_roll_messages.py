@@ -1,4 +1,4 @@
-"""What those on a meeting's list hear: guests, and whoever is taken off it."""
+"""Notifications to the people on a meeting's roll, including guests and those who are taken off it."""
 
 from __future__ import annotations
 
@@ -28,11 +28,11 @@ def world(db):
 
 @pytest.fixture
 def how(world):
-    acting = {"by": SYSTEM, "now": at(0, 9)}
-    acting["number"] = actions.create_meeting(title="停车", place=world.gh, kind="talk", **acting).thread.number
-    actions.add_agenda_item(title="划车位", **acting)
-    actions.call_meeting(starts_at=at(9, 14), room="活动室", **acting)
-    return acting
+    arguments = {"by": SYSTEM, "now": at(0, 9)}
+    arguments["number"] = actions.create_meeting(title="停车", place=world.gh, kind="talk", **arguments).thread.number
+    actions.add_agenda_item(title="划车位", **arguments)
+    actions.call_meeting(starts_at=at(9, 14), room="活动室", **arguments)
+    return arguments
 
 
 def enlist(how, *people):
@@ -41,16 +41,19 @@ def enlist(how, *people):
 
 def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
     worker = signed_in("gh-colleague", "secretary", world.gh)
-    page = f"/desk/meetings/{how['number']}/roll/"
-    typed = {"names": "马兰 138 0000 1234 不在册\n王桂芳 不在册\n王桂芳 3-201", "capacity": "resident"}
-    assert [worker.post(page, typed).status_code for _press in range(2)] == [302, 422]
-    assert worker.post(page, typed | {"names": "马兰（不在册） 13800001234"}).status_code == 422
-    ma, namesake, resident = (line.person for line in Listed.objects.order_by("pk"))
-    assert [(one.name, one.guest) for one in (ma, namesake)] == [("马兰", True), ("王桂芳", True)]
+    roll_url = f"/desk/meetings/{how['number']}/roll/"
+    form_data = {"names": "马兰 138 0000 1234 不在册\n王桂芳 不在册\n王桂芳 3-201", "capacity": "resident"}
+
+    assert [worker.post(roll_url, form_data).status_code for _press in range(2)] == [302, 422]
+    assert worker.post(roll_url, form_data | {"names": "马兰（不在册） 13800001234"}).status_code == 422
+
+    guest, namesake, resident = (line.person for line in Listed.objects.order_by("pk"))
+    assert [(person.name, person.guest) for person in (guest, namesake)] == [("马兰", True), ("王桂芳", True)]
     assert resident == world.wang
-    assert "在活动室召开" in ring(ma, at(0, 10))[0]
+    assert "在活动室召开" in ring(guest, at(0, 10))[0]
+
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
-    assert "在食堂召开" in ring(ma, at(0, 11))[0]
+    assert "在食堂召开" in ring(guest, at(0, 11))[0]
     assert len(tasks.list_open_tasks(world.worker, now=at(0, 11), only="notifications.unreachable")) == 1
     assert list(checks.run_integrity_checks()) == []
 
@@ -60,8 +63,10 @@ def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(w
     ring(world.wang, at(0, 9))
     for line in lines:
         actions.remove_from_meeting_roll(listed=line.uuid, **how)
-    assert [waiting_for(one, at(1, 9)) for one in (world.wang, world.li)] == [[OFF], []]
+
+    assert [waiting_for(person, at(1, 9)) for person in (world.wang, world.li)] == [[OFF], []]
     assert waiting_for(world.wang, at(9, 14)) == []
+
     enlist(how, world.wang, world.li)
     for person in (world.wang, world.li):
         assert [text[-5:] for text in waiting_for(person, at(1, 9))] == ["请您参加。"]
@@ -71,15 +76,17 @@ def test_somebody_who_said_that_she_comes_keeps_her_call(world, how):
     (line,) = enlist(how, world.wang)
     following.follow_thread(thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at(0, 9))
     actions.remove_from_meeting_roll(listed=line.uuid, **how)
+
     assert [text[-5:] for text in waiting_for(world.wang, at(1, 9))] == ["请您参加。"]
 
 
 def test_taking_her_second_record_off_the_list_does_not_send_her_away(world, how):
-    _kept, second = enlist(how, world.wang, world.li)
+    _kept_line, duplicate_line = enlist(how, world.wang, world.li)
     for person in (world.wang, world.li):
         ring(person, at(0, 9))
-    actions.remove_from_meeting_roll(listed=second.uuid, **how)
+    actions.remove_from_meeting_roll(listed=duplicate_line.uuid, **how)
     merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=at(0, 10))
+
     assert waiting_for(world.wang, at(0, 11)) == []
 
 
@@ -91,26 +98,32 @@ def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
     enlist_name(how)
     worker = signed_in("gh-colleague", "worker", world.gh)
     number = Notification.objects.get().number
+
     assert "马兰" in worker.get("/desk/told/?reach=no").text
     assert worker.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
+
     enlist(how, world.wang)
     assert [name for name, _words in read_call_list(world.worker, at(0, 10))] == ["王桂芳"]
+
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
     assert "在食堂召开" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
     assert len(tasks.list_open_tasks(world.worker, now=at(0, 10), only="notifications.unreachable")) == 1
+
     actions.cancel_meeting(reason="停电", **how)
     assert "停电" in dict(read_call_list(world.worker, at(0, 10)))["马兰"]
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, how):
-    called = enlist_name(how)
+    called_line = enlist_name(how)
     ring_everybody(at(0, 9))
-    for line in (called, enlist_name(how, "周青")):
+    for line in (called_line, enlist_name(how, "周青")):
         actions.remove_from_meeting_roll(listed=line.uuid, **how)
+
     assert read_call_list(world.worker, at(0, 10)) == [
         ("已移出名单的人员", "开会通知有误：请转告马兰，“停车”的参会名单已调整，本人无需到会。")
     ]
+
     enlist_name(how)
     assert [(name, words[-5:]) for name, words in read_call_list(world.worker, at(0, 10))] == [("马兰", "请您参加。")]
 
@@ -119,6 +132,7 @@ def test_an_erased_line_is_told_nothing(world, how):
     enlist(how, world.wang)
     erase_person(person=world.wang, by=SYSTEM, now=at(0, 9))
     actions.call_meeting(starts_at=at(9, 14), room="食堂", **how)
+
     assert not Notification.objects.exists()
 
 
@@ -130,6 +144,8 @@ def test_a_bare_name_is_warned_of_a_closed_room(world, how):
     close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
     for _tick in range(2):
         arrangement_checks.check_arrangements(now=at(0, 10))
+
     warning = "“停车”原定的议事厅已停用，请暂勿前往，新地点确定后另行通知。"
+
     assert read_call_list(world.worker, at(0, 10)) == [("马兰", warning)]
     assert Notification.objects.filter(text=warning).count() == 1

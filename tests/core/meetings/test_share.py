@@ -30,10 +30,10 @@ def test_the_least_number_is_the_first_that_reaches_it(strictly):
         for of in range(1, out_of + (not strictly)):
             share = Share(of, out_of, strictly)
             for total in range(1, 60):
-                first = next(n for n in range(total + 2) if share.reached(n, total))
-                assert share.least(total) == first <= total
-                wanted = Fraction(of * total, out_of)
-                assert (first > wanted) if strictly else (first >= wanted)
+                least = next(count for count in range(total + 2) if share.reached(count, total))
+                assert share.least(total) == least <= total
+                exact_threshold = Fraction(of * total, out_of)
+                assert (least > exact_threshold) if strictly else (least >= exact_threshold)
 
 
 @pytest.mark.parametrize(("of", "out_of", "strictly"), [(0, 2, False), (3, 2, False), (1, 0, False), (2, 2, True)])

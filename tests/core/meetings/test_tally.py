@@ -8,8 +8,8 @@ from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL
 
 
-def hands(yes, no=0, abstain=0, **more):
-    return ChannelCount("hand", yes, no, abstain, **more)
+def hands(yes, no=0, abstain=0, **extra_figures):
+    return ChannelCount("hand", yes, no, abstain, **extra_figures)
 
 
 def of(present, *counts, entitled=21):
@@ -112,11 +112,12 @@ def test_owners_need_two_thirds_taking_part_and_the_majority_by_head_and_by_area
 
 def test_the_areas_of_all_channels_are_added_and_said():
     by_hand = hands(3, 1, area=250_50, area_yes=200_25)
-    enough, short = (
+    passed_verdict, failed_verdict = (
         owners(by_hand, ChannelCount("paper", 2, 2, 0, area=area, area_yes=100_00)) for area in (349_50, 349_48)
     )
-    assert enough.words.endswith("；参与表决面积 600 平方米，赞成 300.25 平方米，通过需 300.01 平方米，通过。")
-    assert short.words.endswith("通过需 300 平方米；参与比例不足，至少需 8 人、600 平方米，未通过。")
+
+    assert passed_verdict.words.endswith("；参与表决面积 600 平方米，赞成 300.25 平方米，通过需 300.01 平方米，通过。")
+    assert failed_verdict.words.endswith("通过需 300 平方米；参与比例不足，至少需 8 人、600 平方米，未通过。")
 
 
 @pytest.mark.parametrize(

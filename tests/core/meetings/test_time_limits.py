@@ -1,4 +1,4 @@
-"""The moments and days that a meeting's steps accept, and the nearest that they refuse. It begins at 19:00."""
+"""The earliest and latest times that each step of a meeting accepts. The meeting begins at 19:00 local time."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
@@ -30,20 +30,20 @@ YEAR = timedelta(days=366)
 NOTICED = meeting(phase=MeetingPhase.NOTICED, opened_at=None)
 CALLED = replace(NOTICED, seats={}, notices=())
 HELD = meeting(phase=MeetingPhase.HELD, closed_at=minutes(60))
-AFTER_MIDNIGHT = datetime(2026, 11, 23, 16, 0, tzinfo=UTC)  # the first moment of 24 November on the wall
+AFTER_MIDNIGHT = datetime(2026, 11, 23, 16, 0, tzinfo=UTC)  # the first moment of 24 November in local time
 
 
 def wall(text):
     return datetime.fromisoformat(f"2026-{text}+08:00").astimezone(UTC)
 
 
-def do(state, verb, written=START, **fact):
-    payload = {name: one.isoformat() if isinstance(one, date) else one for name, one in fact.items()}
+def do(state, verb, written=START, **facts):
+    payload = {name: value.isoformat() if isinstance(value, date) else value for name, value in facts.items()}
     return apply_meeting_entry(state, EntryData(verb, "login:x", "", written, payload))
 
 
-def call(state=CALLED, starts_at=START, **more):
-    fact = {
+def call(state=CALLED, starts_at=START, **overrides):
+    defaults = {
         "room": "二楼",
         "kind": "council",
         "title": "会",
@@ -51,19 +51,24 @@ def call(state=CALLED, starts_at=START, **more):
         "notice": "",
         "procedure": COUNCIL.facts(),
     }
-    return do(state, "called", starts_at=starts_at, **fact | more)
+    return do(state, "called", starts_at=starts_at, **defaults | overrides)
 
 
 def post(state, posted_at):
     return do(state, "notice_posted", posted_at=posted_at, where="东门", photo="")
 
 
-def sign_in(state, came_at, written=None, seat="new", **more):
-    return do(state, "signed_in", written or came_at, seat=seat, capacity="member", office="", came_at=came_at, **more)
+def sign_in(state, came_at, written=None, seat="new", **extra_facts):
+    return do(
+        state, "signed_in", written or came_at, seat=seat, capacity="member", office="", came_at=came_at, **extra_facts
+    )
 
 
 def codes(procedure, state, act, at=START, item=None):
-    return [(one.code, one.blocks) for one in list_meeting_action_violations(procedure, state, act, at, item)]
+    return [
+        (violation.code, violation.blocks)
+        for violation in list_meeting_action_violations(procedure, state, act, at, item)
+    ]
 
 
 @pytest.mark.parametrize(
@@ -76,38 +81,55 @@ def test_a_meeting_is_called_for_a_day_within_a_year(accepted, beyond, words):
 
 
 def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
-    bare = call()
-    full = call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
-    assert (bare.entitled, bare.women, bare.area, bare.material_by) == (0, 0, 0, None)
-    assert (full.entitled, full.women, full.area, full.material_by) == (21, 7, 3000, date(2026, 11, 22))
+    default_state = call()
+    full_state = call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
+
+    assert (default_state.entitled, default_state.women, default_state.area, default_state.material_by) == (
+        0,
+        0,
+        0,
+        None,
+    )
+    assert (full_state.entitled, full_state.women, full_state.area, full_state.material_by) == (
+        21,
+        7,
+        3000,
+        date(2026, 11, 22),
+    )
     assert call(entitled=0).entitled == 0
+
     with pytest.raises(Refusal, match="不能小于 0"):
         call(entitled=-1)
 
 
 def test_another_hour_needs_a_new_notice_and_another_room_does_not():
-    posted = replace(CALLED, notices=NOTICED.notices, items={1: AgendaItemState("路灯", unannounced=True)})
-    same = call(posted, room="三楼")
-    moved = call(posted, START + SECOND)
-    assert (same.notices, same.items[1].unannounced) == (NOTICED.notices, True)
-    assert (moved.notices, moved.items[1].unannounced) == ((), False)
+    posted_state = replace(CALLED, notices=NOTICED.notices, items={1: AgendaItemState("路灯", unannounced=True)})
+    other_room_state = call(posted_state, room="三楼")
+    other_hour_state = call(posted_state, START + SECOND)
+
+    assert (other_room_state.notices, other_room_state.items[1].unannounced) == (NOTICED.notices, True)
+    assert (other_hour_state.notices, other_hour_state.items[1].unannounced) == ((), False)
 
 
 def test_notice_days_are_whole_days_of_the_wall():
-    late = wall("11-22T00:00")
-    last = wall("11-21T23:59:59")
-    assert [count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last, late)] == [
+    too_late = wall("11-22T00:00")
+    last_in_time = wall("11-21T23:59:59")
+
+    assert [
+        count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last_in_time, too_late)
+    ] == [
         0,
         0,
         1,
     ]
     assert (
-        describe_short_notice_period(COUNCIL, START, late)
+        describe_short_notice_period(COUNCIL, START, too_late)
         == "通知期还差 1 天：须提前 3 天通知，最早可于 11月25日 召开。"
     )
-    assert post(CALLED, last).notices == (PostedNotice(last, "东门"),)
+    assert post(CALLED, last_in_time).notices == (PostedNotice(last_in_time, "东门"),)
+
     with pytest.raises(Refusal, match="通知期还差 1 天"):
-        post(CALLED, late)
+        post(CALLED, too_late)
 
 
 def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
@@ -118,11 +140,12 @@ def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
 
 
 def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added_items():
-    added = do(NOTICED, "item_added", order=2, title="停车", about="")
-    late = post(added, wall("11-22T00:00"))
-    in_time = post(added, wall("11-21T23:59"))
-    assert [state.items[2].unannounced for state in (added, late, in_time)] == [True, True, False]
-    assert codes(COUNCIL, late, "open") == []
+    state_with_item = do(NOTICED, "item_added", order=2, title="停车", about="")
+    late_state = post(state_with_item, wall("11-22T00:00"))
+    timely_state = post(state_with_item, wall("11-21T23:59"))
+
+    assert [state.items[2].unannounced for state in (state_with_item, late_state, timely_state)] == [True, True, False]
+    assert codes(COUNCIL, late_state, "open") == []
     assert codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
 
 
@@ -135,17 +158,18 @@ def test_short_notice_still_comes_before_the_meeting():
 def test_material_is_in_time_until_the_end_of_its_last_day(sent, late):
     facts = {"material_by": date(2026, 11, 22), "items": {1: AgendaItemState("路灯", material_at=sent)}}
     expected = [("material", True)] if late else []
+
     assert codes(COUNCIL, meeting(**facts), "vote", item=1) == expected
     assert codes(replace(COUNCIL, material_first=True), replace(NOTICED, **facts), "open") == expected
     assert codes(COUNCIL, replace(NOTICED, **facts), "open") == []
 
 
 def test_material_that_is_added_to_counts_from_the_later_day():
-    def send(state, **more):
-        return do(state, "material_sent", order=1, text="报价", files=[], **more)
+    def send(state, **extra_facts):
+        return do(state, "material_sent", order=1, text="报价", files=[], **extra_facts)
 
-    early = send(CALLED, handed_at=wall("11-20T10:00"))
-    assert [state.items[1].material_at for state in (early, send(early))] == [wall("11-20T10:00"), START]
+    early_state = send(CALLED, handed_at=wall("11-20T10:00"))
+    assert [state.items[1].material_at for state in (early_state, send(early_state))] == [wall("11-20T10:00"), START]
     assert send(CALLED, handed_at=START).items[1].material_at == START
     with pytest.raises(Refusal, match="不能晚于"):
         send(CALLED, handed_at=START + SECOND)
@@ -153,8 +177,8 @@ def test_material_that_is_added_to_counts_from_the_later_day():
 
 def test_the_party_organisation_discussed_it_today_at_the_latest():
     def classify(party_on):
-        fact = {"subject": "everybody", "party_record": "", "mandate": "M", "mandate_until": date(2027, 1, 1)}
-        return do(CALLED, "item_classified", AFTER_MIDNIGHT, order=1, party_on=party_on, **fact).items[1]
+        facts = {"subject": "everybody", "party_record": "", "mandate": "M", "mandate_until": date(2027, 1, 1)}
+        return do(CALLED, "item_classified", AFTER_MIDNIGHT, order=1, party_on=party_on, **facts).items[1]
 
     item = classify(date(2026, 11, 24))
     assert (item.party_on, item.mandate_until) == (date(2026, 11, 24), date(2027, 1, 1))
@@ -169,20 +193,27 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
 def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(party_on, mandate_until, blocked):
     item = AgendaItemState("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
     delegates = replace(COUNCIL, powers="delegated")
-    held = meeting(items={1: item})
+    state = meeting(items={1: item})
     expected = [("powers", True)] if blocked else []
-    assert codes(delegates, held, "vote", item=1) == expected
-    assert codes(delegates, held, "resolve", START + timedelta(days=5), 1) == expected
+
+    assert codes(delegates, state, "vote", item=1) == expected
+    assert codes(delegates, state, "resolve", START + timedelta(days=5), 1) == expected
 
 
 def test_the_doors_open_three_hours_before():
-    doors = wall("11-24T16:00")
-    assert sign_in(CALLED, doors).seats["new"].came_at == doors
-    for written, words in ((doors - SECOND, "尚未到签到时间"), (START, "签到时间过早")):
+    doors_open_at = wall("11-24T16:00")
+
+    assert sign_in(CALLED, doors_open_at).seats["new"].came_at == doors_open_at
+
+    for written, words in ((doors_open_at - SECOND, "尚未到签到时间"), (START, "签到时间过早")):
         with pytest.raises(Refusal, match=words):
-            sign_in(CALLED, doors - SECOND, written)
-    anyone = replace(COUNCIL, quorum=None)
-    assert [codes(anyone, NOTICED, "open", at) for at in (doors - SECOND, doors)] == [[("early", True)], []]
+            sign_in(CALLED, doors_open_at - SECOND, written)
+
+    procedure_without_quorum = replace(COUNCIL, quorum=None)
+    assert [codes(procedure_without_quorum, NOTICED, "open", at) for at in (doors_open_at - SECOND, doors_open_at)] == [
+        [("early", True)],
+        [],
+    ]
 
 
 def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end():
@@ -190,15 +221,18 @@ def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end
         assert sign_in(HELD, accepted, minutes(90)).seats["new"].came_at == accepted
         with pytest.raises(Refusal, match="已结束"):
             sign_in(HELD, accepted + beyond, minutes(90))
+
     with pytest.raises(Refusal, match="已结束"):
         sign_in(replace(HELD, phase=MeetingPhase.MINUTES), START, minutes(90))
 
 
 def test_a_meeting_sits_from_its_opening_to_its_end():
     moments = (START - SECOND, START, minutes(60), minutes(60) + SECOND)
+
     assert [is_meeting_in_session(meeting(), at) for at in moments] == [False, True, True, True]
     assert [is_meeting_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
     assert (is_meeting_in_session(HELD, START), is_meeting_in_session(NOTICED, START)) == (False, False)
+
     settled = meeting(items={1: AgendaItemState("路灯", disposition="换")})
     for state, act, item in ((meeting(), "vote", 1), (settled, "close", None)):
         assert [codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
@@ -211,13 +245,18 @@ def test_going_and_coming_back_follow_each_other():
     def return_at(state, at):
         return do(state, "came_back", minutes(60), seat="s0", at=at)
 
-    gone = go(meeting(), minutes(10))
-    back = return_at(gone, minutes(20))
-    assert back.seats["s0"] == Seat("member", "", START, away=((minutes(10), minutes(20)),))
+    left_state = go(meeting(), minutes(10))
+    returned_state = return_at(left_state, minutes(20))
+    assert returned_state.seats["s0"] == Seat("member", "", START, away=((minutes(10), minutes(20)),))
     assert go(meeting(), START).seats["s0"].left_at == START
-    assert return_at(gone, minutes(10)).seats["s0"].left_at is None
-    twice = return_at(go(back, minutes(20)), minutes(30))
-    for act, state, at in ((go, meeting(), START), (return_at, gone, minutes(10)), (go, twice, minutes(30))):
+    assert return_at(left_state, minutes(10)).seats["s0"].left_at is None
+
+    returned_twice_state = return_at(go(returned_state, minutes(20)), minutes(30))
+    for act, state, at in (
+        (go, meeting(), START),
+        (return_at, left_state, minutes(10)),
+        (go, returned_twice_state, minutes(30)),
+    ):
         with pytest.raises(Refusal, match="不能早于"):
             act(state, at - SECOND)
 
@@ -231,6 +270,7 @@ def test_too_few_stop_the_opening_of_a_hearing_and_of_representatives_only(figur
     procedure = replace(COUNCIL, **figures)
     capacity = "representative" if figures.get("eligible") else "member"
     states = (replace(NOTICED, seats={str(n): Seat(capacity, "", START) for n in range(there)}) for there in (13, 14))
+
     assert [codes(procedure, state, "open") for state in states] == [[("quorum", blocks)], []]
 
 
@@ -239,36 +279,54 @@ def break_off(state, at, present):
 
 
 def test_a_sitting_breaks_off_only_once_it_has_begun_and_too_few_are_there():
-    thin = left(meeting(), "s0", at=minutes(30))
+    inquorate_state = left(meeting(), "s0", at=minutes(30))
     for state, at, present, words in (
-        (thin, minutes(30) - SECOND, 14, "已达法定人数"),
-        (thin, minutes(30), 14, "人数有误"),
+        (inquorate_state, minutes(30) - SECOND, 14, "已达法定人数"),
+        (inquorate_state, minutes(30), 14, "人数有误"),
         (meeting(13), START - SECOND, 0, "尚未开始"),
-        (replace(thin, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数要求"),
+        (replace(inquorate_state, procedure=replace(COUNCIL, quorum=None)), minutes(30), 13, "没有法定人数要求"),
     ):
         with pytest.raises(Refusal, match=words):
             break_off(state, at, present)
+
     assert break_off(meeting(13), START, 13).phase is MeetingPhase.INQUORATE
-    broken = break_off(thin, minutes(40), 13)
-    assert broken.broken == (AdjournedSitting(sitting=1, at=minutes(40), entitled=21, present=13, begun_at=START),)
-    assert [broken.seats[name].left_at for name in ("s0", "s1")] == [minutes(30), minutes(40)]
+
+    broken_state = break_off(inquorate_state, minutes(40), 13)
+    assert broken_state.broken == (
+        AdjournedSitting(sitting=1, at=minutes(40), entitled=21, present=13, begun_at=START),
+    )
+    assert [broken_state.seats[name].left_at for name in ("s0", "s1")] == [minutes(30), minutes(40)]
 
 
 def test_nobody_of_a_broken_sitting_counts_in_the_next():
-    again = call(break_off(meeting(13), minutes(40), 13), minutes(45), entitled=21)
-    before, after = (sign_in(again, at, minutes(60)) for at in (minutes(40), minutes(40) + SECOND))
-    assert (again.sitting, again.notices, again.opened_at, again.sitting_seats) == (2, (), None, {})
-    assert (before.seats["new"].sitting, before.seats["new"].left_at) == (1, minutes(40))
-    assert (after.seats["new"].sitting, after.seats["new"].left_at) == (2, None)
-    assert do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(39)).seats["s0"].left_at == minutes(39)
+    recalled_state = call(break_off(meeting(13), minutes(40), 13), minutes(45), entitled=21)
+    signed_in_at_break, signed_in_after_break = (
+        sign_in(recalled_state, at, minutes(60)) for at in (minutes(40), minutes(40) + SECOND)
+    )
+
+    assert (recalled_state.sitting, recalled_state.notices, recalled_state.opened_at, recalled_state.sitting_seats) == (
+        2,
+        (),
+        None,
+        {},
+    )
+    assert (signed_in_at_break.seats["new"].sitting, signed_in_at_break.seats["new"].left_at) == (1, minutes(40))
+    assert (signed_in_after_break.seats["new"].sitting, signed_in_after_break.seats["new"].left_at) == (2, None)
+    assert do(recalled_state, "signed_out", minutes(60), seat="s0", left_at=minutes(39)).seats["s0"].left_at == minutes(
+        39
+    )
+
     with pytest.raises(Refusal, match="已签退"):
-        do(again, "signed_out", minutes(60), seat="s0", left_at=minutes(40))
+        do(recalled_state, "signed_out", minutes(60), seat="s0", left_at=minutes(40))
 
 
 def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_called():
-    late = meeting(13, opened_at=minutes(10))
+    opened_late = meeting(13, opened_at=minutes(10))
     unopened = meeting(13, phase=MeetingPhase.NOTICED, opened_at=None)
-    assert [break_off(state, minutes(30), 13).broken[0].begun_at for state in (late, unopened)] == [minutes(10), START]
+    assert [break_off(state, minutes(30), 13).broken[0].begun_at for state in (opened_late, unopened)] == [
+        minutes(10),
+        START,
+    ]
 
 
 def test_a_line_of_the_list_is_one_seat_in_each_sitting():
@@ -277,6 +335,7 @@ def test_a_line_of_the_list_is_one_seat_in_each_sitting():
     for line, words in (("r1", "已签到"), ("r3", "没有此人")):
         with pytest.raises(Refusal, match=words):
             sign_in(state, START, listed=line)
+
     assert sign_in(replace(state, sitting=2), START, listed="r1").attendees == {"new"}
 
 
@@ -289,6 +348,7 @@ def test_one_person_stands_for_as_many_as_the_procedure_allows():
     state = meeting(procedure=replace(COUNCIL, proxies=3))
     for name, holder in (("a", "s1"), ("b", "s0"), ("c", "s0"), ("d", "s0")):
         state = sign_in(state, START, seat=name, proxy=holder)
+
     for held, holder, words in (
         (state, "s0", "最多接受 3 人委托"),
         (state, "a", "须本人在场"),
@@ -300,15 +360,17 @@ def test_one_person_stands_for_as_many_as_the_procedure_allows():
 
 
 def test_minutes_are_late_from_the_day_after_their_last():
-    held = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
-    assert list_meeting_action_violations(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
-    (late,) = list_meeting_action_violations(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
-    assert late.words == "纪要已逾期 1 天，应于 2026-12-01 前公布。"
-    assert projection._get_meeting_deadline(held) == wall("12-02T00:00")
+    state = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
+    assert list_meeting_action_violations(COUNCIL, state, "post_minutes", wall("12-01T23:59:59")) == []
+
+    (violation,) = list_meeting_action_violations(COUNCIL, state, "post_minutes", wall("12-02T00:00"))
+    assert violation.words == "纪要已逾期 1 天，应于 2026-12-01 前公布。"
+    assert projection._get_meeting_deadline(state) == wall("12-02T00:00")
 
 
 def test_days_are_reckoned_from_the_day_on_the_wall():
     procedure = replace(COUNCIL, material_days=2, summary_days=7, posting_days=15)
+
     assert deadlines.compute_meeting_papers_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
     assert deadlines.compute_minutes_deadline(procedure, AFTER_MIDNIGHT) == "2026-12-01"
     assert deadlines.compute_resolution_posting_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)

@@ -43,18 +43,21 @@ def test_a_notice_hangs_so_many_days_before(days, short):
 
 
 def test_days_are_those_of_the_wall_not_of_greenwich():
-    late = START.replace(hour=23) - timedelta(days=4)  # 7 in the morning of the next day on the wall
-    assert list_meeting_action_violations(COUNCIL, NOTICED, "notice", late) == []
-    assert codes(list_meeting_action_violations(COUNCIL, NOTICED, "notice", late + timedelta(days=1))) == ["notice"]
+    posted_at = START.replace(hour=23) - timedelta(days=4)  # 7:00 of the next day in local time
+    assert list_meeting_action_violations(COUNCIL, NOTICED, "notice", posted_at) == []
+    assert codes(list_meeting_action_violations(COUNCIL, NOTICED, "notice", posted_at + timedelta(days=1))) == [
+        "notice"
+    ]
 
 
 def test_opening_wants_a_notice_that_hung_in_time():
     assert list_meeting_action_violations(COUNCIL, NOTICED, "open", START) == []
     assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, notices=()), "open", START)) == ["posted"]
-    late = replace(NOTICED, notices=(PostedNotice(START - timedelta(days=1), "东门"),))
+
+    late_state = replace(NOTICED, notices=(PostedNotice(START - timedelta(days=1), "东门"),))
     assert (
         "通知期还差 2 天：须提前 3 天通知，最早可于 11月26日 召开。"
-        in list_meeting_action_violations(COUNCIL, late, "open", START)[0].words
+        in list_meeting_action_violations(COUNCIL, late_state, "open", START)[0].words
     )
     assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, entitled=0), "open", START)) == ["entitled"]
     assert codes(list_meeting_action_violations(COUNCIL, NOTICED, "open", START - timedelta(hours=4))) == ["early"]
@@ -64,26 +67,27 @@ def test_opening_wants_a_notice_that_hung_in_time():
 
 def test_a_hearing_wants_representatives_of_whom_a_third_is_affected():
     def roll(count, affected):
-        return {f"r{n}": RollLineState("representative", affected=n < affected) for n in range(count)}
+        return {f"r{index}": RollLineState("representative", affected=index < affected) for index in range(count)}
 
-    early = START - timedelta(days=15)
-    assert list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(15, 5)), "notice", early) == []
-    assert codes(list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(15, 4)), "notice", early)) == [
+    posted_at = START - timedelta(days=15)
+    assert list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(15, 5)), "notice", posted_at) == []
+    assert codes(list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(15, 4)), "notice", posted_at)) == [
         "affected"
     ]
-    few = list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(12, 5)), "notice", early)
-    assert few[0].words == "代表还差 3 人：至少需 15 人，名单现有 12 人。"
+    violations = list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(12, 5)), "notice", posted_at)
+    assert violations[0].words == "代表还差 3 人：至少需 15 人，名单现有 12 人。"
 
 
 def test_a_vote_wants_an_announced_item_material_and_enough_people():
-    held = left(meeting(16), "s0", "s1", "s2", at=minutes(42))
-    assert list_meeting_action_violations(COUNCIL, held, "vote", minutes(41), 1) == []
-    assert codes(list_meeting_action_violations(COUNCIL, held, "vote", minutes(43), 1)) == ["quorum"]
-    assert codes(list_meeting_action_violations(COUNCIL, held, "vote", minutes(41), 2)) == ["item"]
+    state = left(meeting(16), "s0", "s1", "s2", at=minutes(42))
+
+    assert list_meeting_action_violations(COUNCIL, state, "vote", minutes(41), 1) == []
+    assert codes(list_meeting_action_violations(COUNCIL, state, "vote", minutes(43), 1)) == ["quorum"]
+    assert codes(list_meeting_action_violations(COUNCIL, state, "vote", minutes(41), 2)) == ["item"]
     assert codes(
-        list_meeting_action_violations(COUNCIL, replace(held, phase=MeetingPhase.HELD), "vote", minutes(41), 1)
+        list_meeting_action_violations(COUNCIL, replace(state, phase=MeetingPhase.HELD), "vote", minutes(41), 1)
     ) == ["phase"]
-    assert codes(list_meeting_action_violations(replace(COUNCIL, majority=None), held, "vote", minutes(41), 1)) == [
+    assert codes(list_meeting_action_violations(replace(COUNCIL, majority=None), state, "vote", minutes(41), 1)) == [
         "no_votes"
     ]
     for item, code in (
@@ -92,32 +96,40 @@ def test_a_vote_wants_an_announced_item_material_and_enough_people():
         (AgendaItemState("路灯", disposition="定了"), "settled"),
     ):
         assert codes(
-            list_meeting_action_violations(COUNCIL, replace(held, items={1: item}), "vote", minutes(41), 1)
+            list_meeting_action_violations(COUNCIL, replace(state, items={1: item}), "vote", minutes(41), 1)
         ) == [code]
-    wants = replace(held, material_by=date(2026, 11, 19))
-    assert codes(list_meeting_action_violations(COUNCIL, wants, "vote", minutes(41), 1)) == ["material"]
-    sent = replace(wants, items={1: AgendaItemState("路灯", material_at=START - timedelta(days=5))})
-    assert list_meeting_action_violations(COUNCIL, sent, "vote", minutes(41), 1) == []
+
+    material_missing = replace(state, material_by=date(2026, 11, 19))
+    assert codes(list_meeting_action_violations(COUNCIL, material_missing, "vote", minutes(41), 1)) == ["material"]
+
+    material_sent = replace(material_missing, items={1: AgendaItemState("路灯", material_at=START - timedelta(days=5))})
+    assert list_meeting_action_violations(COUNCIL, material_sent, "vote", minutes(41), 1) == []
 
 
 def test_closing_minutes_and_resolutions():
-    held = meeting()
-    assert codes(list_meeting_action_violations(COUNCIL, held, "close", minutes(60))) == ["unsettled"]
-    done = replace(held, items={1: AgendaItemState("路灯", disposition="换")})
-    assert list_meeting_action_violations(COUNCIL, done, "close", minutes(60)) == []
-    assert codes(list_meeting_action_violations(COUNCIL, done, "post_minutes", minutes(60))) == ["phase"]
-    over = replace(done, phase=MeetingPhase.HELD, minutes_by=date(2026, 12, 1))
-    assert list_meeting_action_violations(COUNCIL, over, "post_minutes", minutes(60)) == []
-    late = list_meeting_action_violations(COUNCIL, over, "post_minutes", START + timedelta(days=9))
-    assert [(one.code, one.blocks) for one in late] == [("late", False)]
-    assert "纪要已逾期 2 天" in late[0].words
-    require_no_blocking_violations(late)  # late minutes are better than none
-    assert codes(list_meeting_action_violations(COUNCIL, over, "confirm", minutes(90))) == ["minutes"]
-    confirmed = replace(over, phase=MeetingPhase.CONFIRMED)
-    assert codes(list_meeting_action_violations(COUNCIL, confirmed, "post_minutes", minutes(90))) == ["confirmed"]
-    assert codes(list_meeting_action_violations(COUNCIL, confirmed, "confirm", minutes(90))) == ["confirmed"]
-    assert list_meeting_action_violations(COUNCIL, confirmed, "post_resolution", minutes(90)) == []
-    assert codes(list_meeting_action_violations(COUNCIL, held, "post_resolution", minutes(90))) == ["phase"]
+    state = meeting()
+
+    assert codes(list_meeting_action_violations(COUNCIL, state, "close", minutes(60))) == ["unsettled"]
+
+    settled_state = replace(state, items={1: AgendaItemState("路灯", disposition="换")})
+    assert list_meeting_action_violations(COUNCIL, settled_state, "close", minutes(60)) == []
+    assert codes(list_meeting_action_violations(COUNCIL, settled_state, "post_minutes", minutes(60))) == ["phase"]
+
+    held_state = replace(settled_state, phase=MeetingPhase.HELD, minutes_by=date(2026, 12, 1))
+    assert list_meeting_action_violations(COUNCIL, held_state, "post_minutes", minutes(60)) == []
+
+    late_violations = list_meeting_action_violations(COUNCIL, held_state, "post_minutes", START + timedelta(days=9))
+    assert [(violation.code, violation.blocks) for violation in late_violations] == [("late", False)]
+    assert "纪要已逾期 2 天" in late_violations[0].words
+
+    require_no_blocking_violations(late_violations)  # late minutes are better than none
+    assert codes(list_meeting_action_violations(COUNCIL, held_state, "confirm", minutes(90))) == ["minutes"]
+
+    confirmed_state = replace(held_state, phase=MeetingPhase.CONFIRMED)
+    assert codes(list_meeting_action_violations(COUNCIL, confirmed_state, "post_minutes", minutes(90))) == ["confirmed"]
+    assert codes(list_meeting_action_violations(COUNCIL, confirmed_state, "confirm", minutes(90))) == ["confirmed"]
+    assert list_meeting_action_violations(COUNCIL, confirmed_state, "post_resolution", minutes(90)) == []
+    assert codes(list_meeting_action_violations(COUNCIL, state, "post_resolution", minutes(90))) == ["phase"]
 
 
 def test_insisting_says_everything_that_blocks():
@@ -154,10 +166,10 @@ def test_an_empty_list_of_a_hearing_is_not_also_short_of_affected_people():
 
 
 def test_a_meeting_that_is_over_is_not_closed_again_and_a_talk_posts_no_resolution():
-    over = meeting(phase=MeetingPhase.HELD)
-    assert codes(list_meeting_action_violations(COUNCIL, over, "close", minutes(60))) == ["phase"]
+    held_state = meeting(phase=MeetingPhase.HELD)
+    assert codes(list_meeting_action_violations(COUNCIL, held_state, "close", minutes(60))) == ["phase"]
     assert codes(
-        list_meeting_action_violations(replace(COUNCIL, majority=None), over, "post_resolution", minutes(60))
+        list_meeting_action_violations(replace(COUNCIL, majority=None), held_state, "post_resolution", minutes(60))
     ) == ["no_votes"]
 
 
@@ -175,4 +187,5 @@ def test_only_the_assembly_decides_a_village_charter_but_the_party_may_vote_on_i
     findings = list_meeting_action_violations(
         replace(COUNCIL, powers=powers, held_in="village"), meeting(items={1: item}), act, START, 1
     )
+
     assert codes(findings) == ([] if allowed else ["powers"])

@@ -34,13 +34,15 @@ UNCHECKED = {
 def test_being_told(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
-    her = s.party("herself", wang)
+    own_viewer = s.party("herself", wang)
     private_notices.queue_personal_notes([private_notices.PersonalNote(wang, "JY-1", "书到了")], now=s.now)
+
     do(actions.record_contact_attempt, numbers=[Notification.objects.get().number], reached=True)
-    s.do(actions.mark_notifications_read, person=wang, said="", by=her)
+    s.do(actions.mark_notifications_read, person=wang, said="", by=own_viewer)
     do(actions.set_notification_preference, person=wang, way=Channel.VISIT, address="", pace="once")
     with patch.object(backends, "list_available_channels", return_value=Channel.choices):
         do(actions.switch_to_wechat_notifications, person=wang, openid="o" * 28)
+
     thread = create_meeting(title="停车", place=s.world.gh, kind="talk", **s.system).thread
     do(following.follow_thread, thread=thread, person=wang)
     do(following.unfollow_thread, thread=thread, person=wang)
@@ -48,5 +50,5 @@ def test_being_told(s: Scene) -> None:
 
 @who_may({arrangement_checks.mark_setback_handled: "meeting.call"})
 def test_a_setback(s: Scene) -> None:
-    row = Setback.objects.create(watch="meetings.setback", place_path=s.world.gh.path, since=s.now, due_on=s.today)
-    s.do(arrangement_checks.mark_setback_handled, setback=row, by=s.clerk)
+    setback = Setback.objects.create(watch="meetings.setback", place_path=s.world.gh.path, since=s.now, due_on=s.today)
+    s.do(arrangement_checks.mark_setback_handled, setback=setback, by=s.clerk)

@@ -1,4 +1,4 @@
-"""What somebody hears of a date is made from what she was last told and what holds."""
+"""A message about a changed date is worded from what the person was last told and what holds now."""
 
 from __future__ import annotations
 
@@ -39,11 +39,17 @@ def world(db: None) -> World:
 class Course:
     """Lessons at three on these days of March, for which 王桂芳 has signed up."""
 
-    def __init__(self, world: World, *days: int, **more: Any) -> None:
+    def __init__(self, world: World, *days: int, **overrides: Any) -> None:
         self.world = world
         self.now = at(12)
-        when = [OccasionPlan(at(15, day=day), at(16, day=day), spot="东门") for day in days]
-        facts = {"kind": "course", "place": world.gh, "words": ActivityDescription("剪纸"), "when": when, **more}
+        occasions = [OccasionPlan(at(15, day=day), at(16, day=day), spot="东门") for day in days]
+        facts = {
+            "kind": "course",
+            "place": world.gh,
+            "words": ActivityDescription("剪纸"),
+            "when": occasions,
+            **overrides,
+        }
         self.number = planning.announce_activity(by=SYSTEM, now=self.now, **facts).number
         self.code = sign_ups.sign_up_party(party=[world.wang], **self.how())
 
@@ -61,7 +67,7 @@ class Course:
             dates.cancel_activity_occasion(order=order, why="停电", **self.how())
 
     def hear(self) -> str:
-        """What a worker reads out now; she ticks it off."""
+        """Return what a worker would read out to her now, and mark it as told."""
         return ring(self.world, self.now)
 
 
@@ -70,19 +76,22 @@ def lines(world: World, now: datetime) -> list[queries.RecipientRow]:
 
 
 def ring(world: World, now: datetime, person: Person | None = None) -> str:
-    hers = [line for line in lines(world, now) if line.contact.subject == (person or world.wang).uuid]
-    for line in hers:
+    own_rows = [line for line in lines(world, now) if line.contact.subject == (person or world.wang).uuid]
+    for line in own_rows:
         actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=now)
-    return "".join(line.words for line in hers)
+    return "".join(line.words for line in own_rows)
 
 
 def test_moved_twice_she_hears_the_time_she_knows_and_all_that_holds(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
     course.move(9, 10, "西门")
+
     assert course.hear() == f"“剪纸”：原定{MARCH_10}下午3点的场次改在{MARCH_10}上午9点到10点，西门。有事。"
+
     course.move(9, 10, "北门")
     assert course.hear() == f"“剪纸”：{MARCH_10}上午9点到10点的场次，地点改在北门。有事。"
+
     course.move(9, 12, "北门")
     assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点到10点的场次改在{MARCH_10}上午9点到中午12点，北门。有事。"
 
@@ -92,9 +101,12 @@ def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
     course.move(9, 10)
     course.cancel(1)
     course.move(15, 16)
+
     assert course.hear() == ""
+
     course.cancel(1)
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点的一场已取消，请勿前往。停电。"
+
     course.move(15, 16)
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点到4点的一场照常举办，地点在东门。有事。"
 
@@ -104,6 +116,7 @@ def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None
     course.move(9, 10, order=2, day=11)
     dates.move_or_cancel_activity_day(day=None, why="停电", **course.how())
     course.move(15, 16)
+
     assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场已取消，请勿前往。停电。"
 
 
@@ -118,6 +131,7 @@ def test_dates_that_are_over_leave_the_message_and_then_the_list(world: World) -
     course.cancel(1, 2)
     actions.expire_stale_notifications(now=at(12, day=40))  # older than a month, but the second date is still to come
     (line,) = lines(world, at(12, day=40))
+
     assert line.words == "“剪纸”：4月19日（星期日）下午3点的一场已取消，请勿前往。停电。"
     assert (lines(world, at(16, day=50)), actions.expire_stale_notifications(now=at(16, day=50))) == ([], 1)
 
@@ -127,6 +141,7 @@ def test_the_news_of_a_place_names_the_date_that_holds_when_it_is_told(world: Wo
     course.now = at(18, day=3)
     lottery.advance_due_lotteries(now=course.now)
     course.move(9, 10, "西门")
+
     assert course.hear().startswith(f"“剪纸”：名额充足，无需抽签，您已报名成功。请{MARCH_10}上午9点到西门。")
 
 
@@ -134,6 +149,7 @@ def test_who_has_left_the_course_is_not_rung(world: World) -> None:
     course = Course(world, 10)
     course.move(9, 10)
     sign_ups.cancel_sign_up(code=course.code, **course.how())
+
     assert "改在" not in course.hear()
 
 
@@ -144,6 +160,7 @@ def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[
     (line,) = lines(world, course.now)
     course.move(*then)
     actions.record_contact_attempt(numbers=[line.number], reached=True, said=line.said, by=world.worker, now=course.now)
+
     assert course.hear() == f"“剪纸”：原定{MARCH_10}上午9点的场次改在{MARCH_10}{rest}，东门。有事。"
 
 
@@ -156,6 +173,7 @@ def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[R
     course.move(15, 16)
     work(course.now)
     ((_to, text, _key),) = gateway.sent
+
     assert f"原定{MARCH_10}上午9点的场次改在{MARCH_10}下午3点到4点" in text
 
 
@@ -165,6 +183,7 @@ def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, g
     gateway.down = 1
     course.move(9, 10, day=3)
     work(at(16))
+
     assert [(task.kind.name, task.due.day) for task in records_tasks.list_open_tasks(world.worker, now=at(16))][:1] == [
         ("notifications.tell", 2)
     ]
@@ -175,18 +194,21 @@ def test_who_was_entered_as_gone_hears_what_changed_meanwhile(world: World) -> N
     course = Course(world, 10)
     record_departure(person=world.wang, by=world.worker, now=course.how()["now"])
     course.move(9, 10)
+
     assert course.hear() == ""
+
     undo_departure(person=world.wang, by=world.worker, now=course.how()["now"])
     assert f"改在{MARCH_10}上午9点" in course.hear()
 
 
 def test_a_meeting_is_called_once_for_its_last_date_and_not_after_it(world: World) -> None:
-    how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
-    thread = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **how).thread
-    meetings.call_meeting(number=thread.number, starts_at=at(19, day=9), room="一楼", **how)
-    following.follow_thread(thread=thread, person=world.wang, **how)
+    by_and_now: dict[str, Any] = {"by": world.clerk, "now": at(12)}
+    thread = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **by_and_now).thread
+    meetings.call_meeting(number=thread.number, starts_at=at(19, day=9), room="一楼", **by_and_now)
+    following.follow_thread(thread=thread, person=world.wang, **by_and_now)
     for day, room in ((11, "二楼"), (10, "三楼")):
-        meetings.call_meeting(number=thread.number, starts_at=at(19, day=day), room=room, **how)
+        meetings.call_meeting(number=thread.number, starts_at=at(19, day=day), room=room, **by_and_now)
+
     assert [line.words for line in lines(world, at(13))] == [
         f"开会通知：{MARCH_10}晚上7点，在三楼召开“停车”，请您参加。时间或地点有变，请重新回复是否参加。"
     ]
@@ -194,24 +216,26 @@ def test_a_meeting_is_called_once_for_its_last_date_and_not_after_it(world: Worl
 
 
 def test_nobody_is_called_to_a_room_that_is_closed(world: World) -> None:
-    how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
+    by_and_now: dict[str, Any] = {"by": world.clerk, "now": at(12)}
     facilities.close_facility(facility=facility("礼堂", world.gh, "activity"), by=SYSTEM, now=at(12))
-    number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **how).thread.number
+    number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, **by_and_now).thread.number
     with pytest.raises(Refusal, match="礼堂当天不可用"):
-        meetings.call_meeting(number=number, starts_at=at(19, day=9), room="礼堂", **how)
+        meetings.call_meeting(number=number, starts_at=at(19, day=9), room="礼堂", **by_and_now)
 
 
 def test_the_parties_hear_of_a_public_sitting(world: World) -> None:
-    how: dict[str, Any] = {"by": world.clerk, "now": at(12)}
+    by_and_now: dict[str, Any] = {"by": world.clerk, "now": at(12)}
     case = mediation.open_mediation_case(
-        place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="吴调解", **how
+        place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="吴调解", **by_and_now
     )
     for party in (1, 2):
-        mediation.record_party_consent(number=case.thread.number, party=party, answer="public", **how)
-    mediation.open_public_mediation_meeting(number=case.thread.number, **how)
+        mediation.record_party_consent(number=case.thread.number, party=party, answer="public", **by_and_now)
+
+    mediation.open_public_mediation_meeting(number=case.thread.number, **by_and_now)
     case.refresh_from_db()
     for day in (9, 10):
-        meetings.call_meeting(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **how)
+        meetings.call_meeting(number=case.meeting.thread.number, starts_at=at(19, day=day), room="二楼", **by_and_now)
+
     assert re.findall("开会通知：(.*?)，", ring(world, at(12), world.li)) == [f"{MARCH_10}晚上7点"]
 
 
@@ -220,7 +244,9 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
     town.helps(world.li, world.worker)
     (pair,) = town.paired(world)
     visits.plan_visit(pair=pair, starts_at=at(9, day=10), minutes=60, service="company", by=world.worker, now=at(12))
+
     assert "3月10日 09:00 去王桂芳家" in ring(world, at(12), world.li)
+
     follow_up_outcomes.pause_visits(person=world.wang, until=at(9, day=9).date(), by=world.worker, now=at(13))
     follow_up_outcomes.resume_visits(person=world.wang, by=world.worker, now=at(14))
     assert "3月10日 09:00 去王桂芳家的走访已取消" in ring(world, at(14), world.li)
@@ -228,22 +254,24 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
 
 def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:
     def tasks() -> set[str]:
-        found = records_tasks.list_open_tasks(world.worker, now=at(13), only="notifications.unreachable")
-        return {task.person.replace("-", "") for task in found}
+        open_tasks = records_tasks.list_open_tasks(world.worker, now=at(13), only="notifications.unreachable")
+        return {task.person.replace("-", "") for task in open_tasks}
 
     Person.objects.filter(pk=world.li.pk).update(phone="", place=world.gh, place_path=world.gh.path, household=None)
     drafts = [
-        direct_recipients.build_person_addressee(one)
-        for one in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])
+        direct_recipients.build_person_addressee(person)
+        for person in Person.objects.filter(pk__in=[world.wang.pk, world.li.pk])
     ]
     for text in ("书到了", "书又到了"):
         actions.queue_notifications(app=direct_recipients.APP, about="JY-1", text=text, drafts=drafts, now=at(12))
-    hers = direct_recipients.build_person_addressee(world.wang).number
+
+    wangs_number = direct_recipients.build_person_addressee(world.wang).number
     for _call in range(3):
         assert tasks() == {world.li.uuid.hex}
-        actions.record_contact_attempt(numbers=[hers], reached=False, by=world.worker, now=at(12))
+        actions.record_contact_attempt(numbers=[wangs_number], reached=False, by=world.worker, now=at(12))
     assert tasks() == {world.li.uuid.hex, world.wang.uuid.hex}
     assert [line.reach for line in lines(world, at(13))] == ["no", "no"]
-    actions.record_contact_attempt(numbers=[hers], reached=True, by=world.worker, now=at(13))
+
+    actions.record_contact_attempt(numbers=[wangs_number], reached=True, by=world.worker, now=at(13))
     assert tasks() == {world.li.uuid.hex}
     assert Notification.objects.filter(done_at=None).count() == 2

@@ -1,4 +1,4 @@
-"""The one rule for a time to answer, fetch or return. 1 to 7 October 2026 are holidays, and the 10th is worked."""
+"""Deadlines to answer, fetch or return. 1 to 7 October 2026 are holidays, and the 10th is a working day."""
 
 from __future__ import annotations
 
@@ -36,8 +36,10 @@ def test_working_days_count_where_a_worker_rings(allowance: TimeAllowance, told:
 
 
 def test_no_deadline_outlasts_the_thing_itself() -> None:
-    bus = moment("2026-12-17 08:00")
-    assert compute_response_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus) == bus
+    bus_departure = moment("2026-12-17 08:00")
+    assert (
+        compute_response_deadline(A_DAY, moment("2026-12-16 18:00"), rung=True, latest=bus_departure) == bus_departure
+    )
 
 
 @pytest.mark.parametrize(

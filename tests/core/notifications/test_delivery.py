@@ -1,4 +1,4 @@
-"""Each speaker hears of every step: by call, at the door, by a port; never at night, never with anybody's words."""
+"""Speakers are told of every step by call, visit or gateway; never at night, and never in anybody's own words."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def outbox(settings: Any, tmp_path: Path) -> Path:
 
 
 def said(world: World, speaker: Speaker, now: datetime = NOON) -> str:
-    """A voice that became a matter which the property unit promised to settle."""
+    """Record a voice, open a matter from it and let the property unit commit to it. Return its number."""
     slip = intake.record_voice(
         by=world.worker, now=now, words=WORDS, channel="counter", place=world.door, speaker=speaker
     )
@@ -59,7 +59,7 @@ def at(hour: int, minute: int = 0, day: int = 2) -> datetime:
 
 
 def work(now: datetime) -> None:
-    """One minute of the worker: the job is asked for if it is time, and run."""
+    """Do what the background worker does each minute: schedule the delivery job if it is due, and run it."""
     delivery.schedule_delivery_if_due(now)
     running.run_next_job(lambda: now)
 
@@ -67,6 +67,7 @@ def work(now: datetime) -> None:
 def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
     unit_actions.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
+
     assert list(Notification.objects.order_by("pk").values_list("text", flat=True)) == [
         "您反映的“楼道灯”，社区已受理。",
         "您反映的“楼道灯”，桂花新村物业承诺3月4日前办好：换灯。",
@@ -99,17 +100,22 @@ def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> N
     number = said(world, Speaker(person=world.wang))
     world.wang.refresh_from_db()
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
+
     assert (line.number, line.way, line.contact.name) == (number, Channel.CALL, world.wang.name)
     assert len(line.texts) == 2  # it became a matter and somebody is asked; then it was promised
     assert all(WORDS not in text.text for text in line.texts)
     assert "承诺" in line.texts[1].text
     assert not list(queries.list_recipients_to_call_or_visit(world.stranger))
+
     with pytest.raises(Http404):
         actions.record_contact_attempt(numbers=[number], reached=True, by=world.stranger, now=NOON)
+
     actions.record_contact_attempt(numbers=[number], reached=False, by=world.worker, now=NOON)
-    assert {row.tries for row in Notification.objects.all()} == {1}
+    assert {notification.tries for notification in Notification.objects.all()} == {1}
+
     actions.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=NOON)
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))
+
     with pytest.raises(Http404):
         actions.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=NOON)
 
@@ -117,7 +123,7 @@ def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> N
 def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
     for words in ("还是不亮", "又不亮了"):
-        again = intake.record_voice(
+        slip = intake.record_voice(
             by=world.worker,
             now=NOON,
             words=words,
@@ -125,10 +131,12 @@ def test_news_reaches_a_person_once_however_often_she_spoke(world: World) -> Non
             place=world.door,
             speaker=Speaker(person=world.wang),
         )
-        linking.link_voice_to_matter(voice=again.voice.thread.number, matter=number, by=world.worker, now=NOON)
-    before = Notification.objects.count()
+        linking.link_voice_to_matter(voice=slip.voice.thread.number, matter=number, by=world.worker, now=NOON)
+
+    count_before = Notification.objects.count()
     unit_actions.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
-    assert Notification.objects.count() == before + 1
+
+    assert Notification.objects.count() == count_before + 1
 
 
 def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world: World, outbox: Path) -> None:
@@ -140,11 +148,13 @@ def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world
     record_departure(person=world.wang, by=world.worker, now=NOON)
     unit_actions.report_matter_progress(number=number, text="明天来装", by=world.unit, now=NOON)
     work(at(13))
+
     assert not outbox.exists()
     assert [
         line.contact.name
         for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     ] == ["李志强"]
+
     undo_departure(person=world.wang, by=world.worker, now=at(13))
     work(at(14))
     assert "明天来装" in "".join(file.read_text() for file in outbox.iterdir())
@@ -155,24 +165,33 @@ def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_sl
     world.li.save()
     said(world, Speaker(person=world.li))
     said(world, Speaker(name="过路人"))
-    by_phone = said(world, Speaker(name="过路人", phone="00000001234"))
-    ways = {row["first"]: row["way"] for row in queries.list_recipients_to_call_or_visit(world.worker)}
+    phone_callers_number = said(world, Speaker(name="过路人", phone="00000001234"))
+    ways = {
+        recipient["first"]: recipient["way"] for recipient in queries.list_recipients_to_call_or_visit(world.worker)
+    }
+
     assert sorted(ways.values()) == [Channel.CALL, Channel.VISIT]
-    assert ways[by_phone] == Channel.CALL
+    assert ways[phone_callers_number] == Channel.CALL
 
 
 def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> None:
     said(world, Speaker(person=world.wang))
-    me = Viewer(ref="login:x", person=str(world.wang.uuid))
-    actions.set_notification_preference(person=world.wang, way=Channel.SMS, address="", pace=Pace.DAY, by=me, now=NOON)
+    own_viewer = Viewer(ref="login:x", person=str(world.wang.uuid))
+    actions.set_notification_preference(
+        person=world.wang, way=Channel.SMS, address="", pace=Pace.DAY, by=own_viewer, now=NOON
+    )
+
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))
     assert set(Notification.objects.values_list("way", "ready_at")) == {(Channel.SMS, at(18))}
+
     actions.set_notification_preference(
         person=world.wang, way=Channel.NONE, address="", pace=Pace.ONCE, by=world.worker, now=NOON
     )
     assert not Notification.objects.filter(done_at=None)
+
     said(world, Speaker(person=world.wang))
     assert not Notification.objects.filter(done_at=None)
+
     with pytest.raises(Http404):
         actions.set_notification_preference(
             person=world.wang, way=Channel.CALL, address="", pace=Pace.ONCE, by=world.stranger, now=NOON
@@ -188,9 +207,9 @@ def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> 
     ],
 )
 def test_what_cannot_be_is_refused_in_words(world: World, asked: dict[str, str]) -> None:
-    given = {"address": "", "pace": Pace.ONCE, **asked}
+    preference = {"address": "", "pace": Pace.ONCE, **asked}
     with pytest.raises(Refusal, match="请"):
-        actions.set_notification_preference(person=world.wang, by=world.worker, now=NOON, **given)
+        actions.set_notification_preference(person=world.wang, by=world.worker, now=NOON, **preference)
     assert not Wish.objects.exists()
 
 
@@ -200,21 +219,26 @@ def test_all_that_is_ready_goes_as_one_text_and_only_once(world: World, outbox: 
     )
     number = said(world, Speaker(person=world.wang), now=at(22))
     delivery.schedule_delivery_if_due(at(23))
+
     assert not Job.objects.exists()  # it is night
+
     for _minute in range(2):
         delivery.schedule_delivery_if_due(at(8, day=3))
     assert Job.objects.count() == 1
     assert running.run_next_job(lambda: at(8, day=3)) is not None
+
     (file,) = outbox.iterdir()
-    sent = json.loads(file.read_text(encoding="utf-8"))
-    assert sent["to"] == world.wang.phone
-    assert sent["text"].count(number) == 2
-    assert WORDS not in sent["text"]
-    Notification.objects.update(done_at=None, outcome="")  # killed between sending and writing it down
+    message = json.loads(file.read_text(encoding="utf-8"))
+    assert message["to"] == world.wang.phone
+    assert message["text"].count(number) == 2
+    assert WORDS not in message["text"]
+
+    # As if the worker was killed between sending and recording it.
+    Notification.objects.update(done_at=None, outcome="")
     delivery.schedule_delivery_if_due(at(8, 1, day=3))
     running.run_next_job(lambda: at(8, 1, day=3))
-    assert [one.name for one in outbox.iterdir()] == [file.name]
-    assert {row.outcome for row in Notification.objects.all()} == {"sent"}
+    assert [path.name for path in outbox.iterdir()] == [file.name]
+    assert {notification.outcome for notification in Notification.objects.all()} == {"sent"}
 
 
 def test_texts_go_out_while_the_clock_runs_on(world: World, outbox: Path) -> None:
@@ -223,6 +247,7 @@ def test_texts_go_out_while_the_clock_runs_on(world: World, outbox: Path) -> Non
     delivery.schedule_delivery_if_due(NOON)
     ticks = count()
     running.run_next_job(lambda: NOON + timedelta(microseconds=next(ticks)))
+
     assert len(list(outbox.iterdir())) == 1
     assert not Notification.objects.filter(done_at=None)
 
@@ -239,7 +264,9 @@ def test_what_a_port_cannot_send_a_person_says(world: World, outbox: Path) -> No
         assert not list(queries.list_recipients_to_call_or_visit(world.worker))
         work(now)
         now = rules.compute_retry_time(now, tries)
+
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
+
     assert line.way == Channel.CALL
 
 
@@ -248,7 +275,8 @@ def test_a_misspelt_port_stops_nobody_and_a_person_says_it(world: World, setting
     Wish.objects.create(person=world.wang, way=Channel.SMS, set_at=NOON, set_by=world.worker.ref)
     settings.MULIN_SMS = name
     said(world, Speaker(person=world.wang))
-    assert {row.way for row in Notification.objects.all()} == {Channel.CALL}
+
+    assert {notification.way for notification in Notification.objects.all()} == {Channel.CALL}
     assert signed_in("gh-worker", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/told/").status_code == 200
 
 
@@ -266,6 +294,7 @@ def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
     said(world, Speaker(person=world.li))
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get("/desk/told/").content.decode()
+
     assert number in page
     assert world.wang.phone not in page
     assert world.wang.phone in client.post(f"/desk/told/{number}/phone/").content.decode()
@@ -274,6 +303,7 @@ def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
     assert Look.objects.filter(subject=world.li.uuid, field="door").count() == 1
     assert client.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
     assert client.post(f"/desk/told/{number}/phone/").status_code == 404
+
     stranger = signed_in("yx-worker", "worker", world.yx)
     assert number not in stranger.get("/desk/told/").content.decode()
     assert "暂无需要上门通知的居民" in stranger.get("/desk/told/doors.pdf", follow=True).content.decode()
@@ -281,21 +311,24 @@ def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
 
 def test_she_chooses_herself_or_at_the_counter(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
-    page = f"/desk/people/{world.wang.uuid}/told/"
-    assert client.post(page, {"way": "visit", "address": "", "pace": "once"}).status_code == 302
+    url = f"/desk/people/{world.wang.uuid}/told/"
+
+    assert client.post(url, {"way": "visit", "address": "", "pace": "once"}).status_code == 302
     assert Wish.objects.get().way == Channel.VISIT
-    wrong = client.post(page, {"way": "email", "address": "x", "pace": "once"})
-    assert wrong.status_code == 422
-    assert signed_in("yx-worker", "worker", world.yx).get(page).status_code == 404
+
+    invalid_response = client.post(url, {"way": "email", "address": "x", "pace": "once"})
+    assert invalid_response.status_code == 422
+    assert signed_in("yx-worker", "worker", world.yx).get(url).status_code == 404
 
 
 def test_rows_are_settled_with_one_press_or_together(world: World) -> None:
-    first, second = (said(world, Speaker(person=person)) for person in (world.wang, world.li))
+    first_number, second_number = (said(world, Speaker(person=person)) for person in (world.wang, world.li))
     client = signed_in("gh-worker", "worker", world.gh)
-    view = "/desk/told/?sort=since"
-    button = f"/desk/told/{first}/?outcome=missed"
-    assert f'formaction="{button}"' in client.get(view).text
-    assert client.post(button, {"back": view})["Location"] == view
-    assert "已联系 1 次" in client.get(view).text
-    assert client.post(f"/desk/told/?do=told&id={first}&id={second}").status_code == 302
+    list_url = "/desk/told/?sort=since"
+    missed_url = f"/desk/told/{first_number}/?outcome=missed"
+
+    assert f'formaction="{missed_url}"' in client.get(list_url).text
+    assert client.post(missed_url, {"back": list_url})["Location"] == list_url
+    assert "已联系 1 次" in client.get(list_url).text
+    assert client.post(f"/desk/told/?do=told&id={first_number}&id={second_number}").status_code == 302
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))

@@ -18,13 +18,14 @@ def test_each_has_one_line_and_is_ticked_off_alone() -> None:
         direct_recipients.build_unit_addressee(town.water, town.gh.path),
     ]
     actions.queue_notifications(app=direct_recipients.APP, about="GH-1", text="开会", drafts=drafts, now=world.NOON)
-    elsewhere = [direct_recipients.build_unit_addressee(town.water, town.yx.path)]
+    other_community_drafts = [direct_recipients.build_unit_addressee(town.water, town.yx.path)]
     actions.queue_notifications(
-        app=direct_recipients.APP, about="YX-1", text="别处的会", drafts=elsewhere, now=world.NOON
+        app=direct_recipients.APP, about="YX-1", text="别处的会", drafts=other_community_drafts, now=world.NOON
     )
     actions.record_contact_attempt(numbers=[drafts[0].number], reached=True, by=town.worker, now=world.NOON)
     lines = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(town.worker)), town.worker)
-    assert {(one.contact.name, one.shown_number, len(one.texts)) for one in lines} == {
+
+    assert {(line.contact.name, line.shown_number, len(line.texts)) for line in lines} == {
         ("李志强", "GH-1", 1),
         ("自来水营业所", "GH-1", 1),
     }

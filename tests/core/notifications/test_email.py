@@ -42,14 +42,14 @@ class Session(StreamRequestHandler):
 @pytest.fixture
 def server(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[MailServer]:
     monkeypatch.setattr("socket.getfqdn", lambda *_: "localhost")
-    with MailServer() as made:
+    with MailServer() as mail_server:
         settings.MULIN_EMAIL = "smtp"
         settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
         settings.MULIN_GATEWAYS = {"MULIN_EMAIL_HOST": "127.0.0.1", "MULIN_EMAIL_FROM": "mulin@example.org"}
-        settings.EMAIL_HOST, settings.EMAIL_PORT, settings.EMAIL_USE_SSL = *made.server_address, False
-        Thread(target=made.serve_forever, args=(0.01,), daemon=True).start()
-        yield made
-        made.shutdown()
+        settings.EMAIL_HOST, settings.EMAIL_PORT, settings.EMAIL_USE_SSL = *mail_server.server_address, False
+        Thread(target=mail_server.serve_forever, args=(0.01,), daemon=True).start()
+        yield mail_server
+        mail_server.shutdown()
 
 
 @pytest.fixture
@@ -68,7 +68,9 @@ def tell(world: World, text: str, address: str = "wang@example.org") -> tuple[st
 
 def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) -> None:
     text = "请不要坐电梯。" * 100
+
     assert tell(world, text) == (Channel.EMAIL, "sent")
+
     (mail,) = server.mails
     assert (mail["To"], mail["From"], mail["Subject"]) == (
         "wang@example.org",

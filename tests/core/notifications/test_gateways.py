@@ -35,7 +35,7 @@ ACCOUNTS = {
 
 
 class Provider(HTTPServer):
-    """Checks signature or token and keeps what was sent; `answers` replace its next answers to a sending."""
+    """Checks the signature or token and records each message; `answers` override its next replies to a message."""
 
     def __init__(self) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
@@ -53,9 +53,11 @@ class Provider(HTTPServer):
             "id", "secret", query, {n: headers[n] for n in names}
         ):
             return {"Code": "SignatureDoesNotMatch"}
+
         if headers["x-acs-action"] == "SendSms":
             return self.take(query, {"Code": "OK"})
-        rows = [{"OutId": one["OutId"], "SendStatus": 3} for one in self.sent]
+
+        rows = [{"OutId": message["OutId"], "SendStatus": 3} for message in self.sent]
         return {"Code": "OK", "SmsSendDetailDTOs": {"SmsSendDetailDTO": rows}}
 
     def wechat(self, path: str, query: dict[str, str], body: dict[str, Any]) -> object:
@@ -72,8 +74,8 @@ class Handler(BaseHTTPRequestHandler):
     server: Provider
 
     def do_POST(self) -> None:
-        path, _mark, text = self.path.partition("?")
-        query = dict(parse_qsl(text))
+        path, _mark, query_string = self.path.partition("?")
+        query = dict(parse_qsl(query_string))
         body = json.loads(self.rfile.read(int(self.headers.get("Content-Length", 0))) or "{}")
         answer = self.server.sms(query, self.headers) if path == "/" else self.server.wechat(path, query, body)
         if answer is not None:  # None: the connection breaks
@@ -102,10 +104,10 @@ def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provide
 
 @pytest.fixture
 def world(db: None) -> World:
-    made = build()
-    made.wang.phone = "13900000000"
-    made.wang.save()
-    return made
+    town = build()
+    town.wang.phone = "13900000000"
+    town.wang.save()
+    return town
 
 
 def news(world: World, way: str, hour: int = 10) -> str:
@@ -131,26 +133,32 @@ def test_signature_of_the_providers_worked_example() -> None:
         "x-acs-signature-nonce": "3156853299f313e23d1673dc12e1703d",
         "x-acs-version": "2014-05-26",
     }
-    signed = aliyun.build_authorization_header("YourAccessKeyId", "YourAccessKeySecret", query, headers)
-    assert signed.endswith("=06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0")
+    authorization = aliyun.build_authorization_header("YourAccessKeyId", "YourAccessKeySecret", query, headers)
+
+    assert authorization.endswith("=06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0")
 
 
 def test_sms_fills_the_template(world: World, provider: Provider) -> None:
     number = news(world, Channel.SMS)
-    (sent,) = provider.sent
-    assert (sent["PhoneNumbers"], sent["SignName"], sent["TemplateCode"]) == (world.wang.phone, "桂花街道", "template")
-    assert json.loads(sent["TemplateParam"]) == {"no": number, "news": "楼道灯：社区已受理。承诺3月4日前办好。换灯"}
+    (message,) = provider.sent
+
+    assert (message["PhoneNumbers"], message["SignName"], message["TemplateCode"]) == (
+        world.wang.phone,
+        "桂花街道",
+        "template",
+    )
+    assert json.loads(message["TemplateParam"]) == {"no": number, "news": "楼道灯：社区已受理。承诺3月4日前办好。换灯"}
     assert states() == {(Channel.SMS, "sent")}
 
 
 def test_each_matter_gets_a_message_of_its_own(world: World, provider: Provider) -> None:
     numbers = [said(world, Speaker(person=world.wang), now=at(8)), news(world, Channel.SMS)]
-    assert [json.loads(one["TemplateParam"])["no"] for one in provider.sent] == numbers
+    assert [json.loads(message["TemplateParam"])["no"] for message in provider.sent] == numbers
 
 
 def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> None:
     backends.find_channel_backend(Channel.SMS).send(to="+86 139-0000-0000", text="长" * 99, key="k")
-    assert [json.loads(one["TemplateParam"]) for one in provider.sent] == [
+    assert [json.loads(message["TemplateParam"]) for message in provider.sent] == [
         {"no": "-", "news": "长" * length} for length in (35, 35, 29)
     ]
 
@@ -159,7 +167,9 @@ def test_free_text_goes_in_as_many_messages_as_it_needs(provider: Provider) -> N
 def test_sms_whose_answer_was_lost_is_sent_once(world: World, provider: Provider, answer: object) -> None:
     provider.answers = [answer]
     news(world, Channel.SMS)
+
     assert states() == {(Channel.SMS, "")}
+
     work(at(10, 2))
     assert (len(provider.sent), states()) == (1, {(Channel.SMS, "sent")})
 
@@ -167,6 +177,7 @@ def test_sms_whose_answer_was_lost_is_sent_once(world: World, provider: Provider
 def test_refusal_is_logged_without_the_number(world: World, settings: Any, caplog: pytest.LogCaptureFixture) -> None:
     settings.MULIN_GATEWAYS["MULIN_SMS_SECRET"] = "mistyped"
     news(world, Channel.SMS)
+
     assert states() == {(Channel.SMS, "")}
     assert "SignatureDoesNotMatch" in caplog.text
     assert world.wang.phone not in caplog.text
@@ -182,9 +193,10 @@ def test_wechat_fills_the_template_and_renews_its_token(world: World, provider: 
     news(world, Channel.WECHAT)
     provider.token = "second"
     number = news(world, Channel.WECHAT, hour=11)
-    _first, second = provider.sent
-    assert second["touser"] == OPENID
-    assert second["data"] == {
+    _first_message, second_message = provider.sent
+
+    assert second_message["touser"] == OPENID
+    assert second_message["data"] == {
         "character_string1": {"value": number},
         "thing2": {"value": "楼道灯"},
         "time3": {"value": "2026-03-02 11:00"},
@@ -204,16 +216,18 @@ def link_at_the_counter(world: World) -> str:
 
 def test_linking_works_once(world: World, client: Client) -> None:
     link = link_at_the_counter(world)
+
     assert dict(parse_qsl(urlsplit(client.get(link)["Location"]).query))["redirect_uri"] == link
     assert world.wang.name not in client.get(f"{link}&code=good").text
     assert client.post(f"{link}&code=stale").status_code == 422
     assert not Wish.objects.exists()
     assert "绑定成功" in client.post(f"{link}&code=good").text
     assert "已使用" in client.post(f"{link}&code=good").text
-    daily = actions.set_notification_preference(
+
+    preference = actions.set_notification_preference(
         person=world.wang, way=Channel.WECHAT, address="", pace=Pace.DAY, by=world.worker, now=at(9)
     )
-    assert daily.address == OPENID
+    assert preference.address == OPENID
 
 
 def test_an_old_or_altered_link_links_nobody(world: World, client: Client, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -221,6 +235,7 @@ def test_an_old_or_altered_link_links_nobody(world: World, client: Client, monke
     client.post(f"{link}x&code=good")
     monkeypatch.setattr(wechat_linking, "LINK_LIFETIME", timedelta(seconds=-1))
     client.post(f"{link}&code=good")
+
     assert not Wish.objects.exists()
 
 

@@ -1,4 +1,4 @@
-"""Messages of the apps that a later step makes untrue before anybody has passed them on."""
+"""Pending messages that a later step makes untrue."""
 
 from __future__ import annotations
 
@@ -27,6 +27,7 @@ def world(db):
 
 def test_a_report_that_is_passed_on_after_the_case_closed_loses_its_request(world):
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
+
     assert (
         waiting_for(world.wang, later(days=5))[-1]
         == "您反映的“楼道灯”，桂花新村物业说已办好：换了。请问解决了吗？期待您的评价。"
@@ -40,24 +41,30 @@ def test_a_request_to_assess_does_not_wait_for_the_weekly_digest(world, monkeypa
     monkeypatch.setattr(backends, "find_channel_backend", lambda _way: object())
     Wish.objects.create(person=world.wang, way="email", address="a@example.org", pace="week", set_at=NOON)
     done(world, a_matter(world, "灯不亮", Speaker(person=world.wang)))
-    promised, delivered = (Notification.objects.get(text__contains=word) for word in ("换灯", "换了"))
-    assert promised.ready_at > promised.at + timedelta(hours=1)
-    assert delivered.ready_at == delivered.at
+    commitment_notification, completion_notification = (
+        Notification.objects.get(text__contains=word) for word in ("换灯", "换了")
+    )
+
+    assert commitment_notification.ready_at > commitment_notification.at + timedelta(hours=1)
+    assert completion_notification.ready_at == completion_notification.at
 
 
 def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelled(world):
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
     assert "您已被提名为候选人" in waiting_for(world.li, poll.now)[0]
+
     scheduling.cancel_election(reason="社区合并", **poll.how | {"by": SYSTEM})
     assert ["已取消" in text for text in waiting_for(world.li, poll.now)] == [True]
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
     monkeypatch.setattr(helping, "describe_missing_time_bank_rules", lambda _at: "")
-    how = {"by": world.worker, "now": NOON}
-    skills.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
-    row = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
+    by_and_now = {"by": world.worker, "now": NOON}
+    skills.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **by_and_now)
+    help_request = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **by_and_now)
+
     assert "社区会和您约时间" in waiting_for(world.li, NOON)[0]
-    said = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    helping.schedule_help_session(plan=said, row=row, place_path=world.gh.path, **how)
+
+    plan = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
+    helping.schedule_help_session(plan=plan, row=help_request, place_path=world.gh.path, **by_and_now)
     assert [text[:3] for text in waiting_for(world.li, NOON)] == ["已约好"]

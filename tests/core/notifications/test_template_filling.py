@@ -41,7 +41,7 @@ def choose(world: World, way: str) -> None:
 def values(sent: dict[str, Any]) -> dict[str, str]:
     if "TemplateParam" in sent:
         return json.loads(sent["TemplateParam"])
-    return {name: one["value"] for name, one in sent["data"].items()}
+    return {name: field["value"] for name, field in sent["data"].items()}
 
 
 def tell(world: World, text: str) -> None:
@@ -56,12 +56,15 @@ def test_what_does_not_fit_opens_a_page_and_waits_until_she_has_read_it(
     number = news(world, Channel.WECHAT)
     unit_actions.report_matter_progress(number=number, text=LIFT, by=world.unit, now=at(11))
     work(at(11))
+
     assert values(provider.sent[-1])["thing2"] == "楼道灯：有新进展，另有说明"
     assert [line.words for line in lines(world, at(11))] == [f"您反映的“楼道灯”，桂花新村物业反馈了进展：{LIFT}。"]
+
     path = provider.sent[-1]["url"].removeprefix("http://127.0.0.1:8000")
     page = client.get(path)
     assert LIFT in page.text
     assert len(lines(world, at(11))) == 1
+
     unit_actions.report_matter_progress(number=number, text="改到下午", by=world.unit, now=at(12))
     work(at(12))  # it fits, but the worker must not say the older news last
     assert [len(line.texts) for line in lines(world, at(12))] == [2]
@@ -75,10 +78,13 @@ def test_a_link_opens_nothing_when_altered_old_or_somebody_elses(
     tell(world, "书到了")
     private_notices.queue_personal_notes([private_notices.PersonalNote(world.wang, "JY-2", "别的事")], now=at(10))
     path = links.build_message_path(Notification.objects.get(about="JY-1"))
+
     assert ["书到了" in client.get(path).text, "别的事" in client.get(path).text] == [True, False]
     assert "书到了" not in client.get(f"{path}x").text
+
     Notification.objects.update(person=world.li)
     assert "书到了" not in client.get(path).text
+
     Notification.objects.update(person=world.wang)
     monkeypatch.setattr(links, "LINK_LIFETIME", timedelta(seconds=-1))
     assert "已过期" in client.get(path).text
@@ -93,9 +99,10 @@ def test_a_template_of_its_own_gets_typed_fields(world: World, provider: Provide
     course = Course(world, 10)
     course.move(9, 10, "西门")
     work(course.now)
-    (sent,) = provider.sent
-    assert (sent["template_id"], lines(world, course.now)) == ("moved", [])
-    assert values(sent) == {
+    (message,) = provider.sent
+
+    assert (message["template_id"], lines(world, course.now)) == ("moved", [])
+    assert values(message) == {
         "thing1": "剪纸",
         "time2": "2026-03-10 15:00",
         "time3": "2026-03-10 09:00~10:00",
@@ -110,6 +117,7 @@ def test_the_general_template_names_the_course(world: World, provider: Provider)
     course = Course(world, 10)
     course.cancel(1)
     work(course.now)
+
     assert (values(provider.sent[0])["news"], lines(world, course.now)) == ("剪纸：3月10日15:00已取消。停电", [])
 
 
@@ -119,6 +127,7 @@ def test_the_general_template_names_the_course(world: World, provider: Provider)
 def test_what_an_sms_variable_may_not_hold_goes_to_a_worker(world: World, provider: Provider, text: str) -> None:
     choose(world, Channel.SMS)
     tell(world, text)
+
     assert values(provider.sent[0]) == {"no": "JY-1", "news": "有新消息，社区会联系您"}
     assert [line.words for line in lines(world, at(10))] == [text]
 
@@ -147,19 +156,20 @@ def test_nothing_of_a_mediation_goes_by_sms(
     parties = {"first": world.wang, "second": "老周", "mediator": "吴调解"}
     case = mediation.open_mediation_case(place=world.gh, text="漏水", by=world.clerk, now=at(10), **parties)
     work(at(10))
-    sent = str([values(one) for one in provider.sent]) + capfd.readouterr().err
-    assert "社区会联系您" in sent
-    assert not [word for word in ("调解", "纠纷", case.thread.number) if word in sent]
+    sent_text = str([values(message) for message in provider.sent]) + capfd.readouterr().err
+
+    assert "社区会联系您" in sent_text
+    assert not [word for word in ("调解", "纠纷", case.thread.number) if word in sent_text]
     assert "调解" in lines(world, at(10))[0].words
 
 
 @kinds._kinds.override(clear=True)
 def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) -> None:
-    heard = []
+    hook_calls = []
     kind = kinds.NotificationKind(
         "test.offer",
         reword=lambda rows, now: {row.pk: kinds.MessageWording(f"{'长' * 40}{now:%H}点") for row in rows},
-        on_told=lambda row, now: heard.append((row.text[40:], now)),
+        on_told=lambda row, now: hook_calls.append((row.text[40:], now)),
     )
     kinds.register(kind)
     choose(world, Channel.SMS)
@@ -167,11 +177,13 @@ def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) 
         [private_notices.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10)
     )
     work(at(10))
-    assert (heard, find_first_delivery_time("BM-1", world.wang)) == ([], None)
+
+    assert (hook_calls, find_first_delivery_time("BM-1", world.wang)) == ([], None)
+
     (line,) = lines(world, at(14))
     actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
     private_notices.mark_notifications_told_in_person(["BM-1"], by=world.worker, now=at(16))
-    assert (heard, find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
+    assert (hook_calls, find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
 
 
 @pytest.mark.parametrize("variables", ["count,number,news", "title,time"])
@@ -183,10 +195,11 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
     monkeypatch.setenv("MULIN_ALERT_TO", "13800000001")
     trouble = "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它。连不上 db.example.cn，请看。"
     monkeypatch.setattr(alerts, "list_grave_problems", lambda _now: [trouble])
-    watcher = alerts.AlertSender()
+    sender = alerts.AlertSender()
     for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
-        watcher.send_due_alerts(at(12))
-    assert [values(one).get("news") or values(one)["title"] for one in provider.sent] == [
+        sender.send_due_alerts(at(12))
+
+    assert [values(message).get("news") or values(message)["title"] for message in provider.sent] == [
         "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它",
         "连不上 （略），请看",
     ]
@@ -195,16 +208,19 @@ def test_the_alarm_goes_out_whole_and_without_an_address(
 def test_a_test_message_leaves_no_trace(
     world: World, provider: Provider, settings: Any, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    entries = Entry.objects.count()
+    entry_count = Entry.objects.count()
+
     assert cli.main(["send-test", "13800000001"]) == 0
     assert values(provider.sent[0])["news"] == "测试消息，请忽略"
+
     provider.answers = [{"errcode": 43004}]
     assert cli.main(["send-test", OPENID, "--form", "moved"]) == 1
     assert "43004" in capsys.readouterr().err
+
     settings.MULIN_EMAIL = "smtp"
     assert cli.main(["send-test", "li@example.org"]) == 2
     assert "MULIN_EMAIL_HOST" in capsys.readouterr().err
-    assert (Entry.objects.count(), Notification.objects.count()) == (entries, 0)
+    assert (Entry.objects.count(), Notification.objects.count()) == (entry_count, 0)
     assert (set(gateway_check.FORMS), set(gateway_check.CHANNELS)) == (
         set(TemplateKind),
         set(backends.GATEWAY_SETTINGS),
@@ -213,9 +229,11 @@ def test_a_test_message_leaves_no_trace(
 
 def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_form(settings: Any) -> None:
     manual = (ROOT / "docs/gateways.md").read_text(encoding="utf-8")
-    suggested = dict(re.findall(r"^\| `([a-z]+)` \|[^|]*\| `([^`]*\$\{[^`]*)` \|", manual, re.MULTILINE))
-    assert set(suggested) == set(TemplateKind)
-    for form, text in suggested.items():
+    suggested_templates = dict(re.findall(r"^\| `([a-z]+)` \|[^|]*\| `([^`]*\$\{[^`]*)` \|", manual, re.MULTILINE))
+
+    assert set(suggested_templates) == set(TemplateKind)
+
+    for form, text in suggested_templates.items():
         names = re.findall(r"\$\{(\w+)\}", text)
         suffix = "" if form == TemplateKind.NEWS else f"_{form.upper()}"
         assert len(names) == len(set(names) & set(VARIABLES))
@@ -224,11 +242,12 @@ def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_fo
             f"MULIN_SMS_TEMPLATE{suffix}": form,
             f"MULIN_SMS_VARIABLES{suffix}": ",".join(names),
         }
-    fitted = [
+
+    fitted_messages = [
         AliyunSms(Channel.SMS).fit(gateway_check.build_test_message("13800000001", form, at(10)))
         for form in TemplateKind
     ]
-    assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in TemplateKind]
+    assert [(message.form, message.whole) for message in fitted_messages] == [(form, True) for form in TemplateKind]
 
 
 def find_first_delivery_time(about, person):

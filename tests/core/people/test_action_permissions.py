@@ -57,11 +57,13 @@ def test_the_register_of_residents(s: Scene) -> None:
     wang = s.world.wang
     door = s.world.door
     s.party("herself", wang)
+
     twin = do(actions.add_person, name="王桂方", place=door)
     do(actions.find_or_add_person, name="王桂芳", place=door)
-    (listed,) = do(actions.bulk_register_people, listed=[actions.ImportedPerson("赵春兰", door)])
+    (imported_person,) = do(actions.bulk_register_people, listed=[actions.ImportedPerson("赵春兰", door)])
     do(actions.update_person, person=wang, name="王桂芳", phone="00000001002")
     do(actions.move_person, person=wang, to=s.world.gh)
+
     do(
         actions.create_delegation,
         principal=s.world.li,
@@ -74,7 +76,8 @@ def test_the_register_of_residents(s: Scene) -> None:
     do(moves.close_vacancy_without_successor, vacancy=Vacancy.objects.get())
     do(actions.record_departure, person=wang)
     do(actions.undo_departure, person=wang)
-    do(actions.record_not_duplicates, one=wang, other=listed)
+
+    do(actions.record_not_duplicates, one=wang, other=imported_person)
     do(actions.merge_people, keep=wang, other=twin, two_homes=True)
     do(actions.remove_second_home, merge=Merge.objects.get())
     do(actions.unmerge_people, merge=Merge.objects.get())
@@ -86,7 +89,7 @@ def test_the_register_of_residents(s: Scene) -> None:
 def test_changes_between_two_communities(s: Scene) -> None:
     do = partial(s.do, allowed=BOTH_PLACES, by=s.clerk)
     door = s.world.door
-    first, second, third, fourth, fifth = (s.person(f"银杏里的{n}", s.world.yx) for n in "甲乙丙丁戊")
+    first, second, third, fourth, fifth = (s.person(f"银杏里的{suffix}", s.world.yx) for suffix in "甲乙丙丁戊")
     do(actions.move_person, person=first, to=door)
     do(actions.update_person, person=second, name=second.name, place=door)
     do(actions.bulk_register_people, listed=[actions.ImportedPerson(third.name, door, known=third.pk)])
@@ -122,15 +125,18 @@ def test_consents_and_rights(s: Scene) -> None:
     )
     do(actions.end_delegation, delegation=delegation)
 
-    ask = partial(do, actions.create_data_request, person=wang, proof="card")
+    create_request = partial(do, actions.create_data_request, person=wang, proof="card")
     kind = DataRequest.Kind
-    do(actions.grant_copy_request, request=ask(kind=kind.COPY, proof="known", allowed="people.edit but not herself"))
+    do(
+        actions.grant_copy_request,
+        request=create_request(kind=kind.COPY, proof="known", allowed="people.edit but not herself"),
+    )
     do(
         actions.grant_correction_request,
-        request=ask(kind=kind.CORRECTION, wrong=actions.Correction("other", "旧的", "新的")),
+        request=create_request(kind=kind.CORRECTION, wrong=actions.Correction("other", "旧的", "新的")),
     )
-    do(actions.refuse_data_request, request=ask(kind=kind.ERASURE), reason="还有事没办完")
-    do(actions.grant_erasure_request, request=ask(kind=kind.ERASURE), by=s.secretary)
+    do(actions.refuse_data_request, request=create_request(kind=kind.ERASURE), reason="还有事没办完")
+    do(actions.grant_erasure_request, request=create_request(kind=kind.ERASURE), by=s.secretary)
 
 
 KEEPER = "people.sensitive"
@@ -158,6 +164,7 @@ def test_particulars_numbers_and_marks(s: Scene) -> None:
     wang = s.world.wang
     number = "990101193503080124"
     s.party("herself", wang)
+
     do(personal_details.update_personal_details, person=wang, values={"sex": "female"})
     do(
         personal_details.update_personal_details,
@@ -165,18 +172,22 @@ def test_particulars_numbers_and_marks(s: Scene) -> None:
         person=wang,
         values={"ethnicity": "汉族"},
     )
+
     do(personal_details.set_identity_number, person=wang, number=number, right="number")
     do(personal_details.remove_identity_number, person=wang)
+
     mark = do(marks.add_resident_mark, person=wang, kind="alone")
     do(marks.update_resident_mark, mark=mark, value="", starts_on=None, ends_on=None)
     do(marks.confirm_resident_marks_still_true, marks=[mark])
     do(imported_facts.restore_resident_mark_before_import, mark=mark, values={"value": "夜里"})
     do(marks.delete_resident_mark, mark=mark)
+
     rows = do(imported_facts.save_imported_id_numbers_and_marks, numbers={wang.pk: number}, marks=[])
     do(imported_facts.delete_imported_id_numbers_and_marks, rows=rows)
-    said = {"name": "空巢", "purpose": "安排探访", "ground": "居民委员会组织法第十条", "months": 12}
-    kind = mark_kinds.propose_resident_mark_kind(place=s.world.gh, **said, **s.system)
-    do(mark_kinds.propose_resident_mark_kind, place=s.world.gh, **(said | {"name": "军属"}))
+
+    kind_fields = {"name": "空巢", "purpose": "安排探访", "ground": "居民委员会组织法第十条", "months": 12}
+    kind = mark_kinds.propose_resident_mark_kind(place=s.world.gh, **kind_fields, **s.system)
+    do(mark_kinds.propose_resident_mark_kind, place=s.world.gh, **(kind_fields | {"name": "军属"}))
     do(mark_kinds.approve_resident_mark_kind, kind=kind, by=s.clerk)
     do(mark_kinds.retire_resident_mark_kind, kind=kind, by=s.clerk)
 

@@ -39,12 +39,13 @@ def born(day):
 def test_python_and_sql_agree(birth, day, age, adult):
     world = worlds.build()
     person = born(birth)
-    row = Person.objects.filter(pk=world.wang.pk)
-    row.update(birth_year=person.birth_year, birth_date=person.birth_date)
+    queryset = Person.objects.filter(pk=world.wang.pk)
+    queryset.update(birth_year=person.birth_year, birth_date=person.birth_date)
+
     assert (ages.compute_age(person, day), ages.has_reached_age(person, 18, day)) == (age, adult)
-    assert row.annotate(age=ages.build_age_column(day)).get().age == age
-    assert row.filter(ages.build_min_age_filter(18, day)).exists() is (adult is True)
-    assert row.filter(ages.build_under_age_filter(18, day)).exists() is (adult is False)
+    assert queryset.annotate(age=ages.build_age_column(day)).get().age == age
+    assert queryset.filter(ages.build_min_age_filter(18, day)).exists() is (adult is True)
+    assert queryset.filter(ages.build_under_age_filter(18, day)).exists() is (adult is False)
     assert (world.wang in list_adult_residents(world.gh.path, day)) is (adult is not False)
 
 

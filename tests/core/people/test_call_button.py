@@ -28,12 +28,14 @@ def test_the_number_is_one_press_from_her_page_and_the_look_is_logged(town, wang
     worker = client("worker", town.gh)
     url = f"/desk/people/{wang.uuid}/"
     page = worker.get(url).content.decode()
+
     assert f'action="{url}call/"' in page
     assert "tel:138" not in page
     assert phone_looks() == []
-    answer = worker.post(f"{url}call/")
-    assert 'href="tel:13800001234"' in answer.content.decode()
-    assert "no-store" in answer["Cache-Control"]
+
+    response = worker.post(f"{url}call/")
+    assert 'href="tel:13800001234"' in response.content.decode()
+    assert "no-store" in response["Cache-Control"]
     assert phone_looks() == [(wang.uuid, "打电话联系")]
 
 
@@ -47,6 +49,7 @@ def test_somebody_who_withdrew_her_consent_is_not_rung(town, wang):
     actions.record_consent(person=wang, purpose="contact", wording="可以打电话", by=SYSTEM, now=NOW)
     actions.withdraw_consent(person=wang, purpose="contact", by=SYSTEM, now=later(hours=1))
     page = client("worker", town.gh).post(f"/desk/people/{wang.uuid}/call/", follow=True).content.decode()
+
     assert "王桂芳已撤回电话联系授权" in page
     assert "tel:138" not in page
     assert phone_looks() == []

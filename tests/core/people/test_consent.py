@@ -39,8 +39,8 @@ def test_from_the_moment_it_is_given_until_it_is_withdrawn(given, withdrawn, now
 
 
 def test_given_again_after_a_withdrawal():
-    old = GivenConsent("photo", NOW - 9 * DAY, withdrawn_at=NOW - 5 * DAY)
-    assert has_valid_consent(ConsentFacts(agreed=(old, YES)), "photo", "", NOW)
+    withdrawn_consent = GivenConsent("photo", NOW - 9 * DAY, withdrawn_at=NOW - 5 * DAY)
+    assert has_valid_consent(ConsentFacts(agreed=(withdrawn_consent, YES)), "photo", "", NOW)
 
 
 @pytest.mark.parametrize(
@@ -57,6 +57,7 @@ def mother(purposes=("photo",), start=-30, end=None):
 
 def test_a_child_needs_her_guardian():
     by_mother = GivenConsent("photo", NOW - DAY, given_by="mother")
+
     assert not has_valid_consent(ConsentFacts(2015, (YES,)), "photo", "", NOW)
     assert not has_valid_consent(ConsentFacts(2015, (YES,), (mother(),)), "photo", "", NOW)
     assert has_valid_consent(ConsentFacts(2015, (by_mother,), (mother(),)), "photo", "", NOW)

@@ -30,15 +30,16 @@ def child(town):
     return add_person(name="王小小", place=town.door, birth_year=2016, by=SYSTEM, now=NOW)
 
 
-def agree(person, by, **more):
-    return record_consent(person=person, purpose=Purpose.PHOTO, wording=SENTENCE, by=by, now=NOW, **more)
+def agree(person, by, **options):
+    return record_consent(person=person, purpose=Purpose.PHOTO, wording=SENTENCE, by=by, now=NOW, **options)
 
 
 def test_given_written_down_withdrawn(town, wang):
     assert not has_consented(wang, "photo", now=NOW)
-    yes = agree(wang, town.worker)
-    assert (yes.wording, yes.recorded_by, yes.given_at) == (SENTENCE, town.worker.ref, NOW)
-    assert agree(wang, town.worker) == yes  # pressed twice
+
+    consent = agree(wang, town.worker)
+    assert (consent.wording, consent.recorded_by, consent.given_at) == (SENTENCE, town.worker.ref, NOW)
+    assert agree(wang, town.worker) == consent  # pressed twice
     assert has_consented(wang, "photo", now=NOW)
     assert withdraw_consent(person=wang, purpose="photo", by=Viewer(person=str(wang.uuid)), now=later(days=1)) == 1
     assert not has_consented(wang, "photo", now=later(days=1))
@@ -48,6 +49,7 @@ def test_given_written_down_withdrawn(town, wang):
 def test_only_one_subject_is_withdrawn(town, wang):
     agree(wang, town.worker, subject="GH-2026-000001-1")
     agree(wang, town.worker)
+
     assert withdraw_consent(person=wang, purpose="photo", subject="", by=town.worker, now=NOW) == 1
     assert has_consented(wang, "photo", subject="GH-2026-000001-1", now=NOW)
 
@@ -73,16 +75,21 @@ def test_what_is_no_consent(town, wang, wrong):
 def test_a_childs_guardian_agrees(town, wang, child):
     with pytest.raises(Refusal, match="监护人"):
         agree(child, town.worker)
+
     with pytest.raises(Refusal, match="委托"):
         agree(child, town.worker, given_by=wang)
-    trust = create_delegation(
+
+    delegation = create_delegation(
         principal=child, delegate=wang, purposes=["photo"], starts_on=TODAY, by=town.worker, now=NOW
     )
     agree(child, town.worker, given_by=wang)
+
     assert has_consented(child, "photo", now=NOW)
     assert not has_consented(child, "words", now=NOW)
-    end_delegation(delegation=trust, on=TODAY, by=town.worker, now=NOW)
-    assert has_consented(child, "photo", now=later(days=1))  # said while it stood
+
+    end_delegation(delegation=delegation, on=TODAY, by=town.worker, now=NOW)
+    assert has_consented(child, "photo", now=later(days=1))  # given while the delegation was valid
+
     with pytest.raises(Refusal):
         record_consent(
             person=child, purpose="photo", wording="另一句", by=town.worker, now=later(days=1), given_by=wang
@@ -97,29 +104,33 @@ def test_a_childs_guardian_agrees(town, wang, child):
     ],
 )  # fmt: skip
 def test_what_is_no_delegation(town, wang, child, wrong):
-    right = {"principal": child, "delegate": wang, "purposes": ["photo"], "starts_on": TODAY}
+    valid_fields = {"principal": child, "delegate": wang, "purposes": ["photo"], "starts_on": TODAY}
     with pytest.raises(Refusal):
-        create_delegation(**{**right, **wrong}, by=town.worker, now=NOW)
+        create_delegation(**{**valid_fields, **wrong}, by=town.worker, now=NOW)
     with pytest.raises(Refusal):
-        create_delegation(**{**right, "delegate": child}, by=town.worker, now=NOW)
+        create_delegation(**{**valid_fields, "delegate": child}, by=town.worker, now=NOW)
     with pytest.raises(Http404):
-        create_delegation(**right, by=town.stranger, now=NOW)
+        create_delegation(**valid_fields, by=town.stranger, now=NOW)
 
 
 def test_a_delegation_ends_once(town, wang, child):
-    trust = create_delegation(
+    delegation = create_delegation(
         principal=child, delegate=wang, purposes=["voice"], starts_on=TODAY, by=town.worker, now=NOW
     )
     with pytest.raises(Refusal):
-        end_delegation(delegation=trust, on=date(2026, 11, 1), by=town.worker, now=NOW)
-    assert end_delegation(delegation=trust, by=town.worker, now=NOW).ends_on == TODAY
+        end_delegation(delegation=delegation, on=date(2026, 11, 1), by=town.worker, now=NOW)
+    assert end_delegation(delegation=delegation, by=town.worker, now=NOW).ends_on == TODAY
+
     with pytest.raises(Refusal):
-        end_delegation(delegation=trust, by=town.worker, now=NOW)
+        end_delegation(delegation=delegation, by=town.worker, now=NOW)
+
     with pytest.raises(Http404):
-        end_delegation(delegation=trust, by=town.stranger, now=NOW)
+        end_delegation(delegation=delegation, by=town.stranger, now=NOW)
 
 
 def test_the_database_itself_refuses_nonsense(town, wang, child):
-    for wrong in ({"delegate": child}, {"delegate": wang, "ends_on": date(2026, 1, 1)}):
+    for invalid_fields in ({"delegate": child}, {"delegate": wang, "ends_on": date(2026, 1, 1)}):
         with pytest.raises(IntegrityError), transaction.atomic():
-            Delegation.objects.create(principal=child, purposes="voice", starts_on=TODAY, recorded_by="x", **wrong)
+            Delegation.objects.create(
+                principal=child, purposes="voice", starts_on=TODAY, recorded_by="x", **invalid_fields
+            )

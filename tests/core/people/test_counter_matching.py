@@ -13,8 +13,8 @@ from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import add_neighbouring_community, get_person, import_list, open_record
 
 
-def type_resident(street, role="worker", **typed):
-    return street.open("/desk/people/new/", role).send(**typed)
+def type_resident(street, role="worker", **fields):
+    return street.open("/desk/people/new/", role).send(**fields)
 
 
 def test_somebody_who_left_is_brought_back_under_her_old_record(street):
@@ -63,9 +63,9 @@ def test_a_report_of_somebody_who_moved_away_is_filed_under_her_record(street):
     open_record(street, "贺敏", "left/").submit()
 
     client = street.open("/desk/say/", "worker").client
-    typed = {"community": "BG/GH/", "heard_on": "2026-12-28", "channel": "counter", "words": "押金还没有退"}
+    form_data = {"community": "BG/GH/", "heard_on": "2026-12-28", "channel": "counter", "words": "押金还没有退"}
 
-    question = Page(client, "/desk/say/", {**typed, "name": "贺敏", "door": "3-102"})
+    question = Page(client, "/desk/say/", {**form_data, "name": "贺敏", "door": "3-102"})
     question.press("保存", **question.choose("贺敏 · 3幢102"))
 
     assert Voice.objects.get().speaker == get_person("贺敏")

@@ -1,4 +1,4 @@
-"""A copy, a correction, erasure: who may ask, how she proves who she is, what is answered, what is written down."""
+"""Requests for a copy, a correction or erasure: who may ask, with what proof, and what is answered and recorded."""
 
 from __future__ import annotations
 
@@ -30,8 +30,8 @@ def wang(town):
     return actions.add_person(name="王桂芳", place=town.door, phone="13800001234", birth_year=1944, by=SYSTEM, now=NOW)
 
 
-def add(town, name, **more):
-    return actions.add_person(name=name, place=town.door, by=SYSTEM, now=NOW, **more)
+def add(town, name, **details):
+    return actions.add_person(name=name, place=town.door, by=SYSTEM, now=NOW, **details)
 
 
 def ask(person, by, kind="copy", **more):
@@ -45,14 +45,16 @@ def verbs(row):
 
 
 def test_a_request_has_a_number_a_due_day_and_an_entry_without_her_name(town, wang):
-    row = ask(wang, town.worker, note="要给儿子看")
-    assert row.due_on == TODAY + timedelta(days=ANSWER_DAYS)
-    assert row.thread.number.startswith("GH-2026-")
-    entry = Entry.objects.get(thread=row.thread)
+    data_request = ask(wang, town.worker, note="要给儿子看")
+
+    assert data_request.due_on == TODAY + timedelta(days=ANSWER_DAYS)
+    assert data_request.thread.number.startswith("GH-2026-")
+
+    entry = Entry.objects.get(thread=data_request.thread)
     assert (entry.actor, entry.on_behalf_of) == (town.worker.ref, str(wang.uuid))
     assert "王" not in entry.payload
     assert "儿子" not in entry.payload
-    assert row.words.text == "要给儿子看"
+    assert data_request.words.text == "要给儿子看"
 
 
 def test_the_same_form_asks_once(town, wang):
@@ -62,13 +64,15 @@ def test_the_same_form_asks_once(town, wang):
 
 def test_who_may_ask(town, wang):
     herself = Viewer(ref="login:w", person=str(wang.uuid))
+
     assert ask(wang, herself, proof="card", channel="card").pk
     assert Entry.objects.latest("seq").on_behalf_of == ""
+
     with pytest.raises(Refusal):
         ask(wang, herself, proof="identity")
-    for other in (town.stranger, Viewer(), Viewer(ref="login:x", person=str(add(town, "李四").uuid))):
+    for other_viewer in (town.stranger, Viewer(), Viewer(ref="login:x", person=str(add(town, "李四").uuid))):
         with pytest.raises(Http404):
-            ask(wang, other)
+            ask(wang, other_viewer)
 
 
 def test_proof_is_asked_for(town, wang):
@@ -80,17 +84,21 @@ def test_proof_is_asked_for(town, wang):
 
 def test_a_delegate_only_within_her_days_and_for_this(town, wang):
     son = add(town, "王小明")
-    for proof, who in (("delegate", son), ("identity", son)):
+    for proof, delegate in (("delegate", son), ("identity", son)):
         with pytest.raises(Refusal):
-            ask(wang, town.worker, proof=proof, delegate=who)
-    days = {"starts_on": TODAY, "ends_on": TODAY + timedelta(days=3), "by": town.worker, "now": NOW}
-    actions.create_delegation(principal=wang, delegate=son, purposes=["voice"], **days)
+            ask(wang, town.worker, proof=proof, delegate=delegate)
+
+    delegation_args = {"starts_on": TODAY, "ends_on": TODAY + timedelta(days=3), "by": town.worker, "now": NOW}
+    actions.create_delegation(principal=wang, delegate=son, purposes=["voice"], **delegation_args)
     with pytest.raises(Refusal):
         ask(wang, town.worker, proof="delegate", delegate=son)
-    actions.create_delegation(principal=wang, delegate=son, purposes=["rights"], **days)
-    row = ask(wang, town.worker, proof="delegate", delegate=son)
-    assert (row.delegate, row.person) == (son, wang)
+
+    actions.create_delegation(principal=wang, delegate=son, purposes=["rights"], **delegation_args)
+    data_request = ask(wang, town.worker, proof="delegate", delegate=son)
+
+    assert (data_request.delegate, data_request.person) == (son, wang)
     assert json.loads(Entry.objects.latest("seq").payload)["delegate"] == str(son.uuid)
+
     with pytest.raises(Refusal):
         ask(wang, town.worker, proof="delegate", delegate=son, now=later(days=4))
 
@@ -103,16 +111,19 @@ def test_a_child_needs_her_guardian(town):
     actions.create_delegation(
         principal=child, delegate=mother, purposes=["rights"], starts_on=TODAY, by=town.worker, now=NOW
     )
+
     assert ask(child, town.worker, proof="delegate", delegate=mother).delegate == mother
 
 
 def test_the_copy_is_given_once_and_that_is_an_entry(town, wang):
-    row = ask(wang, town.worker)
-    given = actions.grant_copy_request(request=row, by=town.worker, now=later(hours=1))
-    assert (given.state, given.answered_by) == ("done", town.worker.ref)
-    assert verbs(row) == ["rights.asked", "rights.given"]
+    data_request = ask(wang, town.worker)
+    granted_request = actions.grant_copy_request(request=data_request, by=town.worker, now=later(hours=1))
+
+    assert (granted_request.state, granted_request.answered_by) == ("done", town.worker.ref)
+    assert verbs(data_request) == ["rights.asked", "rights.given"]
+
     with pytest.raises(Refusal):
-        actions.grant_copy_request(request=row, by=town.worker, now=later(hours=2))
+        actions.grant_copy_request(request=data_request, by=town.worker, now=later(hours=2))
     with pytest.raises(Http404):
         actions.grant_copy_request(request=ask(wang, town.worker), by=town.stranger, now=NOW)
 
@@ -126,75 +137,91 @@ def test_the_copy_is_given_once_and_that_is_an_entry(town, wang):
     ],
 )
 def test_a_correction_is_done_as_she_says(town, wang, field, right, stored):
-    before = {"name": wang.name, "phone": wang.phone, "birth_year": wang.birth_year}
-    row = ask(wang, town.worker, "correction", wrong=Correction(field, "写错了", right))
+    old_values = {"name": wang.name, "phone": wang.phone, "birth_year": wang.birth_year}
+    data_request = ask(wang, town.worker, "correction", wrong=Correction(field, "写错了", right))
+
     assert "写错了" not in Entry.objects.latest("seq").payload
-    actions.grant_correction_request(request=row, by=town.worker, now=NOW)
-    now = Person.objects.get(pk=wang.pk)
-    assert {name: getattr(now, name) for name in before} == before | {field: stored}
-    assert verbs(row) == ["rights.asked", "rights.corrected"]
+
+    actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
+    corrected_person = Person.objects.get(pk=wang.pk)
+    assert {name: getattr(corrected_person, name) for name in old_values} == old_values | {field: stored}
+    assert verbs(data_request) == ["rights.asked", "rights.corrected"]
 
 
 def test_a_wrong_address_is_put_right(town, wang):
-    row = ask(wang, town.worker, "correction", wrong=Correction("address", "3-201", "4-502"))
-    actions.grant_correction_request(request=row, by=town.worker, now=NOW)
+    data_request = ask(wang, town.worker, "correction", wrong=Correction("address", "3-201", "4-502"))
+    actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
     wang.refresh_from_db()
+
     assert wang.place.name == "4幢502"
 
 
 def test_a_correction_that_cannot_be_stored_changes_nothing(town, wang):
-    row = ask(wang, town.worker, "correction", wrong=Correction("birth_year", "", "一九四五"))
+    data_request = ask(wang, town.worker, "correction", wrong=Correction("birth_year", "", "一九四五"))
     with pytest.raises(Refusal):
-        actions.grant_correction_request(request=row, by=town.worker, now=NOW)
-    row.refresh_from_db()
-    assert row.state == "open"
-    assert verbs(row) == ["rights.asked"]
+        actions.grant_correction_request(request=data_request, by=town.worker, now=NOW)
+
+    data_request.refresh_from_db()
+
+    assert data_request.state == "open"
+    assert verbs(data_request) == ["rights.asked"]
+
     with pytest.raises(Refusal):
         ask(wang, town.worker, "correction", wrong=Correction("phone", "x", " "))
+
     with pytest.raises(Refusal):
         ask(wang, town.worker, "correction")
 
 
 def test_a_refusal_has_a_reason_in_words_which_only_she_and_her_workers_read(town, wang):
-    row = ask(wang, town.worker, "correction", wrong=Correction("other", "x", "y"))
+    data_request = ask(wang, town.worker, "correction", wrong=Correction("other", "x", "y"))
     with pytest.raises(Refusal):
-        actions.refuse_data_request(request=row, reason="  ", by=town.worker, now=NOW)
-    actions.refuse_data_request(request=row, reason="户口本上就是这样写的", by=town.worker, now=NOW)
-    row.refresh_from_db()
-    assert (row.state, row.reason.text) == ("refused", "户口本上就是这样写的")
+        actions.refuse_data_request(request=data_request, reason="  ", by=town.worker, now=NOW)
+
+    actions.refuse_data_request(request=data_request, reason="户口本上就是这样写的", by=town.worker, now=NOW)
+    data_request.refresh_from_db()
+
+    assert (data_request.state, data_request.reason.text) == ("refused", "户口本上就是这样写的")
     assert "户口本" not in Entry.objects.latest("seq").payload
     assert not queries.list_data_requests(town.stranger).exists()
-    assert queries.list_data_requests(Viewer(ref="login:w", person=str(wang.uuid))).get() == row
+    assert queries.list_data_requests(Viewer(ref="login:w", person=str(wang.uuid))).get() == data_request
 
 
 def test_the_office_sees_what_is_open_first_and_what_is_due_earliest(town, wang):
-    late = ask(wang, town.worker)
-    newer = ask(wang, town.worker, now=later(days=1))
-    done = actions.grant_copy_request(request=ask(wang, town.worker), by=town.worker, now=NOW)
-    assert list(queries.list_data_requests(town.worker)) == [late, newer, done]
+    older_request = ask(wang, town.worker)
+    newer_request = ask(wang, town.worker, now=later(days=1))
+    granted_request = actions.grant_copy_request(request=ask(wang, town.worker), by=town.worker, now=NOW)
+
+    assert list(queries.list_data_requests(town.worker)) == [older_request, newer_request, granted_request]
 
 
 def test_erasure_wants_the_verb_and_leaves_a_figure(town, wang):
     actions.record_consent(person=wang, purpose="news", wording="报上写我", by=town.worker, now=NOW)
-    row = ask(wang, town.worker, "erasure", note="不想再登记了")
+    data_request = ask(wang, town.worker, "erasure", note="不想再登记了")
     with pytest.raises(Http404):
-        actions.grant_erasure_request(request=row, by=town.worker, now=NOW)
-    plan = {part.holding.name: (part.goes, list(part.stays)) for part in personal_data.preview_person_erasure(wang)}
-    done = actions.grant_erasure_request(request=row, by=town.secretary, now=NOW)
-    told = {
-        each.holding.name: (each.done.gone > 0, [reason for _count, reason in each.done.kept])
-        for each in done
-        if each.done != personal_data.ErasureResult(0)
+        actions.grant_erasure_request(request=data_request, by=town.worker, now=NOW)
+
+    previewed = {
+        part.holding.name: (part.goes, list(part.stays)) for part in personal_data.preview_person_erasure(wang)
     }
-    assert told == plan, "what was shown before is what was done"
+    results = actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
+    erased = {
+        part.holding.name: (part.done.gone > 0, [reason for _count, reason in part.done.kept])
+        for part in results
+        if part.done != personal_data.ErasureResult(0)
+    }
+
+    assert erased == previewed, "what was shown before is what was done"
     assert not Person.objects.filter(pk=wang.pk).exists()
-    row = DataRequest.objects.select_related("words").get(pk=row.pk)
-    assert (row.state, row.person, row.words.text) == ("done", None, "")
-    assert {line["part"] for line in json.loads(row.result)} == set(plan)
-    assert verbs(row) == ["rights.asked", "redacted", "rights.erased"]
+
+    data_request = DataRequest.objects.select_related("words").get(pk=data_request.pk)
+    assert (data_request.state, data_request.person, data_request.words.text) == ("done", None, "")
+    assert {line["part"] for line in json.loads(data_request.result)} == set(previewed)
+    assert verbs(data_request) == ["rights.asked", "redacted", "rights.erased"]
     assert not list(checks.run_integrity_checks())
+
     with pytest.raises(Refusal):
-        actions.grant_erasure_request(request=row, by=town.secretary, now=NOW)
+        actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
 
 
 def test_what_she_said_yes_to_for_others_ends_with_her(town, wang):
@@ -203,7 +230,9 @@ def test_what_she_said_yes_to_for_others_ends_with_her(town, wang):
         principal=child, delegate=wang, purposes=["photo"], starts_on=TODAY, by=town.worker, now=NOW
     )
     actions.record_consent(person=child, purpose="photo", wording="可以", given_by=wang, by=town.worker, now=NOW)
+
     assert queries.has_consented(child, "photo", now=NOW)
+
     actions.grant_erasure_request(request=ask(wang, town.worker, "erasure"), by=town.secretary, now=later(hours=1))
     assert not queries.has_consented(child, "photo", now=later(hours=2))
     assert child.consents.get().withdrawn_at == later(hours=1)
@@ -214,22 +243,23 @@ def test_who_works_here_is_not_erased_before_the_login_is_closed(town, wang):
     from mulin.core.access.models import Login  # noqa: PLC0415
 
     login = create_staff_login(username="wang", display_name="王", place=town.gh, person=wang, by=SYSTEM, now=NOW)
-    row = ask(wang, town.worker, "erasure")
+    data_request = ask(wang, town.worker, "erasure")
     with pytest.raises(Refusal):
-        actions.grant_erasure_request(request=row, by=town.secretary, now=NOW)
+        actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
     assert Person.objects.filter(pk=wang.pk).exists()
+
     disable_login(login, by=SYSTEM, now=NOW)
-    actions.grant_erasure_request(request=row, by=town.secretary, now=NOW)
+    actions.grant_erasure_request(request=data_request, by=town.secretary, now=NOW)
     assert Login.objects.get(pk=login.pk).person is None
 
 
 def test_an_office_that_is_held_stays_and_one_that_ended_goes(town, wang):
     from mulin.core.groups.actions import appoint_to_office  # noqa: PLC0415
 
-    held = appoint_to_office(
+    current_office = appoint_to_office(
         group=town.committee, title="委员", person=wang, starts_on=date(2025, 1, 1), by=SYSTEM, now=NOW
     )
-    former = appoint_to_office(
+    former_office = appoint_to_office(
         group=town.committee,
         title="楼组长",
         person=wang,
@@ -238,11 +268,13 @@ def test_an_office_that_is_held_stays_and_one_that_ended_goes(town, wang):
         by=SYSTEM,
         now=NOW,
     )
+
     actions.grant_erasure_request(request=ask(wang, town.worker, "erasure"), by=town.secretary, now=NOW)
-    held.refresh_from_db()
-    former.refresh_from_db()
-    assert (held.holder_name, former.holder_name) == ("王桂芳", "（已删除）")
-    assert held.person is None
+    current_office.refresh_from_db()
+    former_office.refresh_from_db()
+
+    assert (current_office.holder_name, former_office.holder_name) == ("王桂芳", "（已删除）")
+    assert current_office.person is None
 
 
 def test_every_worker_of_the_street_may_not_read_a_request_of_elsewhere(town, wang):

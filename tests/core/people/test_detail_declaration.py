@@ -59,12 +59,12 @@ def test_new_detail_is_imported_and_the_import_undone(town):
 
 
 def test_merge_keeps_a_new_detail_that_only_the_other_record_has(town):
-    kept = add_resident(town)
-    other = add_resident(town, "第二棉纺厂")
+    kept_person = add_resident(town)
+    duplicate = add_resident(town, "第二棉纺厂")
 
-    actions.merge_people(keep=kept, other=other, by=town.worker, now=NOW)
+    actions.merge_people(keep=kept_person, other=duplicate, by=town.worker, now=NOW)
 
-    assert read_workplace(kept) == "第二棉纺厂"
+    assert read_workplace(kept_person) == "第二棉纺厂"
 
 
 def test_new_detail_is_in_the_residents_copy_and_erased_in_backups(town):

@@ -26,9 +26,9 @@ STEWARD = Viewer(ref="login:steward", grants=(Grant("people.read", "BG/"),))
 @pytest.fixture
 @prebuilt
 def world() -> World:
-    made = build()
+    town = build()
     Person.objects.all().delete()
-    return made
+    return town
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def roll(world: World) -> Roll:
 
 
 def ask(roll: Roll, viewer: Viewer, query: str) -> tuple[str, str]:
-    """Return the keys of those who meet a query, and of those who could not be counted."""
+    """Return the roll keys of the people who match a query, and of those who could not be counted."""
     result = Selection.from_query(query).run(viewer, NOON)
     keys = {one.pk: key for key, one in roll.people.items()}
     met, uncounted = (" ".join(sorted(keys[one.pk] for one in rows)) for rows in (result.people, result.uncounted))
@@ -48,9 +48,9 @@ def change(roll: Roll, key: str, **values: object) -> None:
     Person.objects.filter(pk=roll[key].pk).update(**values)
 
 
-def add_own_column(world: World, **more: object) -> MarkKind:
-    known = {"code": "keys", "name": "寄存钥匙", "months": 12, "proposed_at": NOON, "approved_at": NOON}
-    return MarkKind.objects.create(place_path=world.gh.path, **known | more)
+def add_own_column(world: World, **overrides: object) -> MarkKind:
+    defaults = {"code": "keys", "name": "寄存钥匙", "months": 12, "proposed_at": NOON, "approved_at": NOON}
+    return MarkKind.objects.create(place_path=world.gh.path, **defaults | overrides)
 
 
 @pytest.mark.parametrize(
@@ -77,7 +77,7 @@ def test_a_heading_finds_its_fact(world: World, heading: str, key: str | None) -
 
 
 def test_no_heading_names_two_facts(world: World) -> None:
-    keys = [normalize_heading(one) for fact in facts.list_facts(world.clerk) for one in fact.headings]
+    keys = [normalize_heading(heading) for fact in facts.list_facts(world.clerk) for heading in fact.headings]
     assert sorted(keys) == sorted(set(keys))
 
 
@@ -111,7 +111,7 @@ def test_a_cell_is_never_guessed(key: str, text: str) -> None:
 
 def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
     build_grids(world.gh, roll)
-    wanted = {
+    expected = {
         "age": [83, 80, 93],
         "birth_date": [date(1943, 1, 20), date(1946, 6, 30), date(1932, 11, 2)],
         "id_number": ["990101194301200620", "990101194606300315", None],
@@ -127,27 +127,31 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
         "newcomer": [None, None, None],
     }
     people = [roll["wu"], roll["lu"], roll["jiang"]]
-    values = facts.load_fact_values(people, wanted, viewer=world.worker, day=DAY, now=NOON)
-    assert {key: [values[one.pk][key] for one in people] for key in wanted} == wanted
+    values = facts.load_fact_values(people, expected, viewer=world.worker, day=DAY, now=NOON)
+
+    assert {key: [values[person.pk][key] for person in people] for key in expected} == expected
     assert sorted(Look.objects.values_list("field", flat=True)) == ["identity"] * 3 + ["marks"] * 3
 
 
 def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
     keys = [fact.key for fact in facts.list_facts(world.clerk)]
-    sizes = []
+    query_counts = []
     for people in ([roll["lu"]], list(roll.people.values())):
-        with statements() as sent:
+        with statements() as queries:
             facts.load_fact_values(people, keys, viewer=world.clerk, now=NOON)
-        sizes.append(len(sent))
-    assert sizes[0] == sizes[1]
+        query_counts.append(len(queries))
+
+    assert query_counts[0] == query_counts[1]
 
 
 def test_without_the_verb_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> None:
     keys = ["id_number", "ethnicity", "phone", "mark", "mark.alone"]
+
     assert not {fact.key for fact in facts.list_facts(STEWARD)} & set(keys)
     assert facts.load_fact_values([roll["shen91"]], keys, viewer=STEWARD, now=NOON) == {
         roll["shen91"].pk: dict.fromkeys(keys)
     }
+
     for query in ("mark=alone", "mark.alone=no", "also=mark:dibao", "ethnicity=汉族"):
         with pytest.raises(Refusal, match="无权"):
             ask(roll, STEWARD, query)
@@ -155,23 +159,28 @@ def test_without_the_verb_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> 
 
 
 def test_where_the_verb_is_missing_nobody_can_be_counted(world: World, roll: Roll) -> None:
-    both = Viewer(ref=world.worker.ref, grants=(*world.worker.grants, *STEWARD.grants))
-    assert ask(roll, both, "mark=alone&on=2026-06-30") == ("shen68 shen91", "xu")
+    worker_and_steward = Viewer(ref=world.worker.ref, grants=(*world.worker.grants, *STEWARD.grants))
+    assert ask(roll, worker_and_steward, "mark=alone&on=2026-06-30") == ("shen68 shen91", "xu")
     assert sorted(Look.objects.values_list("subject", flat=True)) == sorted([roll["shen68"].uuid, roll["shen91"].uuid])
 
 
 def test_a_telephone_is_not_given_out_after_she_said_no(world: World, roll: Roll) -> None:
     Consent.objects.create(person=roll["lu"], purpose="contact", given_at=NOON, withdrawn_at=NOON)
     values = facts.load_fact_values([roll["lu"], roll["gu"]], ["phone"], viewer=world.worker, now=NOON)
-    assert [one["phone"] for one in values.values()] == [None, "13800000003"]
+    assert [person_values["phone"] for person_values in values.values()] == [None, "13800000003"]
 
 
 def test_a_household_has_its_heads_values_and_its_members_marks(world: World, roll: Roll) -> None:
-    rows = facts.group_households([roll["son"], roll["xu"], roll["wu"]], viewer=world.clerk, day=DAY)
-    assert [[one.name for one in row.members] for row in rows] == [["周德明", "吴月娥", "周建华"], ["许文彬"]]
+    households = facts.group_households([roll["son"], roll["xu"], roll["wu"]], viewer=world.clerk, day=DAY)
+
+    assert [[member.name for member in household.members] for household in households] == [
+        ["周德明", "吴月娥", "周建华"],
+        ["许文彬"],
+    ]
+
     keys = ["name", "household_size", "mark.disabled", "mark"]
-    values = facts.load_household_values(rows, keys, viewer=world.clerk, day=DAY, now=NOON)
-    assert [list(map(one.get, keys)) for one in values.values()] == [
+    values = facts.load_household_values(households, keys, viewer=world.clerk, day=DAY, now=NOON)
+    assert [list(map(household_values.get, keys)) for household_values in values.values()] == [
         ["周德明", 3, True, "低保、残疾"],
         ["许文彬", None, None, "独居"],
     ]
@@ -207,6 +216,7 @@ def test_who_lacks_a_fact_is_uncounted_unless_another_rules_her_out(world: World
     change(roll, "gu", birth_date=None)  # born in 1946: 79 or 80
     change(roll, "wu", birth_date=None, sex="")  # born in 1943
     change(roll, "son", birth_date=None, birth_year=None)
+
     assert ask(roll, world.worker, "age=80..&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
     assert ask(roll, world.worker, "age=80&on=2026-06-30") == ("jiang lu shen91 wu zhou", "gu son")
     assert ask(roll, world.worker, "age=80..&on=2026-12-31") == ("gu jiang lu shen91 wu zhou", "son")
@@ -214,41 +224,49 @@ def test_who_lacks_a_fact_is_uncounted_unless_another_rules_her_out(world: World
     assert ask(roll, world.worker, "age=60..79&age=80..&on=2026-06-30&relation=spouse") == ("gu wu", "")
     assert ask(roll, world.worker, "age=80..&sex=female&on=2026-06-30") == ("shen91", "gu wu")
     assert ask(roll, world.worker, "birthday=80-next&on=2026-06-30") == ("", "gu son")
+
     gu = Person.objects.get(pk=roll["gu"].pk)
     assert facts.load_fact_values([gu], ["age"], viewer=world.worker, day=DAY, now=NOON) == {gu.pk: {"age": None}}
 
 
 def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, roll: Roll) -> None:
-    first, second = build_grids(world.gh, roll)
+    first_grid, second_grid = build_grids(world.gh, roll)
     change(roll, "long", place=world.gh, place_path=world.gh.path, household=None)
-    assert ask(roll, world.worker, f"grid={first.uuid}") == ("gu lu shen91 son wu zhou", "long")
-    assert ask(roll, world.worker, f"grid={second.uuid}") == ("jiang shen68 yang", "long")
+
+    assert ask(roll, world.worker, f"grid={first_grid.uuid}") == ("gu lu shen91 son wu zhou", "long")
+    assert ask(roll, world.worker, f"grid={second_grid.uuid}") == ("jiang shen68 yang", "long")
     assert ask(roll, world.clerk, "grid=none") == ("long xu", "")
-    poor = Selection((Condition("grid", (str(first.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
-    assert [poor.run(world.worker, NOON).count(households=each).number for each in (False, True)] == [4, 2]
+
+    dibao_selection = Selection((Condition("grid", (str(first_grid.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
+    assert [
+        dibao_selection.run(world.worker, NOON).count(households=by_household).number for by_household in (False, True)
+    ] == [4, 2]
+
     with pytest.raises(Refusal, match="没有该选项"):
-        ask(roll, world.stranger, f"grid={first.uuid}")
+        ask(roll, world.stranger, f"grid={first_grid.uuid}")
 
 
 def test_an_own_column_is_a_fact_of_its_community(world: World, roll: Roll) -> None:
     kind = add_own_column(world, type="text")
     Mark.objects.create(person=roll["lu"], kind="keys", value="在102", checked_on=DAY, check_due_on=DAY)
+
     assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.stranger)) is None
     assert facts.find_fact_by_heading("寄存钥匙", facts.list_facts(world.worker)) is not None
     assert facts.load_fact_values([roll["lu"]], ["mark.keys"], viewer=world.worker, now=NOON) == {
         roll["lu"].pk: {"mark.keys": "在102"}
     }
     assert ask(roll, world.clerk, "mark.keys=yes") == ("lu", "xu")
+
     MarkKind.objects.filter(pk=kind.pk).update(retired_at=NOON)
     with pytest.raises(Refusal, match="已失效"):
         ask(roll, world.clerk, "mark.keys=yes")
 
 
 def test_a_selection_survives_its_address(world: World) -> None:
-    old = Selection(day=DAY).with_conditions(Condition.between("age", 60, None), Condition.between("age", 80, 89))
-    assert old.url == "/desk/people/?age=60..&also=age%3A80..89&on=2026-06-30"
-    assert Selection.from_query(old.url.partition("?")[2]) == old
-    assert old.run(world.worker, NOON).describe() == "年龄：60 岁及以上；年龄：80 至 89 岁；截至 2026-06-30"
+    selection = Selection(day=DAY).with_conditions(Condition.between("age", 60, None), Condition.between("age", 80, 89))
+    assert selection.url == "/desk/people/?age=60..&also=age%3A80..89&on=2026-06-30"
+    assert Selection.from_query(selection.url.partition("?")[2]) == selection
+    assert selection.run(world.worker, NOON).describe() == "年龄：60 岁及以上；年龄：80 至 89 岁；截至 2026-06-30"
 
 
 @pytest.mark.parametrize(

@@ -190,8 +190,8 @@ def test_a_whole_household_is_handed_to_another_community(street):
 
     open_move_form(street, "501").submit(community=community.pk)
 
-    handed = Person.objects.filter(place=community).order_by("pk")
-    assert [(person.name, person.relation) for person in handed] == [("禹大成", "head"), ("柯秀云", "spouse")]
+    moved_people = Person.objects.filter(place=community).order_by("pk")
+    assert [(person.name, person.relation) for person in moved_people] == [("禹大成", "head"), ("柯秀云", "spouse")]
     assert RecordReview.objects.filter(reason="arrived").count() == 2
 
 

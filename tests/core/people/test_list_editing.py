@@ -99,13 +99,13 @@ def test_one_value_goes_to_the_rows_of_all_pages_and_is_undone_where_nobody_chan
     monkeypatch.setattr(list_desk, "ROWS", 4)
     page = open_list(street).follow("全选 11 项")
 
-    done = page.open("?all_pages=1&do=fill&fill_column=hukou").submit(value="local")
+    filled_page = page.open("?all_pages=1&do=fill&fill_column=hukou").submit(value="local")
     assert Person.objects.filter(hukou_kind="local").count() == 11
 
-    save_cell(done, "贺敏", "hukou", "newcomer", was="local")
-    undone = done.press("撤销刚才的修改")
+    save_cell(filled_page, "贺敏", "hukou", "newcomer", was="local")
+    undone_page = filled_page.press("撤销刚才的修改")
 
-    assert "已撤销 10 项修改。" in undone.text
+    assert "已撤销 10 项修改。" in undone_page.text
     assert list(Person.objects.exclude(hukou_kind="").values_list("name", "hukou_kind")) == [("贺敏", "newcomer")]
 
 
@@ -117,9 +117,9 @@ def test_all_pages_means_those_of_the_filter(street):
 
 def test_chosen_columns_are_saved_with_the_view_and_exported(street):
     save_cell(open_list(street), "贺敏", "mark.remark", "楼道长")
-    chosen = open_list(street, "?cols=-&cols=door&cols=mark.remark")
+    page_with_columns = open_list(street, "?cols=-&cols=door&cols=mark.remark")
 
-    chosen.follow("\N{NO-BREAK SPACE}存为视图").submit(name="备注表")
+    page_with_columns.follow("\N{NO-BREAK SPACE}存为视图").submit(name="备注表")
     view = open_list(street).follow("备注表")
 
     assert read_headings(view) == ["姓名", "门牌", "备注", "电话"]

@@ -60,45 +60,54 @@ def test_every_installation_has_the_built_in_kinds_and_names_them_in_its_notice(
         "备用电话",
         "备注",
     ]
+
     notice = Client().get("/privacy/").text
     assert "用途：协助申请和复核社会救助，安排慰问。依据：社会救助法第五条" in notice
 
 
 def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
     gu = roll["gu"]
-    address = f"/desk/people/{gu.uuid}/marks/"
-    said = {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
-    assert "三级" in worker.post(address, said, follow=True).text
-    assert "已有“残疾”标签" in worker.post(address, said).text
+    add_url = f"/desk/people/{gu.uuid}/marks/"
+    form_data = {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
+
+    assert "三级" in worker.post(add_url, form_data, follow=True).text
+    assert "已有“残疾”标签" in worker.post(add_url, form_data).text
+
     mark = gu.marks.get()
     assert (mark.checked_on, mark.check_due_on) == (date(2027, 3, 1), date(2029, 3, 1))
-    page = f"{DUE}{mark.uuid}/"
-    assert "已结束" in worker.post(page, {"found": "ended"}, follow=True).text
+
+    mark_url = f"{DUE}{mark.uuid}/"
+    assert "已结束" in worker.post(mark_url, {"found": "ended"}, follow=True).text
     assert gu.marks.get().ends_on == date(2027, 2, 28)
-    assert "结束日期已过" in worker.post(page, {"found": "holds", "ends_on": "2027-02-28"}).text
-    worker.post(page, {"found": "holds"})
+    assert "结束日期已过" in worker.post(mark_url, {"found": "holds", "ends_on": "2027-02-28"}).text
+
+    worker.post(mark_url, {"found": "holds"})
     assert gu.marks.get().ends_on is None
-    worker.post(page, {"found": "wrong"})
+
+    worker.post(mark_url, {"found": "wrong"})
     assert not gu.marks.exists()
 
 
 def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
     assert not list_resident_marks_to_review(world.worker, at(2027, 2, 15)).exists()
     assert "核实居民标签" in worker.get("/desk/").text
+
     # not 蒋宝林, whose mark has ended, nor 孙阿娣, who left, nor 许文彬 of another community
     names = sorted(row[0].split()[0] for row in read_rows(worker.get(DUE).text)[-9:])
     assert names == sorted(["沈桂英"] * 3 + ["吴月娥"] * 2 + ["陆阿根", "周德明", "周建华", "龙志强"])
-    keys = list(list_resident_marks_to_review(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
-    assert len(keys) == 9
-    query = "&".join(f"id={key}" for key in keys)
+
+    mark_uuids = list(list_resident_marks_to_review(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
+    assert len(mark_uuids) == 9
+
+    query = "&".join(f"id={mark_uuid}" for mark_uuid in mark_uuids)
     assert worker.post(f"{DUE}?do=confirm&{query}", {"do": "confirm"}).status_code == 302
     assert "核实居民标签" not in worker.get("/desk/").text
     assert roll["shen68"].marks.get().check_due_on == date(2028, 3, 1)
 
 
 def test_the_list_of_checks_asks_nothing_for_each_row(world, worker):
-    for n in range(8):
-        person = actions.add_person(name=f"邻居{n}", place=world.door, by=SYSTEM, now=NOON)
+    for index in range(8):
+        person = actions.add_person(name=f"邻居{index}", place=world.door, by=SYSTEM, now=NOON)
         add_resident_mark(person=person, kind="alone", by=SYSTEM, now=NOON)
 
     with no_query_per_row():
@@ -107,22 +116,27 @@ def test_the_list_of_checks_asks_nothing_for_each_row(world, worker):
 
 def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
     proposal = {**EMPTY_NEST, "do": "propose", "place": world.gh.pk, "type": "flag"}
-    page = worker.post(KINDS, proposal)["Location"]
+    kind_url = worker.post(KINDS, proposal)["Location"]
     kind = MarkKind.objects.get()
-    marking = f"/desk/people/{roll['lu'].uuid}/marks/"
+    add_mark_url = f"/desk/people/{roll['lu'].uuid}/marks/"
+
     assert "“空巢”已存在" in worker.post(KINDS, proposal).text
-    assert worker.post(page, {"do": "approve"}).status_code == 404
-    assert worker.post(marking, {"kind": kind.code}).status_code == 422
+    assert worker.post(kind_url, {"do": "approve"}).status_code == 404
+    assert worker.post(add_mark_url, {"kind": kind.code}).status_code == 422
     assert "空巢" not in Client().get("/privacy/").text
+
     office = signed_in("office-1", "office", world.street)
     assert "审核自设标签：空巢" in office.get("/desk/").text
-    office.post(page, {"do": "approve"})
+
+    office.post(kind_url, {"do": "approve"})
     assert "空巢 · 桂花新村社区" in Client().get("/privacy/").text
-    assert worker.post(marking, {"kind": kind.code}).status_code == 302
+    assert worker.post(add_mark_url, {"kind": kind.code}).status_code == 302
+
     with pytest.raises(Refusal, match="本社区未启用"):
         add_resident_mark(person=roll["xu"], kind=kind.code, by=SYSTEM, now=NOON)
-    assert "已登记的 1 条记录将全部删除" in office.get(page, {"do": "retire"}).text
-    office.post(page, {"do": "retire"})
+    assert "已登记的 1 条记录将全部删除" in office.get(kind_url, {"do": "retire"}).text
+
+    office.post(kind_url, {"do": "retire"})
     assert not Mark.objects.filter(kind=kind.code).exists()
     assert "空巢" not in Client().get("/privacy/").text
 
@@ -136,8 +150,8 @@ def test_a_communitys_own_mark_rests_while_she_lives_in_another(roll, world):
 
     def move(to):
         actions.move_person(person=lu, to=to, by=SYSTEM, now=at(2027, 3, 1))
-        due = list_resident_marks_to_review(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
-        return "空巢" in office.get(f"/desk/people/{lu.uuid}/").text, due
+        due_count = list_resident_marks_to_review(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
+        return "空巢" in office.get(f"/desk/people/{lu.uuid}/").text, due_count
 
     assert [move(world.yx), move(world.gh)] == [(False, 1), (True, 2)]
 
@@ -186,10 +200,12 @@ def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
         log_data_handover(
             [person], recipient=recipient, purpose="发补贴", columns=["姓名"], viewer=world.worker, now=now
         )
+
     issued = access.issue_neighbour_card(shen, by=SYSTEM, now=now)
-    her = Client()
-    her.post("/card/", {"number": issued.card.number, "pin": issued.pin})
-    page = her.get("/in/looks/").text
+    resident_client = Client()
+    resident_client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+    page = resident_client.get("/in/looks/").text
+
     assert "查看了身份证号，用途：办事时核对身份" in page
     assert "查看了登记的情况（如独居、低保），用途：查看居民档案" in page
     assert ("已提供给区民政局，用于发补贴。内容：姓名" in page, "区残联" in page) == (True, False)

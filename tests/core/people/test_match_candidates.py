@@ -1,4 +1,4 @@
-"""The few candidates of a row give the same answer as everybody behind its door, however many live there."""
+"""Matching a row against its few indexed candidates gives the same result as matching it against everybody."""
 
 from __future__ import annotations
 
@@ -35,29 +35,37 @@ def somebody(chance: random.Random) -> PersonInRow:
 
 def everybody(said: PersonInRow, known: list[RegisteredPerson]) -> list[RegisteredPerson]:
     """All who share a key or the door with the row, in the order in which a question names them."""
-    found = [one for key in list_person_lookup_keys(said) for one in known if key in list_person_lookup_keys(one)]
-    housemates = [one for one in known if get_door_or_building_path(one.path) == said.path]
-    return list(dict.fromkeys([one for one in found if one.name == said.name] + housemates + found))
+    sharing_a_key = [
+        person for key in list_person_lookup_keys(said) for person in known if key in list_person_lookup_keys(person)
+    ]
+    housemates = [person for person in known if get_door_or_building_path(person.path) == said.path]
+    return list(
+        dict.fromkeys([person for person in sharing_a_key if person.name == said.name] + housemates + sharing_a_key)
+    )
 
 
 def test_the_answers_are_those_of_comparing_with_everybody() -> None:
     chance = random.Random(0)  # noqa: S311
-    asked = Counter[MatchDoubt | None]()
+    doubt_counts = Counter[MatchDoubt | None]()
     for _list in range(200):
         rows = [somebody(chance) for _row in range(8)]
-        listed = ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows[1:])
-        known = list[RegisteredPerson]()
-        candidates = CandidateIndex(listed)
+        list_index = ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows[1:])
+        registered_people = list[RegisteredPerson]()
+        candidates = CandidateIndex(list_index)
         for row in rows:
-            listed.add(row)
+            list_index.add(row)
+
         for row in rows:
             for _person in range(2):  # also after the door was first looked at
-                known.append(RegisteredPerson(len(known), *somebody(chance)[:5], left=chance.random() < 0.1))
-                candidates.add(known[-1])
-            answer = match_row_to_person(row, candidates.list_candidates(row), listed)
-            assert answer == match_row_to_person(row, everybody(row, known), listed)
-            asked[answer.why] += 1
-    assert set(asked) == {None, *MatchDoubt}
+                registered_people.append(
+                    RegisteredPerson(len(registered_people), *somebody(chance)[:5], left=chance.random() < 0.1)
+                )
+                candidates.add(registered_people[-1])
+            match = match_row_to_person(row, candidates.list_candidates(row), list_index)
+            assert match == match_row_to_person(row, everybody(row, registered_people), list_index)
+            doubt_counts[match.why] += 1
+
+    assert set(doubt_counts) == {None, *MatchDoubt}
 
 
 @pytest.mark.parametrize("family", ["王", "李"], ids=["the same people", "other people"])
@@ -67,4 +75,5 @@ def test_a_row_has_few_candidates_in_a_care_home_with_one_telephone(family: str)
     candidates = CandidateIndex(ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows))
     for pk, name in enumerate(names):
         candidates.add(RegisteredPerson(pk, f"王{name}", DOOR, phone="88001234"))
+
     assert {len(candidates.list_candidates(row)) for row in rows} == {1}

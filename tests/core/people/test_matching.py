@@ -1,4 +1,4 @@
-"""Who is meant: one table of situations as lists have them, each with what is known and what the row says."""
+"""Matching a row of a list to a registered person."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ NUMBERED = RegisteredPerson(1, "王桂芳", DOOR, number="BG/GH/#A001")
 
 
 def outcome(answer: MatchResult) -> int | str | None:
-    """The person's number, what is asked, or None for somebody new."""
+    """Return the doubt that is asked about, the matched person's pk, or None for a new person."""
     return str(answer.why) if answer.ask else answer.person.pk if answer.person else None
 
 
@@ -70,6 +70,7 @@ def test_one_who_may_be_meant(known: RegisteredPerson, said: PersonInRow, expect
 
 def test_a_list_without_doors_and_years_means_those_who_are_registered() -> None:
     row = PersonInRow("王桂芳", HERE, phone="13900001234")
+
     assert outcome(match_row_to_person(row, [WANG], ImportedListIndex([f"{HERE}王桂芳"], bare=True))) == 1
     assert (
         outcome(match_row_to_person(row, [WANG, RegisteredPerson(2, "王桂芳", OTHER)], ImportedListIndex(bare=True)))
@@ -79,62 +80,76 @@ def test_a_list_without_doors_and_years_means_those_who_are_registered() -> None
 
 def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() -> None:
     row = PersonInRow("王桂芳", HERE, phone="139", number="BG/GH/#2")
-    known = RegisteredPerson(1, "王桂芳", DOOR, 1944, "138", "BG/GH/#2")
-    other = RegisteredPerson(2, "王桂芳", OTHER, 1953, "137")
-    assert outcome(match_row_to_person(row, [other, known], ImportedListIndex(bare=True))) == 1
-    listed = ImportedListIndex(bare=True)
-    for said in (row, row._replace(number="BG/GH/#7", phone="136")):  # two on the list: the numbers may have moved
-        listed.add(said)
-    assert outcome(match_row_to_person(row, [other, known], listed)) == "several"
+    numbered_person = RegisteredPerson(1, "王桂芳", DOOR, 1944, "138", "BG/GH/#2")
+    namesake = RegisteredPerson(2, "王桂芳", OTHER, 1953, "137")
+
+    assert outcome(match_row_to_person(row, [namesake, numbered_person], ImportedListIndex(bare=True))) == 1
+
+    list_index = ImportedListIndex(bare=True)
+    for listed_row in (
+        row,
+        row._replace(number="BG/GH/#7", phone="136"),
+    ):  # two on the list: the numbers may have moved
+        list_index.add(listed_row)
+    assert outcome(match_row_to_person(row, [namesake, numbered_person], list_index)) == "several"
 
 
 def test_an_answer_settles_the_question_and_the_next_copy_of_the_list_agrees() -> None:
-    moved = PersonInRow("王桂芳", OTHER, 1944)
-    assert outcome(match_row_to_person(moved._replace(same=True), [WANG])) == 1
-    assert outcome(match_row_to_person(moved._replace(same=False), [WANG])) is None
-    added = RegisteredPerson(2, "王桂芳", OTHER, 1944)
-    assert outcome(match_row_to_person(moved._replace(same=False), [WANG, added])) == 2
-    assert outcome(match_row_to_person(moved, [WANG, added])) == 2
+    moved_row = PersonInRow("王桂芳", OTHER, 1944)
+
+    assert outcome(match_row_to_person(moved_row._replace(same=True), [WANG])) == 1
+    assert outcome(match_row_to_person(moved_row._replace(same=False), [WANG])) is None
+
+    added_person = RegisteredPerson(2, "王桂芳", OTHER, 1944)
+    assert outcome(match_row_to_person(moved_row._replace(same=False), [WANG, added_person])) == 2
+    assert outcome(match_row_to_person(moved_row, [WANG, added_person])) == 2
 
 
 def test_no_to_a_namesake_does_not_double_somebody_who_moved() -> None:
     namesake = RegisteredPerson(1, "王桂芳", OTHER)
-    she = RegisteredPerson(2, "王桂芳", DOOR, 1932, "139")
-    moved = PersonInRow("王桂芳", OTHER, 1932, "139", same=False)
-    assert outcome(match_row_to_person(moved, [namesake, she])) == 2
-    assert outcome(match_row_to_person(moved, [namesake, she._replace(left=True)])) is None
+    person = RegisteredPerson(2, "王桂芳", DOOR, 1932, "139")
+    moved_row = PersonInRow("王桂芳", OTHER, 1932, "139", same=False)
+
+    assert outcome(match_row_to_person(moved_row, [namesake, person])) == 2
+    assert outcome(match_row_to_person(moved_row, [namesake, person._replace(left=True)])) is None
 
 
 def test_no_holds_only_for_those_who_are_asked_about() -> None:
     namesake = RegisteredPerson(1, "王桂芳", OTHER, 1932, "137")
-    she = RegisteredPerson(2, "王桂芳", DOOR, phone="139")
+    person = RegisteredPerson(2, "王桂芳", DOOR, phone="139")
     row = PersonInRow("王桂芳", "BG/GH/5/1/", 1932, "139", same=False)
-    assert match_row_to_person(row, [namesake, she]) == MatchResult(ask=(she,), why=MatchDoubt.UNASKED)
-    assert outcome(match_row_to_person(row._replace(same=True), [namesake, she])) == 2
+
+    assert match_row_to_person(row, [namesake, person]) == MatchResult(ask=(person,), why=MatchDoubt.UNASKED)
+    assert outcome(match_row_to_person(row._replace(same=True), [namesake, person])) == 2
     assert outcome(match_row_to_person(row, [namesake])) is None
-    listed = ImportedListIndex()  # a mother and a daughter with one telephone: the one record is asked about
-    for one in (row, row._replace(year=1960)):
-        listed.add(one)
-    assert outcome(match_row_to_person(row, [she], listed)) is None
+
+    list_index = ImportedListIndex()  # a mother and a daughter with one telephone: the one record is asked about
+    for listed_row in (row, row._replace(year=1960)):
+        list_index.add(listed_row)
+    assert outcome(match_row_to_person(row, [person], list_index)) is None
 
 
 def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> None:
     rows = [PersonInRow("王桂芳", DOOR, phone=phone) for phone in ("2", "3")]
-    listed = ImportedListIndex()
+    list_index = ImportedListIndex()
     for row in rows:
-        listed.add(row)
+        list_index.add(row)
+
     assert [
-        outcome(match_row_to_person(row, [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")], listed)) for row in rows
+        outcome(match_row_to_person(row, [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")], list_index)) for row in rows
     ] == ["several"] * 2
 
 
 def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_door() -> None:
-    back = PersonInRow("王桂芳", OTHER, phone="1")
-    listed = ImportedListIndex()
-    for row in (back, PersonInRow("王桂芳", DOOR, phone="2")):
-        listed.add(row)
+    returning_row = PersonInRow("王桂芳", OTHER, phone="1")
+    list_index = ImportedListIndex()
+    for row in (returning_row, PersonInRow("王桂芳", DOOR, phone="2")):
+        list_index.add(row)
+
     assert (
-        outcome(match_row_to_person(back, [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1", left=True)], listed))
+        outcome(
+            match_row_to_person(returning_row, [RegisteredPerson(1, "王桂芳", DOOR, 1944, "1", left=True)], list_index)
+        )
         == "left"
     )
 
@@ -142,35 +157,43 @@ def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_
 def test_two_of_one_name_behind_one_door() -> None:
     mother = RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")
     daughter = RegisteredPerson(2, "王桂芳", DOOR, 1980, "2")
+
     assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR, 1980), [mother, daughter])) == 2
     assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR, phone="1"), [mother, daughter])) == 1
     assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR), [mother, daughter])) == "several"
 
 
 def listed(*rows: PersonInRow) -> ImportedListIndex:
-    made = ImportedListIndex([f"{HERE}{row.name}" for row in rows], bare=not any(row.year for row in rows))
+    list_index = ImportedListIndex([f"{HERE}{row.name}" for row in rows], bare=not any(row.year for row in rows))
     for row in rows:
-        made.add(row)
-    return made
+        list_index.add(row)
+    return list_index
 
 
 def test_the_list_itself_tells_namesakes_apart() -> None:
-    old = PersonInRow("王桂芳", DOOR, 1944)
-    other = PersonInRow("王桂芳", OTHER, 1944)
-    assert outcome(match_row_to_person(other, [WANG], listed(old, other))) is None
-    assert outcome(match_row_to_person(old, [WANG], listed(old, other))) == 1
+    old_door_row = PersonInRow("王桂芳", DOOR, 1944)
+    other_door_row = PersonInRow("王桂芳", OTHER, 1944)
+
+    assert outcome(match_row_to_person(other_door_row, [WANG], listed(old_door_row, other_door_row))) is None
+    assert outcome(match_row_to_person(old_door_row, [WANG], listed(old_door_row, other_door_row))) == 1
+
     daughter = PersonInRow("王桂芳", DOOR, 1980)
-    assert outcome(match_row_to_person(daughter, [WANG], listed(old, daughter))) is None
-    phones = [PersonInRow("王桂芳", HERE, 1944, number) for number in ("13800001234", "13900001234")]
-    known = [RegisteredPerson(1, "王桂芳", HERE, 1944, "13800001234")]
-    assert [outcome(match_row_to_person(row, known, listed(*phones))) for row in phones] == [1, None]
+    assert outcome(match_row_to_person(daughter, [WANG], listed(old_door_row, daughter))) is None
+
+    phone_rows = [PersonInRow("王桂芳", HERE, 1944, number) for number in ("13800001234", "13900001234")]
+    registered_people = [RegisteredPerson(1, "王桂芳", HERE, 1944, "13800001234")]
+    assert [outcome(match_row_to_person(row, registered_people, listed(*phone_rows))) for row in phone_rows] == [
+        1,
+        None,
+    ]
 
 
 def test_twins_on_one_telephone_stay_two() -> None:
     twins = [PersonInRow(name, DOOR, 2015, "13800001234") for name in ("李小明", "李小红")]
-    known = [RegisteredPerson(1, "李小明", DOOR, 2015, "13800001234")]
-    assert [outcome(match_row_to_person(row, known, listed(*twins))) for row in twins] == [1, None]
-    assert match_row_to_person(twins[1], known).why == MatchDoubt.RENAMED
+    registered_people = [RegisteredPerson(1, "李小明", DOOR, 2015, "13800001234")]
+
+    assert [outcome(match_row_to_person(row, registered_people, listed(*twins))) for row in twins] == [1, None]
+    assert match_row_to_person(twins[1], registered_people).why == MatchDoubt.RENAMED
 
 
 def test_two_rows_that_cannot_be_told_apart_are_asked_about() -> None:

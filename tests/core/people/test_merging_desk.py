@@ -26,84 +26,102 @@ def worker(town):
     return client("worker", town.gh)
 
 
-def add(town, name="王桂芳", at=None, **more):
-    return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **more)
+def add(town, name="王桂芳", at=None, **details):
+    return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **details)
 
 
 def test_found_compared_merged_and_taken_apart(town, worker):
-    one = add(town, birth_year=1944)
-    two = add(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
-    page = f"{LIST}{one.uuid}/same/"
+    original = add(town, birth_year=1944)
+    duplicate = add(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
+    merge_url = f"{LIST}{original.uuid}/same/"
+
     for words in ("王桂芬", "4-302", "138 0000 1234"):
-        assert str(two.uuid) in worker.get(page, {"q": words}).content.decode(), words
-    compared = worker.get(page, {"other": two.uuid}).content.decode()
-    assert "4幢302" in compared
-    assert "13800001234" not in compared
-    done = worker.post(page, {"other": two.uuid, "name": "own", "home": "other"}, follow=True).content.decode()
-    assert "王桂芬，3幢201" not in done
-    assert "worker" in done
-    one.refresh_from_db()
-    assert [one.name, one.phone, one.place] == ["王桂芳", "13800001234", town.at("4-302")]
-    assert worker.get(f"{LIST}{two.uuid}/").url == f"{LIST}{one.uuid}/"
-    worker.post(f"{LIST}{one.uuid}/apart/", {"other": two.uuid})
+        assert str(duplicate.uuid) in worker.get(merge_url, {"q": words}).content.decode(), words
+
+    comparison_page = worker.get(merge_url, {"other": duplicate.uuid}).content.decode()
+    assert "4幢302" in comparison_page
+    assert "13800001234" not in comparison_page
+
+    result_page = worker.post(
+        merge_url, {"other": duplicate.uuid, "name": "own", "home": "other"}, follow=True
+    ).content.decode()
+    assert "王桂芬，3幢201" not in result_page
+    assert "worker" in result_page
+
+    original.refresh_from_db()
+    assert [original.name, original.phone, original.place] == ["王桂芳", "13800001234", town.at("4-302")]
+    assert worker.get(f"{LIST}{duplicate.uuid}/").url == f"{LIST}{original.uuid}/"
+
+    worker.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid})
     assert Person.objects.count() == 2
-    assert worker.post(f"{LIST}{one.uuid}/apart/", {"other": two.uuid}).status_code == 302
+    assert worker.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid}).status_code == 302
 
 
 def test_she_may_live_at_both_addresses(town):
     office = client("office", town.street)
-    one = add(town, phone="13800001234")
-    two = add(town, at=town.at("6-1", town.yx), phone="13800001234")
-    page = f"{LIST}{one.uuid}/same/"
-    assert "保留两处住址" in office.get(page, {"other": two.uuid}).content.decode()
-    done = office.post(page, {"other": two.uuid, "home": "both"}, follow=True).content.decode()
-    assert re.search("第二住址：.*6组1", done)
-    one.refresh_from_db()
-    assert one.place == town.door
-    office.post(f"{LIST}{one.uuid}/apart/", {"other": two.uuid, "left": "1"})
-    assert "第二住址：" not in office.get(f"{LIST}{one.uuid}/").content.decode()
+    original = add(town, phone="13800001234")
+    duplicate = add(town, at=town.at("6-1", town.yx), phone="13800001234")
+    merge_url = f"{LIST}{original.uuid}/same/"
+
+    assert "保留两处住址" in office.get(merge_url, {"other": duplicate.uuid}).content.decode()
+
+    result_page = office.post(merge_url, {"other": duplicate.uuid, "home": "both"}, follow=True).content.decode()
+    assert re.search("第二住址：.*6组1", result_page)
+
+    original.refresh_from_db()
+    assert original.place == town.door
+
+    office.post(f"{LIST}{original.uuid}/apart/", {"other": duplicate.uuid, "left": "1"})
+    assert "第二住址：" not in office.get(f"{LIST}{original.uuid}/").content.decode()
     assert Person.objects.count() == 1
 
 
 def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
-    one = add(town, phone="110")
-    two = add(town, "王桂芬", phone="119")
-    actions.create_delegation(principal=one, delegate=two, purposes=["voice"], starts_on=NOW.date(), by=SYSTEM, now=NOW)
-    answer = worker.post(f"{LIST}{one.uuid}/same/", {"other": two.uuid, "name": "other", "phone": "own"})
-    assert answer.status_code == 422
-    body = answer.content.decode()
+    original = add(town, phone="110")
+    duplicate = add(town, "王桂芬", phone="119")
+    actions.create_delegation(
+        principal=original, delegate=duplicate, purposes=["voice"], starts_on=NOW.date(), by=SYSTEM, now=NOW
+    )
+    response = worker.post(f"{LIST}{original.uuid}/same/", {"other": duplicate.uuid, "name": "other", "phone": "own"})
+
+    assert response.status_code == 422
+
+    body = response.content.decode()
     assert "两份档案之间存在委托关系" in body
     assert 'name="name" value="other" checked' in body
     assert 'name="phone" value="own" checked' in body
 
 
 def test_who_looks_alike_is_shown_until_somebody_says_otherwise(town, worker):
-    one = add(town, birth_year=1944)
-    two = add(town, birth_year=1944, at=town.at("4-302"))
+    original = add(town, birth_year=1944)
+    duplicate = add(town, birth_year=1944, at=town.at("4-302"))
     add(town, "王桂芳", birth_year=1971)
     add(town, "李建国", phone="13800001234")
     add(town, "张秀英", phone="13800001234")  # a couple with one telephone
     far = [add(town, "陈建华", birth_year=1950, phone=phone, at=town.at(door)) for phone, door in
            (("13800000001", "4-303"), ("13800000002", "4-304"))]  # fmt: skip
     page = worker.get(f"{LIST}alike/").content.decode()
+
     assert page.count("比对合并") == 1
     assert str(far[0].uuid) not in page
     assert "比对合并" not in client("worker", town.yx).get(f"{LIST}alike/").content.decode()
-    worker.post(f"{LIST}{two.uuid}/different/", {"other": one.uuid})
+
+    worker.post(f"{LIST}{duplicate.uuid}/different/", {"other": original.uuid})
     assert "比对合并" not in worker.get(f"{LIST}alike/").content.decode()
 
 
 def test_who_is_let_in(town, worker):
-    one = add(town)
-    two = add(town)
-    far = add(town, at=town.at("6组1号", town.yx))
+    original = add(town)
+    duplicate = add(town)
+    other_communitys_person = add(town, at=town.at("6组1号", town.yx))
     stranger = client("worker", town.yx)
-    assert stranger.get(f"{LIST}{one.uuid}/same/").status_code == 404
-    assert worker.get(f"{LIST}{one.uuid}/same/", {"other": far.uuid}).status_code == 404
+
+    assert stranger.get(f"{LIST}{original.uuid}/same/").status_code == 404
+    assert worker.get(f"{LIST}{original.uuid}/same/", {"other": other_communitys_person.uuid}).status_code == 404
     for act in ("same", "different", "apart"):
-        assert stranger.post(f"{LIST}{one.uuid}/{act}/", {"other": two.uuid}).status_code == 404
-    for wrong in ("", "x", str(far.uuid)):
-        assert worker.post(f"{LIST}{one.uuid}/different/", {"other": wrong}).status_code == 404
+        assert stranger.post(f"{LIST}{original.uuid}/{act}/", {"other": duplicate.uuid}).status_code == 404
+    for invalid_uuid in ("", "x", str(other_communitys_person.uuid)):
+        assert worker.post(f"{LIST}{original.uuid}/different/", {"other": invalid_uuid}).status_code == 404
 
 
 @pytest.mark.parametrize("rows", [2, 20])
@@ -121,20 +139,24 @@ def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, mon
     for name in names:
         add(town, name, birth_year=1950, phone="13800001234" if name == "蔡明" else "")
         add(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
-    shown = []
+
+    shown_names = []
     for _name in names:
-        [(one, other)] = duplicates.list_likely_duplicate_people(town.worker)
-        shown.append(one.name)
-        actions.record_not_duplicates(one=one, other=other, by=town.worker, now=NOW)
-    assert shown == ["蔡明", "安心", "柏青"]
+        [(person, duplicate)] = duplicates.list_likely_duplicate_people(town.worker)
+        shown_names.append(person.name)
+        actions.record_not_duplicates(one=person, other=duplicate, by=town.worker, now=NOW)
+
+    assert shown_names == ["蔡明", "安心", "柏青"]
     assert duplicates.list_likely_duplicate_people(town.worker) == []
 
 
 def test_one_number_written_in_two_ways_is_no_question(town, worker):
-    one = add(town, phone="13800001234")
-    two = add(town, phone="138 0000 1234")
-    page = f"{LIST}{one.uuid}/same/"
-    assert 'name="phone"' not in worker.get(page, {"other": two.uuid}).content.decode()
+    original = add(town, phone="13800001234")
+    duplicate = add(town, phone="138 0000 1234")
+    merge_url = f"{LIST}{original.uuid}/same/"
+
+    assert 'name="phone"' not in worker.get(merge_url, {"other": duplicate.uuid}).content.decode()
+
     add(town, "李建国", phone="13900001234")
-    other = Person.objects.get(name="李建国")
-    assert 'name="phone"' in worker.get(page, {"other": other.uuid}).content.decode()
+    neighbour = Person.objects.get(name="李建国")
+    assert 'name="phone"' in worker.get(merge_url, {"other": neighbour.uuid}).content.decode()

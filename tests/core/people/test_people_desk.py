@@ -23,13 +23,14 @@ def worker(town):
     return client("worker", town.gh)
 
 
-def add(town, name="王桂芳", at=None, **more):
-    return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **more)
+def add(town, name="王桂芳", at=None, **details):
+    return actions.add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **details)
 
 
 def test_the_list_carries_no_numbers(town, worker):
     wang = add(town, phone="13800001234", birth_year=1944)
     body = worker.get(LIST, {"q": "３－２０１"}).content.decode()
+
     assert f'formaction="{LIST}{wang.uuid}/call/"' in body
     assert "138****1234" not in body
     assert "13800001234" not in body
@@ -40,28 +41,32 @@ def test_the_list_carries_no_numbers(town, worker):
 def test_who_is_let_in(town):
     wang = add(town)
     stranger = client("worker", town.yx)
-    passer = client("callback", town.gh)
+    caller = client("callback", town.gh)
+
     for address in (LIST, f"{LIST}new/", f"{LIST}{wang.uuid}/", f"{LIST}{wang.uuid}/edit/"):
-        assert passer.get(address).status_code == 404
+        assert caller.get(address).status_code == 404
     assert "王桂芳" not in stranger.get(LIST).content.decode()
     assert stranger.get(f"{LIST}{wang.uuid}/").status_code == 404
     for act in ("edit", "left", "consent", "withdraw", "delegation"):
         assert stranger.post(f"{LIST}{wang.uuid}/{act}/").status_code == 404
+
     steward = client("steward", town.street)  # reads, does not edit
     assert steward.get(f"{LIST}{wang.uuid}/").status_code == 200
     assert steward.post(f"{LIST}{wang.uuid}/edit/").status_code == 404
 
 
 def test_the_list_asks_the_same_few_questions(town, worker):
-    asked = []
+    query_counts = []
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
             add(town, f"居民{number:02}", at=town.at(f"3-{301 + number}"))
         worker.get(LIST)  # fills the caches that all pages share
         with no_query_per_row() as queries:
             assert f"共 {last} 项" in worker.get(LIST).content.decode()
-        asked.append(len(queries))
-    assert asked[0] == asked[1]
+        query_counts.append(len(queries))
+
+    assert query_counts[0] == query_counts[1]
+
     add(town, "第二十六位")
     assert 'rel="next"' in worker.get(LIST).content.decode()
 
@@ -69,41 +74,47 @@ def test_the_list_asks_the_same_few_questions(town, worker):
 @pytest.mark.parametrize("rows", [5, 25])
 def test_a_person_page_asks_the_same_few_questions(town, worker, rows):
     wang = add(town)
-    other = add(town, "女儿")
+    daughter = add(town, "女儿")
     for number in range(rows):
         actions.record_consent(person=wang, purpose="photo", wording=f"第{number}句", by=SYSTEM, now=NOW)
         actions.create_delegation(
-            principal=wang, delegate=other, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW
+            principal=wang, delegate=daughter, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW
         )
+
     with no_query_per_row():
         worker.get(f"{LIST}{wang.uuid}/")
 
 
-def form(town, **more):
-    return {"name": "王桂芳", "community": town.gh.pk, "door": "3-201", "birth_year": "1944", "phone": "", **more}
+def form(town, **overrides):
+    return {"name": "王桂芳", "community": town.gh.pk, "door": "3-201", "birth_year": "1944", "phone": "", **overrides}
 
 
 def test_another_telephone_typed_for_somebody_who_is_registered_is_named(town, worker):
     wang = add(town, phone="13800001234")
-    typed = {"name": "王桂芳", "community": str(town.gh.pk), "door": "3-201", "phone": "139 0000 5678"}
-    page = worker.post(f"{LIST}new/", typed, follow=True).content.decode()
+    form_data = {"name": "王桂芳", "community": str(town.gh.pk), "door": "3-201", "phone": "139 0000 5678"}
+    page = worker.post(f"{LIST}new/", form_data, follow=True).content.decode()
+
     assert "电话 139 0000 5678 与档案不一致，未保存" in page
+
     wang.refresh_from_db()
     assert wang.phone == "13800001234"
 
 
 def test_adding_and_finding_again(town, worker):
-    first = worker.post(f"{LIST}new/", form(town, key="k1"))
-    assert first.status_code == 302
-    again = worker.post(f"{LIST}new/", form(town, key="k2"), follow=True)
-    assert "已有档案" in again.content.decode()
+    first_response = worker.post(f"{LIST}new/", form(town, key="k1"))
+    assert first_response.status_code == 302
+
+    second_response = worker.post(f"{LIST}new/", form(town, key="k2"), follow=True)
+    assert "已有档案" in second_response.content.decode()
     assert Person.objects.count() == 1
 
 
 def test_people_of_one_name_are_told_apart_by_door(town, worker):
     add(town, birth_year=1944)
     page = worker.post(f"{LIST}new/", form(town, door="4-302", key="k"))
+
     assert page.status_code == 422
+
     body = page.content.decode()
     assert "3幢201" in body
     assert "都不是" in body
@@ -134,55 +145,70 @@ def based_on(page):
 def test_a_form_refused_for_another_reason_still_meets_the_colleagues_change(town, worker):
     wang = add(town)
     address = f"{LIST}{wang.uuid}/left/"
-    first = based_on(worker.get(address))
+    old_version = based_on(worker.get(address))
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
     own_community = worker.get(address).context["form"].fields["to"].prepare_value(town.gh)
-    refused = worker.post(address, {"on": "2026-01-05", "to": own_community, "based_on": first})
-    assert "档案已在该社区" in refused.text
-    again = worker.post(address, {"on": "2026-01-05", "based_on": based_on(refused)})
-    assert ("该档案已被他人修改" in again.text, Person.objects.get().left_on) == (True, None)
+    refused_response = worker.post(address, {"on": "2026-01-05", "to": own_community, "based_on": old_version})
+
+    assert "档案已在该社区" in refused_response.text
+
+    second_response = worker.post(address, {"on": "2026-01-05", "based_on": based_on(refused_response)})
+    assert ("该档案已被他人修改" in second_response.text, Person.objects.get().left_on) == (True, None)
 
 
 def test_the_version_on_her_record_guards_the_forms_that_change_it(town, worker):
     wang = add(town)
-    record = f"{LIST}{wang.uuid}/"
-    seen = based_on(worker.get(record))
+    record_url = f"{LIST}{wang.uuid}/"
+    old_version = based_on(worker.get(record_url))
     actions.update_person(person=wang, name="王桂英", by=SYSTEM, now=NOW)
-    assert "该档案已被他人修改" in worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": seen}).text
-    current = based_on(worker.get(record))
-    assert worker.post(f"{record}left/", {"on": "2026-01-05", "based_on": current}).status_code == 302
+
+    assert "该档案已被他人修改" in worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": old_version}).text
+
+    current_version = based_on(worker.get(record_url))
+    assert worker.post(f"{record_url}left/", {"on": "2026-01-05", "based_on": current_version}).status_code == 302
 
 
 def test_two_editors(town, worker):
     wang = add(town, birth_year=1944, phone="13800001234")
     address = f"{LIST}{wang.uuid}/edit/"
-    opened = worker.get(address)
-    assert "13800001234" not in opened.content.decode()
-    first = based_on(opened)
-    assert worker.post(address, form(town, door="3幢201", name="王桂英", based_on=first)).status_code == 302
-    late = worker.post(address, form(town, door="3幢201", name="王桂香", based_on=first))
-    assert late.status_code == 422
-    body = late.content.decode()
-    assert "王桂英" in body  # theirs
+    form_page = worker.get(address)
+
+    assert "13800001234" not in form_page.content.decode()
+
+    old_version = based_on(form_page)
+    assert worker.post(address, form(town, door="3幢201", name="王桂英", based_on=old_version)).status_code == 302
+
+    stale_response = worker.post(address, form(town, door="3幢201", name="王桂香", based_on=old_version))
+    assert stale_response.status_code == 422
+
+    body = stale_response.content.decode()
+    assert "王桂英" in body  # the first editor's value
     assert 'value="王桂香"' in body  # what was typed
     assert Person.objects.get().name == "王桂英"
-    assert worker.post(address, form(town, door="3幢201", name="王桂香", based_on=based_on(late))).status_code == 302
-    row = Person.objects.get()
-    assert (row.name, row.phone) == ("王桂香", "13800001234")
+    assert (
+        worker.post(address, form(town, door="3幢201", name="王桂香", based_on=based_on(stale_response))).status_code
+        == 302
+    )
+
+    person = Person.objects.get()
+    assert (person.name, person.phone) == ("王桂香", "13800001234")
 
 
 def test_editing_moves_and_forgets_the_number(town, worker):
     wang = add(town, phone="13800001234")
     address = f"{LIST}{wang.uuid}/edit/"
+
     assert worker.post(address, form(town, door="4-101", no_phone="on")).status_code == 302
-    row = Person.objects.select_related("place").get()
-    assert (row.place.name, row.phone) == ("4幢101", "")
+
+    person = Person.objects.select_related("place").get()
+    assert (person.place.name, person.phone) == ("4幢101", "")
     assert worker.post(address, form(town, door="88-1")).status_code == 422
 
 
 def test_leaving(town, worker):
     wang = add(town)
     address = f"{LIST}{wang.uuid}/left/"
+
     assert worker.get(address).status_code == 200
     assert worker.post(address, {"on": "2999-01-01"}).status_code == 422
     assert worker.post(address, {"on": "2025-01-01"}).status_code == 302
@@ -192,12 +218,15 @@ def test_leaving(town, worker):
 def test_consent_at_the_counter(town, worker):
     wang = add(town)
     address = f"{LIST}{wang.uuid}/"
+
     assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": ""}).status_code == 422
     assert worker.post(f"{address}consent/", {"purpose": "photo", "wording": "同意登照片"}).status_code == 302
     assert "同意登照片" in worker.get(address).content.decode()
+
     actions.record_consent(person=wang, purpose="photo", subject="GH-2", wording="这一张", by=SYSTEM, now=NOW)
     worker.post(f"{address}withdraw/", {"purpose": "photo", "subject": "GH-2"})
     assert Consent.objects.get(withdrawn_at=None).subject == "", "she took back one, not all"
+
     worker.post(f"{address}withdraw/", {"purpose": "photo", "subject": ""})
     assert not Consent.objects.filter(withdrawn_at=None).exists()
 
@@ -206,11 +235,13 @@ def test_a_childs_consent_is_asked_of_her_guardian(town, worker):
     child = add(town, "王小小", birth_year=2018)
     mother = add(town, "王妈妈")
     address = f"{LIST}{child.uuid}/"
-    yes = {"purpose": "photo", "wording": "同意登照片"}
-    assert "监护人" in worker.post(f"{address}consent/", yes).content.decode()
-    trust = {"delegate": "王妈妈", "purposes": ["photo", "voice"], "starts_on": "2020-01-01"}
-    assert worker.post(f"{address}delegation/", trust).status_code == 302
-    assert worker.post(f"{address}consent/", {**yes, "given_by": str(mother.uuid)}).status_code == 302
+    consent_form = {"purpose": "photo", "wording": "同意登照片"}
+
+    assert "监护人" in worker.post(f"{address}consent/", consent_form).content.decode()
+
+    delegation_form = {"delegate": "王妈妈", "purposes": ["photo", "voice"], "starts_on": "2020-01-01"}
+    assert worker.post(f"{address}delegation/", delegation_form).status_code == 302
+    assert worker.post(f"{address}consent/", {**consent_form, "given_by": str(mother.uuid)}).status_code == 302
     assert Consent.objects.get().given_by == mother
     assert worker.post(f"/desk/delegation/{Delegation.objects.get().uuid}/end/").status_code == 302
     assert Delegation.objects.get().ends_on is not None
@@ -221,12 +252,13 @@ def test_a_delegate_of_a_common_name_needs_a_door(town, worker):
     add(town, "李明")
     add(town, "李明", at=town.at("4-101"))
     address = f"{LIST}{wang.uuid}/delegation/"
-    trust = {"delegate": "李明", "purposes": ["voice"], "starts_on": "2026-01-01"}
-    page = worker.post(address, trust)
+    delegation_form = {"delegate": "李明", "purposes": ["voice"], "starts_on": "2026-01-01"}
+    page = worker.post(address, delegation_form)
+
     assert page.status_code == 422
     assert "4幢101" in page.content.decode()
-    assert worker.post(address, {**trust, "delegate_door": "4幢101"}).status_code == 302
-    assert worker.post(address, {**trust, "delegate": "没有的人"}).status_code == 422
+    assert worker.post(address, {**delegation_form, "delegate_door": "4幢101"}).status_code == 302
+    assert worker.post(address, {**delegation_form, "delegate": "没有的人"}).status_code == 422
 
 
 def test_hostile_names_are_only_text(town, worker):
@@ -236,38 +268,44 @@ def test_hostile_names_are_only_text(town, worker):
 
 def test_of_those_of_her_name_nobody_is_chosen_until_somebody_is(town, worker):
     wang = add(town)
-    asked = worker.post(f"{LIST}new/", form(town, door="4-302", key="k"))
-    page = asked.content.decode()
-    assert asked.status_code == 422
+    response = worker.post(f"{LIST}new/", form(town, door="4-302", key="k"))
+    page = response.content.decode()
+
+    assert response.status_code == 422
+
     radios = re.findall(r'<input type="radio" name="person"[^>]*>', page)
     assert len(radios) == 2
-    assert not [one for one in radios if "checked" in one]
+    assert not [radio for radio in radios if "checked" in radio]
     assert "autofocus" in radios[0]
+
     buttons = re.findall(r"<button[^>]*>", page.partition('name="person"')[2])
-    assert "name=" not in buttons[0]  # what Enter presses answers nothing
+    assert "name=" not in buttons[0]  # Enter presses the first button, which must not answer the question
     assert Person.objects.count() == 1
-    hers = worker.post(f"{LIST}new/", form(town, door="4-302", key="k", person=str(wang.uuid)))
-    assert hers.headers["Location"].endswith(f"/{wang.uuid}/")
+
+    answered_response = worker.post(f"{LIST}new/", form(town, door="4-302", key="k", person=str(wang.uuid)))
+    assert answered_response.headers["Location"].endswith(f"/{wang.uuid}/")
     assert Person.objects.count() == 1
 
 
 def test_none_of_them_is_an_answer_about_one_name_and_door(town, worker):
     add(town)
     page = worker.post(f"{LIST}new/", form(town, door="4-302", key="k")).content.decode()
-    none = re.findall(r'name="person" value="(new[^"]*)"', page)[0]
-    assert worker.post(f"{LIST}new/", form(town, door="4-303", key="k", person=none)).status_code == 422
-    assert worker.post(f"{LIST}new/", form(town, door="4-302", key="k", person=none)).status_code == 302
+    none_of_them = re.findall(r'name="person" value="(new[^"]*)"', page)[0]
+
+    assert worker.post(f"{LIST}new/", form(town, door="4-303", key="k", person=none_of_them)).status_code == 422
+    assert worker.post(f"{LIST}new/", form(town, door="4-302", key="k", person=none_of_them)).status_code == 302
     assert Person.objects.count() == 2
 
 
 def test_of_two_who_may_act_for_her_one_is_chosen(town, worker):
     wang = add(town)
-    first = add(town, "王小明", birth_year=1970)
-    second = add(town, "王小明", birth_year=1972)
+    older_namesake = add(town, "王小明", birth_year=1970)
+    younger_namesake = add(town, "王小明", birth_year=1972)
     address = f"{LIST}{wang.uuid}/delegation/"
-    trust = {"delegate": "王小明", "purposes": ["voice"]}
-    trust["starts_on"] = TODAY.isoformat()
-    page = worker.post(address, trust).content.decode()
+    delegation_form = {"delegate": "王小明", "purposes": ["voice"]}
+    delegation_form["starts_on"] = TODAY.isoformat()
+    page = worker.post(address, delegation_form).content.decode()
+
     assert page.count('type="radio" name="delegate_is"') == 2
-    assert worker.post(address, {**trust, "delegate_is": str(second.uuid)}).status_code == 302
-    assert Delegation.objects.get().delegate == second != first
+    assert worker.post(address, {**delegation_form, "delegate_is": str(younger_namesake.uuid)}).status_code == 302
+    assert Delegation.objects.get().delegate == younger_namesake != older_namesake

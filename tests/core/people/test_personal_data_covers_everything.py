@@ -153,8 +153,10 @@ def covered() -> set[str]:
 
 
 def test_every_model_is_covered_or_has_a_reason() -> None:
-    missing = {label for label in labels() - covered() - set(NOBODY) if not apps.get_model(label)._meta.auto_created}
-    assert not missing, "a model that may hold a person: cover it in a holding, or say why it holds nobody"
+    uncovered_labels = {
+        label for label in labels() - covered() - set(NOBODY) if not apps.get_model(label)._meta.auto_created
+    }
+    assert not uncovered_labels, "a model that may hold a person: cover it in a holding, or say why it holds nobody"
     assert not covered() & set(NOBODY), "a reason for a model that a part covers"
     assert not covered() - labels(), "a part covers a model that is not there"
     assert not set(NOBODY) - labels() - {"jobs.Job"}, "a reason for a model that is not there"
@@ -162,7 +164,7 @@ def test_every_model_is_covered_or_has_a_reason() -> None:
 
 def test_whatever_points_at_a_person_is_covered() -> None:
     """A reason is no excuse for a model with a foreign key to a person or a login's person."""
-    pointing = {
+    referring_labels = {
         model._meta.label
         for model in apps.get_models()
         for field in model._meta.get_fields()
@@ -171,8 +173,9 @@ def test_whatever_points_at_a_person_is_covered() -> None:
         and getattr(field.related_model, "_meta", None)
         and field.related_model._meta.label in {"people.Person", "access.Login", "voice.Voice", "records.Sealed"}
     }
-    assert {"voice.Voice", "meetings.Attendance", "access.Card", "people.Consent"} <= pointing
-    assert not pointing - covered() - {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}
+
+    assert {"voice.Voice", "meetings.Attendance", "access.Card", "people.Consent"} <= referring_labels
+    assert not referring_labels - covered() - {"voice.VoiceLink", "voice.Sheet", "records.SealKey"}
 
 
 def test_the_person_herself_goes_last_and_every_part_has_a_title() -> None:

@@ -53,35 +53,40 @@ def read_number(person):
 
 def test_the_number_is_shown_only_on_a_press_which_is_logged(roll, worker):
     shen = roll["shen91"]
-    for rest in ("", "number/", "particulars/", "edit/"):
-        assert SHEN not in worker.get(url(shen, rest)).text
+
+    for subpage in ("", "number/", "particulars/", "edit/"):
+        assert SHEN not in worker.get(url(shen, subpage)).text
     assert worker.get(url(shen, "number/show/")).status_code == 405
     assert not Look.objects.filter(field="identity").exists()
-    shown = worker.post(url(shen, "number/show/"))
-    assert SHEN in shown.text
-    assert "no-store" in shown["Cache-Control"]
+
+    response = worker.post(url(shen, "number/show/"))
+    assert SHEN in response.text
+    assert "no-store" in response["Cache-Control"]
     assert list(Look.objects.filter(field="identity").values_list("subject", "purpose")) == [
         (shen.uuid, "办事时核对身份")
     ]
 
 
 def test_a_number_fills_in_birth_date_and_sex(world, worker):
-    her = actions.add_person(name="沈桂英", place=world.door, birth_year=1935, **HOW)
-    page = worker.post(url(her, "number/"), {"number": " 990101 19350308 0124"}, follow=True).text
+    person = actions.add_person(name="沈桂英", place=world.door, birth_year=1935, **HOW)
+    page = worker.post(url(person, "number/"), {"number": " 990101 19350308 0124"}, follow=True).text
+
     assert "已自动填入：1935-03-08 生，女。" in page
-    assert Person.objects.values_list("birth_date", "sex").get(pk=her.pk) == (date(1935, 3, 8), "female")
+    assert Person.objects.values_list("birth_date", "sex").get(pk=person.pk) == (date(1935, 3, 8), "female")
 
 
 @pytest.mark.parametrize(("right", "stored"), [("number", (date(1935, 3, 8), 1935)), ("record", (None, 1944))])
 def test_a_number_that_disagrees_is_asked_about(world, worker, right, stored):
-    her = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **HOW)
-    asked = worker.post(url(her, "number/"), {"number": SHEN})
-    assert (asked.status_code, read_number(her)) == (422, None)
-    assert "身份证号中的出生日期为 1935-03-08，档案中为 1944。" in asked.text
-    assert "以身份证号为准，同时更正档案" in asked.text
-    worker.post(url(her, "number/"), {"number": SHEN, "right": right})
-    assert Person.objects.values_list("birth_date", "birth_year").get(pk=her.pk) == stored
-    assert read_number(her) == SHEN
+    person = actions.add_person(name="沈桂英", place=world.door, birth_year=1944, **HOW)
+    response = worker.post(url(person, "number/"), {"number": SHEN})
+
+    assert (response.status_code, read_number(person)) == (422, None)
+    assert "身份证号中的出生日期为 1935-03-08，档案中为 1944。" in response.text
+    assert "以身份证号为准，同时更正档案" in response.text
+
+    worker.post(url(person, "number/"), {"number": SHEN, "right": right})
+    assert Person.objects.values_list("birth_date", "birth_year").get(pk=person.pk) == stored
+    assert read_number(person) == SHEN
 
 
 @pytest.mark.parametrize(
@@ -108,23 +113,26 @@ def test_a_number_can_be_deleted(roll, worker):
 
 def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll, worker):
     lu = roll["lu"]
-    said = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
-    asked = worker.post(url(lu, "particulars/"), said)
-    assert (asked.status_code, "仍按所填内容保存" in asked.text) == (422, True)
-    assert worker.post(url(lu, "particulars/"), said | {"despite_number": "on"}).status_code == 302
+    form_data = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
+    response = worker.post(url(lu, "particulars/"), form_data)
+
+    assert (response.status_code, "仍按所填内容保存" in response.text) == (422, True)
+    assert worker.post(url(lu, "particulars/"), form_data | {"despite_number": "on"}).status_code == 302
+
     lu.refresh_from_db()
     assert (lu.birth_year, lu.relation, lu.ethnicity, lu.hukou_area) == (1947, "", "回族", "rural")
-    assert worker.post(url(lu, "particulars/"), said | {"based_on": "an older one"}).status_code == 422
-    assert "不能填写身份证号" in worker.post(url(lu, "particulars/"), said | {"hukou_address": f"六组{SHEN}"}).text
-    assert "不能晚于今天" in worker.post(url(lu, "particulars/"), said | {"birth_date": "2140-01-01"}).text
+    assert worker.post(url(lu, "particulars/"), form_data | {"based_on": "an older one"}).status_code == 422
+    assert "不能填写身份证号" in worker.post(url(lu, "particulars/"), form_data | {"hukou_address": f"六组{SHEN}"}).text
+    assert "不能晚于今天" in worker.post(url(lu, "particulars/"), form_data | {"birth_date": "2140-01-01"}).text
 
 
 def test_another_year_of_birth_drops_the_day_and_the_same_year_keeps_it(roll):
     assert actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1946, **HOW).birth_date == date(
         1946, 6, 30
     )
-    edited = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1945, **HOW)
-    assert (edited.birth_year, edited.birth_date) == (1945, None)
+
+    edited_person = actions.update_person(person=roll["lu"], name="陆阿根", birth_year=1945, **HOW)
+    assert (edited_person.birth_year, edited_person.birth_date) == (1945, None)
 
 
 def test_two_different_numbers_forbid_a_merge(roll):
@@ -141,34 +149,38 @@ def test_a_merge_carries_everything_over_and_can_be_taken_back(roll, world):
     add_resident_mark(person=twin, kind="disabled", **HOW)
 
     def read(person):
-        row = Person.records.get(pk=person.pk)
-        marks = sorted(row.marks.values_list("kind", "value"))
+        record = Person.records.get(pk=person.pk)
+        marks = sorted(record.marks.values_list("kind", "value"))
         return (
-            row.birth_date,
-            row.sex,
-            row.ethnicity,
-            row.hukou_address,
-            read_number(row),
+            record.birth_date,
+            record.sex,
+            record.ethnicity,
+            record.hukou_address,
+            read_number(record),
             marks,
-            len(list_data_handovers(row)),
+            len(list_data_handovers(record)),
         )
 
-    before = read(twin), read(wu)
+    details_before = read(twin), read(wu)
     actions.merge_people(keep=twin, other=wu, **HOW)
+
     marks = [("dibao", ""), ("disabled", "二级")]
     assert read(twin) == (date(1943, 1, 20), "female", "回族", "六组", "990101194301200620", marks, 1)
+
     actions.unmerge_people(merge=Merge.objects.get(), **HOW)
-    assert (read(twin), read(wu)) == before
+    assert (read(twin), read(wu)) == details_before
 
 
 def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
-    elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **HOW)
-    set_identity_number(person=elsewhere, number=SHEN, **HOW)
+    person_elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **HOW)
+    set_identity_number(person=person_elsewhere, number=SHEN, **HOW)
     namesake = actions.add_person(name="沈桂英", place=roll["shen91"].place, birth_year=1935, **HOW)
-    assert list_likely_duplicate_people(world.clerk) == [(roll["shen91"], elsewhere), (roll["shen91"], namesake)]
+
+    assert list_likely_duplicate_people(world.clerk) == [(roll["shen91"], person_elsewhere), (roll["shen91"], namesake)]
+
     set_identity_number(person=namesake, number=OTHER, **HOW)
     assert (list_likely_duplicate_people(world.clerk), list_likely_duplicate_people(world.worker)) == (
-        [(roll["shen91"], elsewhere)],
+        [(roll["shen91"], person_elsewhere)],
         [],
     )
 
@@ -176,6 +188,7 @@ def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
 def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_handover(roll):
     wu = update_personal_details(person=roll["wu"], values={"ethnicity": "回族", "hukou_kind": "rural"}, **HOW)
     log_data_handover([wu], recipient="区残联", purpose="核发补贴", columns=["姓名"], viewer=SYSTEM, now=NOON)
+
     assert {(row.what, row.text) for part in personal_data.collect_personal_data(wu) for row in part.rows} >= {
         ("出生日期", "1943-01-20"),
         ("性别", "女"),
@@ -186,19 +199,22 @@ def test_her_copy_has_all_of_it_and_her_erasure_leaves_only_the_count_of_a_hando
         ("登记的情况", "残疾 · 二级"),
         ("提供给其他单位", "已提供给区残联，用于核发补贴。内容：姓名"),
     }
+
     erasure.erase_person(person=wu, **HOW)
     assert (read_number(wu), Mark.objects.filter(person=wu.pk).count()) == (None, 0)
     assert [(row.count, row.subjects.count()) for row in Handover.objects.all()] == [(1, 0)]
 
 
 def find_key_findings():
-    return [one.code for one in database.check_database(timezone.now()) if one.code.startswith("identity")]
+    return [finding.code for finding in database.check_database(timezone.now()) if finding.code.startswith("identity")]
 
 
 def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
     settings.SECRET_KEY = "a new one " * 6
+
     assert (list_numbers_under_old_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
+
     run_minute_tick(timezone.now())
     settings.SECRET_KEY_FALLBACKS = []
     assert (read_number(roll["shen91"]), find_key_findings()) == (SHEN, [])
@@ -209,8 +225,10 @@ def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world,
     worker = signed_in("gh-worker", "worker", world.gh)
     shen = roll["shen91"]
     page = worker.get(url(shen)).text
+
     assert ("加密密钥丢失" in page, "低保" in page, "查看号码" in page) == (True, True, False)
     assert "没有可读取的身份证号" in worker.post(url(shen, "number/show/"), follow=True).text
     assert find_key_findings() == ["identity-key"]
+
     worker.post(url(shen, "number/"), {"number": SHEN})
     assert read_number(shen) == SHEN

@@ -1,4 +1,4 @@
-"""Telephone numbers as people write them; two at once, years and slips of the finger are asked about."""
+"""Cleaning phone numbers: usual spellings are accepted; two numbers, years and typing errors are refused."""
 
 from __future__ import annotations
 

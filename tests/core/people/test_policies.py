@@ -44,8 +44,10 @@ from tests.access.town import NOW
 )
 def test_person(town):
     def merged(*, two_homes):
-        kept = town.add_person(at=town.there)
-        return town.make(Merge, kept=kept, other=town.add_person(merged_into=kept), two_homes=two_homes).kept
+        kept_person = town.add_person(at=town.there)
+        return town.make(
+            Merge, kept=kept_person, other=town.add_person(merged_into=kept_person), two_homes=two_homes
+        ).kept
 
     return {
         "the resident": town.resident,

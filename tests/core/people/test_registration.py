@@ -26,13 +26,14 @@ def town():
     return build()
 
 
-def add(town, name="王桂芳", at=None, **more):
-    return add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **more)
+def add(town, name="王桂芳", at=None, **details):
+    return add_person(name=name, place=at or town.door, by=SYSTEM, now=NOW, **details)
 
 
 def test_she_lives_in_the_household_of_her_door(town):
     wang = add(town)
     son = add(town, "王小强")
+
     assert wang.household == son.household
     assert queries.list_household_members(wang, viewer=town.worker) == [wang, son]
     assert Household.objects.get(door=town.door) == wang.household
@@ -40,12 +41,14 @@ def test_she_lives_in_the_household_of_her_door(town):
 
 
 def test_two_households_behind_one_door_are_chosen_by_hand(town):
-    first = Household.objects.create(door=town.door, label="东间")
+    east_household = Household.objects.create(door=town.door, label="东间")
     Household.objects.create(door=town.door, label="西间")
+
     assert add(town).household is None
-    assert add(town, "李", household=first).household == first
+    assert add(town, "李", household=east_household).household == east_household
+
     with pytest.raises(Refusal):
-        add(town, "李", at=town.at("3-202"), household=first)
+        add(town, "李", at=town.at("3-202"), household=east_household)
 
 
 @pytest.mark.parametrize("name", ["𠮷田𣑊", "阿依古丽·买买提", "👵奶奶", "O'Brien <b>", "长" * 120])
@@ -92,41 +95,45 @@ def test_the_same_token_registers_once(town):
 
 
 def test_find_or_add_knows_her_at_her_door(town):
-    first = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
-    again = find_or_add_person(name="王 桂芳", place=town.door, by=town.worker, now=NOW)
-    assert first.added
-    assert (again.person, again.added) == (first.person, False)
+    first_lookup = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
+    second_lookup = find_or_add_person(name="王 桂芳", place=town.door, by=town.worker, now=NOW)
+
+    assert first_lookup.added
+    assert (second_lookup.person, second_lookup.added) == (first_lookup.person, False)
 
 
 def test_the_same_name_behind_another_door_is_asked_about(town):
     wang = add(town, birth_year=1944, phone="138 0000 1234")
-    found = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW)
-    assert found.person is None
-    assert [(row.person, row.door, row.birth_year, row.phone) for row in found.candidates] == [
-        (wang, "3幢201", 1944, "138****1234")
-    ]
-    other = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW, another=True)
-    assert other.added
-    assert other.person != wang
+    lookup = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW)
+
+    assert lookup.person is None
+    assert [
+        (candidate.person, candidate.door, candidate.birth_year, candidate.phone) for candidate in lookup.candidates
+    ] == [(wang, "3幢201", 1944, "138****1234")]
+
+    forced_lookup = find_or_add_person(name="王桂芳", place=town.at("4-1"), by=town.worker, now=NOW, another=True)
+    assert forced_lookup.added
+    assert forced_lookup.person != wang
 
 
 def test_another_year_of_birth_is_another_person(town):
     add(town, birth_year=1944)
-    found = find_or_add_person(name="王桂芳", place=town.door, birth_year=1971, by=town.worker, now=NOW)
-    assert found.added
+    lookup = find_or_add_person(name="王桂芳", place=town.door, birth_year=1971, by=town.worker, now=NOW)
+    assert lookup.added
 
 
 def test_the_telephone_tells_who_it_is(town):
     wang = add(town, phone="13800001234")
-    found = find_or_add_person(name="王桂芳", place=town.gh, phone="138-0000-1234", by=town.worker, now=NOW)
-    assert found.person == wang
+    lookup = find_or_add_person(name="王桂芳", place=town.gh, phone="138-0000-1234", by=town.worker, now=NOW)
+    assert lookup.person == wang
 
 
 def test_two_of_one_name_behind_one_door(town):
-    old = add(town, birth_year=1944)
-    young = add(town, birth_year=1980)
-    found = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
-    assert [row.person for row in found.candidates] == [old, young]
+    older_person = add(town, birth_year=1944)
+    younger_person = add(town, birth_year=1980)
+    lookup = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
+
+    assert [candidate.person for candidate in lookup.candidates] == [older_person, younger_person]
 
 
 def test_another_community_is_not_asked_about(town):
@@ -136,23 +143,33 @@ def test_another_community_is_not_asked_about(town):
 
 def test_moving_takes_the_household_along(town):
     wang = add(town)
-    to = town.at("4-302")
-    moved = move_person(person=wang, to=to, by=town.worker, now=NOW)
-    assert (moved.place, moved.place_path, moved.household.door) == (to, "BG/GH/4/302/", to)
-    for there, by in ((town.yx, town.stranger), (town.at("6-1", town.yx), town.worker)):
+    new_door = town.at("4-302")
+    moved_person = move_person(person=wang, to=new_door, by=town.worker, now=NOW)
+
+    assert (moved_person.place, moved_person.place_path, moved_person.household.door) == (
+        new_door,
+        "BG/GH/4/302/",
+        new_door,
+    )
+
+    for destination, by in ((town.yx, town.stranger), (town.at("6-1", town.yx), town.worker)):
         with pytest.raises(Http404):
-            move_person(person=wang, to=there, by=by, now=NOW)
-    handed = move_person(person=wang, to=town.yx, by=town.worker, now=NOW)
-    assert (handed.place_path, handed.household) == (town.yx.path, None)
+            move_person(person=wang, to=destination, by=by, now=NOW)
+
+    handed_over_person = move_person(person=wang, to=town.yx, by=town.worker, now=NOW)
+    assert (handed_over_person.place_path, handed_over_person.household) == (town.yx.path, None)
 
 
 def test_who_left_is_found_no_more_and_may_come_back(town):
     wang = add(town)
     record_departure(person=wang, on=date(2026, 11, 1), by=town.worker, now=NOW)
+
     assert not queries.search_people("王", viewer=town.worker).exists()
     assert queries.list_current_residents(date(2026, 10, 31)).get() == wang
+
     move_person(person=wang, to=town.door, by=town.worker, now=NOW)
     assert queries.search_people("王", viewer=town.worker).get() == wang
+
     for day in (date(1899, 1, 1), date(2026, 11, 25), date(2999, 1, 1)):
         with pytest.raises(Refusal):
             record_departure(person=wang, on=day, by=town.worker, now=NOW)
@@ -160,12 +177,13 @@ def test_who_left_is_found_no_more_and_may_come_back(town):
 
 def test_an_edit_tells_when_somebody_was_faster(town):
     wang = add(town)
-    before = compute_person_version(wang)
-    update_person(person=wang, name="王桂英", phone="110", by=town.worker, now=NOW, based_on=before)
+    old_version = compute_person_version(wang)
+    update_person(person=wang, name="王桂英", phone="110", by=town.worker, now=NOW, based_on=old_version)
     with pytest.raises(Changed):
-        update_person(person=wang, name="王桂香", by=town.worker, now=NOW, based_on=before)
-    row = Person.objects.get()
-    assert (row.name, row.name_key, row.phone) == ("王桂英", "王桂英", "110")
+        update_person(person=wang, name="王桂香", by=town.worker, now=NOW, based_on=old_version)
+    person = Person.objects.get()
+
+    assert (person.name, person.name_key, person.phone) == ("王桂英", "王桂英", "110")
 
 
 @pytest.mark.parametrize("text", ["王", "桂芳", "3-201", "３幢２０１", "3幢", "3幢201", "３栋2单元201"])

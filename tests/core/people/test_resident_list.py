@@ -28,9 +28,9 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 @prebuilt
 def world() -> World:
-    made = build()
+    town = build()
     Person.objects.all().delete()
-    return made
+    return town
 
 
 @pytest.fixture
@@ -44,38 +44,42 @@ def worker(world: World, roll: Roll) -> Client:
 
 
 def list_names(browser: Client, query: str) -> list[str]:
-    answer = browser.get(f"/desk/people/?{query}")
-    assert answer.status_code == 200
-    return sorted(row[0].split()[0] for row in read_rows(answer.text))
+    response = browser.get(f"/desk/people/?{query}")
+    assert response.status_code == 200
+    return sorted(row[0].split()[0] for row in read_rows(response.text))
 
 
 def test_who_turns_80_next_month_is_one_view(roll: Roll, worker: Client) -> None:
     next_month = to_local_date(timezone.now()).replace(day=1) + timedelta(days=32)
-    born = date(next_month.year - 80, next_month.month, 15)
+    birth_date = date(next_month.year - 80, next_month.month, 15)
     Person.objects.update(birth_date=date(1990, 1, 1), birth_year=1990)
-    Person.objects.filter(pk=roll["gu"].pk).update(birth_date=born, birth_year=born.year)
-    Person.objects.filter(pk=roll["lu"].pk).update(birth_date=None, birth_year=born.year)
+    Person.objects.filter(pk=roll["gu"].pk).update(birth_date=birth_date, birth_year=birth_date.year)
+    Person.objects.filter(pk=roll["lu"].pk).update(birth_date=None, birth_year=birth_date.year)
     (tab,) = lxml.html.fromstring(compact_markup(worker.get("/desk/people/").text)).xpath(
         "//main//a[text()='下月满 80 岁']/@href"
     )
     page = worker.get(tab).text
+
     assert [row[0] for row in read_rows(page)] == ["顾秀珍"]
     assert "另有 1 人因资料不全" in page
+
     (link,) = lxml.html.fromstring(page).xpath("//a[text()='查看名单']/@href")
     assert list_names(worker, link.removeprefix("?")) == ["陆阿根"]
 
 
 def test_who_lives_alone_in_a_grid_is_listed_logged_and_saved(world: World, roll: Roll, worker: Client) -> None:
-    _first, second = build_grids(world.gh, roll)
-    query = f"mark=alone&grid={second.uuid}&on=2026-06-30"
+    _first_grid, second_grid = build_grids(world.gh, roll)
+    query = f"mark=alone&grid={second_grid.uuid}&on=2026-06-30"
     with no_query_per_row():
         (row,) = read_rows(worker.get(f"/desk/people/?{query}").text)
     assert [*row[:2], *row[3:6]] == ["沈桂英", "桂花新村301", "68 岁", "第2网格", "独居"]
-    looked = set(Look.objects.filter(field="marks").values_list("subject", flat=True))
-    assert looked == {roll["shen68"].uuid, roll["shen91"].uuid}  # the other is counted under her grid
+
+    logged_subjects = set(Look.objects.filter(field="marks").values_list("subject", flat=True))
+    assert logged_subjects == {roll["shen68"].uuid, roll["shen91"].uuid}  # the other is counted under her grid
+
     worker.post(f"/desk/views/?list=/desk/people/%3F{query.replace('&', '%26')}", {"name": "二网格独居"})
-    saved = Selection.from_query(SavedView.objects.get().query)
-    assert list(saved.run(world.worker, timezone.now()).people) == [roll["shen68"]]
+    saved_selection = Selection.from_query(SavedView.objects.get().query)
+    assert list(saved_selection.run(world.worker, timezone.now()).people) == [roll["shen68"]]
 
 
 @pytest.mark.parametrize(
@@ -119,8 +123,10 @@ def test_a_question_that_is_not_understood_has_no_rows_and_no_file(worker: Clien
 def test_the_administrator_learns_no_mark(world: World, roll: Roll) -> None:
     steward = client("steward", world.street)
     door = roll["wu"].place
+
     for query in ("mark=alone", "mark.alone=yes", "mark.alone=no", "also=mark:alone", "mark=alone&uncounted=1"):
         assert list_names(steward, query) == []
+
     for url in ("people/?sex=female", f"buildings/{door.parent.uuid}/?by=marks", f"households/{door.uuid}/"):
         page = steward.get(f"/desk/{url}").text
         assert "吴月娥" in page or "周德明" in page
@@ -136,9 +142,12 @@ def test_the_list_of_everybody_shows_no_marks(worker: Client) -> None:
 def test_the_building_shows_marks_and_counts_that_link_to_their_people(roll: Roll, worker: Client) -> None:
     with no_query_per_row():
         page = lxml.html.fromstring(worker.get(f"/desk/buildings/{roll.buildings['2'].uuid}/?by=marks").text)
+
     (door,) = page.xpath("//a[contains(@class, 'door')]")
+
     assert (door.get("class"), door.findtext("em").split()) == ("door is-tone-lake", ["低保", "残疾", "高龄"])
     assert Look.objects.filter(field="marks").count() == 3
+
     counts = {link.text_content(): link.get("href") for link in page.xpath("//*[@class='tally']//a")}
     assert {label: list_names(worker, href.partition("?")[2]) for label, href in counts.items()} == {
         "低保 3 人": ["吴月娥", "周建华", "周德明"],

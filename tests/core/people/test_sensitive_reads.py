@@ -38,7 +38,9 @@ def test_numbers_are_read_for_her_own_community_and_each_look_is_logged(world, r
     assert read_identity_numbers(people, viewer=world.worker, purpose="填表", now=NOON) == {
         people[0].pk: "990101193503080124"
     }
-    assert {(row.subject, row.field) for row in Look.objects.all()} == {(one.uuid, "identity") for one in people[:2]}
+    assert {(access.subject, access.field) for access in Look.objects.all()} == {
+        (person.uuid, "identity") for person in people[:2]
+    }
 
 
 def test_the_administrator_gets_neither_numbers_nor_marks(roll):
@@ -56,9 +58,12 @@ def test_a_mark_holds_until_its_last_day(world, roll):
 
     assert alone(date(2026, 3, 31)) == {roll["shen91"], roll["shen68"], roll["jiang"]}
     assert alone(date(2026, 4, 1)) == {roll["shen91"], roll["shen68"]}
-    found = read_resident_marks([roll["wu"], roll["jiang"]], viewer=world.worker, purpose="填表", now=NOON, on=DAY)
-    assert {kind: mark.value for kind, mark in found[roll["wu"].pk].items()} == {"dibao": "", "disabled": "二级"}
-    assert found[roll["jiang"].pk] == {}
+
+    marks_by_pk = read_resident_marks(
+        [roll["wu"], roll["jiang"]], viewer=world.worker, purpose="填表", now=NOON, on=DAY
+    )
+    assert {kind: mark.value for kind, mark in marks_by_pk[roll["wu"].pk].items()} == {"dibao": "", "disabled": "二级"}
+    assert marks_by_pk[roll["jiang"].pk] == {}
 
 
 def test_numbers_are_read_and_matched_under_a_former_key_and_not_without_it(world, roll, settings):
@@ -71,6 +76,7 @@ def test_numbers_are_read_and_matched_under_a_former_key_and_not_without_it(worl
     assert find_people_by_identity_numbers(["990101194606300315"], viewer=world.worker) == {
         "990101194606300315": [roll["lu"].pk]
     }
+
     settings.SECRET_KEY_FALLBACKS = []
     assert (read(), list_undecryptable_numbers().count()) == (None, 11)
 
@@ -81,11 +87,12 @@ def test_a_ciphertext_copied_into_another_row_is_not_read(world, roll):
 
 
 def test_a_handover_is_kept_for_each_person_in_it(world, roll):
-    said = {"purpose": "发高龄津贴", "columns": ["姓名", "身份证号"], "viewer": world.worker, "now": NOON}
+    handover_args = {"purpose": "发高龄津贴", "columns": ["姓名", "身份证号"], "viewer": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="接收单位"):
-        log_data_handover([roll["lu"]], recipient=" ", **said)
-    log_data_handover([roll["lu"], roll["wu"]], recipient="区民政局", **said)
-    assert [describe_handover(row) for row in list_data_handovers(roll["wu"])] == [
+        log_data_handover([roll["lu"]], recipient=" ", **handover_args)
+    log_data_handover([roll["lu"], roll["wu"]], recipient="区民政局", **handover_args)
+
+    assert [describe_handover(handover) for handover in list_data_handovers(roll["wu"])] == [
         "已提供给区民政局，用于发高龄津贴。内容：姓名、身份证号"
     ]
     assert not list_data_handovers(roll["gu"])

@@ -55,28 +55,32 @@ class Simulation:
     def save_form(self):
         if not self.open_forms:
             return
-        name, form, opened = self.open_forms.pop(self.chance.randrange(len(self.open_forms)))
+
+        name, form, facts_when_opened = self.open_forms.pop(self.chance.randrange(len(self.open_forms)))
         number = next(self.counter)
         changes = {"door": f"3幢7{number}", "phone": f"139000000{number}", "birth_year": 1940 + number}
         field = self.chance.choice(list(changes))
 
-        answer = form.send(**{field: changes[field]})
+        page = form.send(**{field: changes[field]})
 
-        is_conflict = opened[field] != self.truth[name][field]
-        assert ("同事刚将此项改为" in answer.text) == is_conflict
-        assert answer.status == (422 if is_conflict else 200)
-        self.stale_saves += opened != self.truth[name]
+        is_conflict = facts_when_opened[field] != self.truth[name][field]
+        assert ("同事刚将此项改为" in page.text) == is_conflict
+        assert page.status == (422 if is_conflict else 200)
+        self.stale_saves += facts_when_opened != self.truth[name]
+
         if is_conflict and self.chance.random() < 0.5:
             return
         if is_conflict:
-            answer.submit()
+            page.submit()
         self.truth[name][field] = changes[field]
 
     def edit_cell(self):
         name = self.choose_living()
         remark = f"第{next(self.counter)}次上门"
         page = self.street.open("/desk/people/", self.chance.choice(WORKERS))
+
         assert save_cell(page, name, "mark.remark", remark, self.truth[name]["remark"])["value"] == remark
+
         self.truth[name]["remark"] = remark
 
     def record_death(self):
@@ -109,13 +113,19 @@ class Simulation:
 
 @pytest.mark.parametrize("seed", [1, 2])
 def test_no_edit_is_lost_and_nobody_is_doubled(street, seed):
-    run = Simulation(street, seed)
-    weights = {run.open_form: 8, run.save_form: 6, run.edit_cell: 2, run.record_death: 1, run.import_old_list: 3}
+    simulation = Simulation(street, seed)
+    weights = {
+        simulation.open_form: 8,
+        simulation.save_form: 6,
+        simulation.edit_cell: 2,
+        simulation.record_death: 1,
+        simulation.import_old_list: 3,
+    }
 
-    for step in run.chance.choices(list(weights), list(weights.values()), k=STEPS):
+    for step in simulation.chance.choices(list(weights), list(weights.values()), k=STEPS):
         step()
-        assert run.read_roll() == list(run.truth.items()), step.__name__
+        assert simulation.read_roll() == list(simulation.truth.items()), step.__name__
 
-    assert run.stale_saves >= 3
-    assert len(run.old_lists) > 2
+    assert simulation.stale_saves >= 3
+    assert len(simulation.old_lists) > 2
     assert list_verify_findings() == []

@@ -40,10 +40,11 @@ def test_a_second_meeting_is_told_who_has_the_room_and_what_is_free() -> None:
     room("桂花活动室"), room("远处礼堂", north=900), room("隔壁茶室", north=5), room("小屋")
     call(world, meeting(world, "停车"), "桂花 活动室", hours=3)
     call(world, meeting(world, "养狗"), "小屋", hours=4)
-    second = meeting(world, "电梯")
+    lift_meeting = meeting(world, "电梯")
+
     with pytest.raises(Refusal, match=r"19:00 至 22:00 已有安排：会议“停车”。该时段空闲的场地：隔壁茶室、远处礼堂。"):
-        call(world, second, "桂花活动室", EVENING + 2 * HOUR)
-    call(world, second, "桂花活动室", EVENING + 3 * HOUR)
+        call(world, lift_meeting, "桂花活动室", EVENING + 2 * HOUR)
+    call(world, lift_meeting, "桂花活动室", EVENING + 3 * HOUR)
 
 
 def test_a_meeting_moves_within_its_own_hours_and_frees_the_room_when_cancelled() -> None:
@@ -52,17 +53,20 @@ def test_a_meeting_moves_within_its_own_hours_and_frees_the_room_when_cancelled(
     number = meeting(world, "停车")
     call(world, number, hall.name)
     call(world, number, hall.name, EVENING + HOUR)
+
     assert [one.starts for one in bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))[hall.pk]] == [
         EVENING + HOUR
     ]
+
     actions.cancel_meeting(number=number, reason="下雪", by=world.clerk, now=NOON)
     assert not bookings.group_bookings_by_room([hall.pk], NOON, later(days=9))
 
 
 def test_a_name_means_the_room_of_her_own_community_and_never_a_guess() -> None:
-    own = room("活动室")
+    own_room = room("活动室")
     room("活动室", "BG/YX/")
-    assert bookings.find_room_by_name("活动室", "BG/GH/", NOON.date()) == own
+
+    assert bookings.find_room_by_name("活动室", "BG/GH/", NOON.date()) == own_room
     assert bookings.find_room_by_name("活动室", "BG/ZW/", NOON.date()) is None
 
 
@@ -72,7 +76,9 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
     room("小屋", seats=8)
     call(world, meeting(world, "停车"), hall.name)
     series = [Booking(hall.pk, EVENING + timedelta(days=day), EVENING + timedelta(days=day) + HOUR) for day in (0, 7)]
+
     assert list(bookings.find_booking_conflicts(series)) == series[:1]
+
     with pytest.raises(Refusal, match="请更换时间或地点"):
         bookings.require_rooms_free(series, seats=30)
 
@@ -81,10 +87,10 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
 def test_of_two_in_the_same_second_one_gets_the_room() -> None:
     world = build()
     hall = room("桂花活动室")
-    both = Barrier(2)
+    barrier = Barrier(2)
 
     def wants(number: str) -> bool:
-        both.wait()
+        barrier.wait()
         try:
             with transaction.atomic():
                 call(world, number, hall.name)
@@ -92,6 +98,7 @@ def test_of_two_in_the_same_second_one_gets_the_room() -> None:
             return False
         finally:
             connection.close()
+
         return True
 
     with ThreadPoolExecutor(2) as pool:

@@ -10,8 +10,8 @@ pytestmark = pytest.mark.django_db
 
 
 def rows(browser, **query):
-    found = browser.get("/desk/buildings/", query).context["table_rows"]
-    return [[cell.exported for _column, cell in row.cells] for row in found]
+    table_rows = browser.get("/desk/buildings/", query).context["table_rows"]
+    return [[cell.exported for _column, cell in row.cells] for row in table_rows]
 
 
 def test_buildings_stand_in_walking_order_with_those_who_live_there():
@@ -24,8 +24,10 @@ def test_buildings_stand_in_walking_order_with_those_who_live_there():
         ("赵无门", town.three),
         ("孟秋月", town.at("3-301")),
     ):
-        last = actions.add_person(name=name, place=home, by=SYSTEM, now=NOW)
-    actions.record_departure(person=last, by=SYSTEM, now=NOW)
+        last_person = actions.add_person(name=name, place=home, by=SYSTEM, now=NOW)
+
+    actions.record_departure(person=last_person, by=SYSTEM, now=NOW)
+
     assert rows(client("worker", town.gh)) == [
         ["3幢", "桂花新村社区", 3, 1, 3],
         ["4幢", "桂花新村社区", 0, 0, 0],

@@ -1,4 +1,4 @@
-"""Points of Chinese map apps come to where they are; the figures are the public formula's, counted elsewhere."""
+"""Converting points of Chinese map apps to WGS 84. The figures were computed separately with the public formula."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ CITIES = {
 @pytest.mark.parametrize("city", CITIES)
 @pytest.mark.parametrize("source", CoordinateSystem)
 def test_a_point_of_a_map_app_comes_to_where_it_is(city: str, source: CoordinateSystem) -> None:
-    true, amap, baidu = CITIES[city]
-    said = {CoordinateSystem.WGS84: true, CoordinateSystem.GCJ02: amap, CoordinateSystem.BD09: baidu}[source]
-    found = convert_to_wgs84(*(round(degrees * 1e7) for degrees in said), source)
-    assert found == pytest.approx([degrees * 1e7 for degrees in true], abs=50)  # half a metre
+    wgs84, amap, baidu = CITIES[city]
+    source_point = {CoordinateSystem.WGS84: wgs84, CoordinateSystem.GCJ02: amap, CoordinateSystem.BD09: baidu}[source]
+    converted_point = convert_to_wgs84(*(round(degrees * 1e7) for degrees in source_point), source)
+
+    assert converted_point == pytest.approx([degrees * 1e7 for degrees in wgs84], abs=50)  # half a metre
 
 
 def test_outside_china_no_map_is_shifted() -> None:

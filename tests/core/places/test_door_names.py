@@ -37,6 +37,7 @@ def list_doors() -> list[str]:
 def test_imported_doors_name_their_buildings_once(tmp_path: Path) -> None:
     import_places(tmp_path)
     import_places(tmp_path)
+
     assert list_doors() == ["7幢201室", "8幢201室"]
     assert queries.find_place_by_address("BG/LY/", "8幢201室") == Place.objects.get(path="BG/LY/8/201/")
 
@@ -46,6 +47,7 @@ def test_doors_added_or_edited_by_hand_name_their_building(tmp_path: Path) -> No
     building = Place.objects.get(path="BG/LY/7/")
     now = timezone.now()
     door = actions.add_place(parent=building, kind=Kind.DOOR, code="202", name="202", by=SYSTEM, now=now)
+
     assert door.name == "7幢202"
     assert actions.rename_place(place=door, name="门卫室", by=SYSTEM, now=now).name == "7幢门卫室"
 
@@ -56,6 +58,7 @@ def test_doors_follow_a_renamed_building(tmp_path: Path) -> None:
         actions.rename_place(place=Place.objects.get(path="BG/LY/7/"), name=name, by=SYSTEM, now=timezone.now())
         assert list_doors() == [door, "8幢201室"]
     import_places(tmp_path, LIST.replace("8幢", "8号楼"))
+
     assert list_doors() == ["7幢201室", "8号楼201室"]
 
 
@@ -64,5 +67,6 @@ def test_stored_doors_get_their_building(tmp_path: Path) -> None:
     Place.objects.filter(path="BG/LY/7/201/").update(name="201室", name_key="201室")
     Place.objects.filter(path="BG/LY/8/").update(name="桂花楼")
     import_module("mulin.core.places.migrations.0008_door_names").name_doors(apps, None)
+
     assert list_doors() == ["7幢201室", "桂花楼201室"]
     assert Place.objects.get(path="BG/LY/7/201/").name_key == "7幢201室"

@@ -17,9 +17,11 @@ pytestmark = pytest.mark.django_db
 def test_a_door_names_its_building_once_in_both_languages() -> None:
     town = build()
     Place.objects.filter(pk=town.gh.pk).update(name_en="Guihua Village")
+
     assert format_full_address(Place.objects.get(pk=town.door.pk)) == "桂花新村社区 3幢201"
     assert format_full_address(town.gh) == "桂花新村社区"
     assert format_full_address(town.street) == town.street.title
+
     with translation.override("en"):
         assert format_full_address(Place.objects.get(pk=town.door.pk)) == "Guihua Village Building 3-201"
 
@@ -33,5 +35,6 @@ def test_a_name_of_its_own_keeps_what_lies_above() -> None:
 def test_what_she_reads_about_herself_says_it_so() -> None:
     town = build()
     wang = add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
-    said = {row.what: row.text for part in personal_data.collect_personal_data(wang) for row in part.rows}
-    assert said["住址"] == "桂花新村社区 3幢201"
+    text_by_label = {row.what: row.text for part in personal_data.collect_personal_data(wang) for row in part.rows}
+
+    assert text_by_label["住址"] == "桂花新村社区 3幢201"

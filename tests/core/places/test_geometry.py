@@ -38,14 +38,15 @@ def test_a_vertex_at_the_same_height_is_counted_once():
 def test_several_parts():
     text = json.dumps({"type": "MultiPolygon", "coordinates": [[RING], [[[20, 0], [30, 0], [25, 9], [20, 0]]]]})
     parts = parse_geojson_outline(text)
+
     assert is_point_in_polygons(parts, at(25, 5))
     assert not is_point_in_polygons(parts, at(15, 5))
 
 
 def test_kept_with_seven_decimals_and_no_binary_noise():
-    kept = clean_geojson_outline(shape([[120.12345678, 30.1], [120.2, 30.1], [120.2, 30.3], [120.12345678, 30.1]]))
-    assert "[120.1234568, 30.1]" in kept
-    assert clean_geojson_outline(kept) == kept
+    outline = clean_geojson_outline(shape([[120.12345678, 30.1], [120.2, 30.1], [120.2, 30.3], [120.12345678, 30.1]]))
+    assert "[120.1234568, 30.1]" in outline
+    assert clean_geojson_outline(outline) == outline
     assert clean_geojson_outline("  ") == ""
 
 

@@ -34,9 +34,9 @@ from mulin.core.refusals import Refusal
     ],
 )
 def test_hours_are_read_and_kept_in_one_form(written: str, kept: str) -> None:
-    found = read(written)
-    assert (found.text if found else "") == kept
-    assert not found or read(found.text) == found
+    hours = read(written)
+    assert (hours.text if hours else "") == kept
+    assert not hours or read(hours.text) == hours
 
 
 @pytest.mark.parametrize(
@@ -58,9 +58,9 @@ def test_hours_are_read_and_kept_in_one_form(written: str, kept: str) -> None:
     ],
 )
 def test_a_later_rule_wins_and_days_may_be_closed(written: str, kept: str) -> None:
-    found = read(written)
-    assert found
-    assert found.text == kept
+    hours = read(written)
+    assert hours
+    assert hours.text == kept
 
 
 @pytest.mark.parametrize(
@@ -73,9 +73,9 @@ def test_a_later_rule_wins_and_days_may_be_closed(written: str, kept: str) -> No
     ],
 )
 def test_a_rule_for_the_same_days_or_the_afternoon_adds(written: str, kept: str) -> None:
-    found = read(written)
-    assert found
-    assert found.text == kept
+    hours = read(written)
+    assert hours
+    assert hours.text == kept
 
 
 @pytest.mark.parametrize("written", ["工作日 9点半到5点", "8点-8点", "8点半-11点半，1点-5点", "晚上8点到2点"])
@@ -108,9 +108,9 @@ def test_half_a_day_off_does_not_close_the_whole_day(written: str) -> None:
     ],
 )
 def test_an_exception_is_not_about_the_days_before_it(written: str, kept: str) -> None:
-    found = read(written)
-    assert found
-    assert found.text == kept
+    hours = read(written)
+    assert hours
+    assert hours.text == kept
 
 
 @pytest.mark.parametrize(
@@ -130,10 +130,10 @@ def test_days_that_may_belong_to_either_side_are_refused(written: str) -> None:
 
 
 def test_hours_that_were_stored_with_an_overlap_are_still_read() -> None:
-    stored = read("Su 08:00-20:00,09:00-12:00; Mo 12:00-10:00")
-    assert stored
-    assert stored.days[6] == ((480, 1200), (540, 720))
-    assert stored.days[0] == ((720, 2040),)
+    hours = read("Su 08:00-20:00,09:00-12:00; Mo 12:00-10:00")
+    assert hours
+    assert hours.days[6] == ((480, 1200), (540, 720))
+    assert hours.days[0] == ((720, 2040),)
 
 
 @pytest.mark.parametrize(
@@ -150,13 +150,14 @@ def test_what_is_no_time_is_refused_in_words(written: str) -> None:
 )
 def test_what_is_said_can_be_typed_again(hours: str, language: str) -> None:
     with translation.override(language):
-        again = read(describe_opening_hours(read(hours)))
-    assert again
-    assert again.text == hours
+        reread_hours = read(describe_opening_hours(read(hours)))
+    assert reread_hours
+    assert reread_hours.text == hours
 
 
 def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
     bar = read("周日 22:00-02:00；节假日休息")
+
     assert bar
     assert bar.is_open_at(datetime(2026, 3, 2, 1, 59))  # noqa: DTZ001 - a local moment
     assert not bar.is_open_at(datetime(2026, 3, 2, 2, 0))  # noqa: DTZ001
@@ -190,9 +191,9 @@ def test_a_night_belongs_to_the_day_it_begins_on_and_holidays_close() -> None:
     ],
 )
 def test_halves_of_the_day_pauses_and_evenings(written: str, kept: str) -> None:
-    found = read(written)
-    assert found
-    assert found.text == kept
+    hours = read(written)
+    assert hours
+    assert hours.text == kept
 
 
 @pytest.mark.parametrize(

@@ -24,9 +24,9 @@ def town():
 
 def test_the_tree_has_paths(town):
     assert (town.door.path, town.door.name, town.door.kind) == ("BG/GH/3/201/", "3幢201", Kind.DOOR)
-    assert [row.code for row in queries.list_place_ancestors(town.door)] == ["BG", "GH", "3"]
+    assert [stored_place.code for stored_place in queries.list_place_ancestors(town.door)] == ["BG", "GH", "3"]
     assert queries.find_community_of_path(town.door.path) == town.gh
-    assert [row.code for row in queries.list_communities()] == ["GH", "YX"]
+    assert [stored_place.code for stored_place in queries.list_communities()] == ["GH", "YX"]
     assert queries.find_subdistrict() == town.street
 
 
@@ -103,29 +103,35 @@ def test_one_door_however_it_is_written(town, text):
 
 def test_a_village_door(town):
     assert queries.find_place_by_address("BG/YX/", "六组1号") is None
-    made = get_or_create_door(community=town.yx, text="六组1号", by=SYSTEM, now=NOW)
-    assert (made.path, made.name) == ("BG/YX/6/1/", "6组1号")
-    assert queries.find_place_by_address("BG/YX/", "6-1") == made
+
+    door = get_or_create_door(community=town.yx, text="六组1号", by=SYSTEM, now=NOW)
+    assert (door.path, door.name) == ("BG/YX/6/1/", "6组1号")
+    assert queries.find_place_by_address("BG/YX/", "6-1") == door
     assert queries.find_place_by_address("BG/YX/", "六组").code == "6"
 
 
 def test_units_tell_doors_apart(town):
-    one = get_or_create_door(community=town.gh, text="4幢1单元101", by=SYSTEM, now=NOW)
-    assert queries.find_place_by_address("BG/GH/", "4-101") == one
-    two = get_or_create_door(community=town.gh, text="4幢2单元101", by=SYSTEM, now=NOW)
-    assert one != two
+    first_entrance_door = get_or_create_door(community=town.gh, text="4幢1单元101", by=SYSTEM, now=NOW)
+
+    assert queries.find_place_by_address("BG/GH/", "4-101") == first_entrance_door
+
+    second_entrance_door = get_or_create_door(community=town.gh, text="4幢2单元101", by=SYSTEM, now=NOW)
+    assert first_entrance_door != second_entrance_door
     assert queries.find_place_by_address("BG/GH/", "4-101") is None
+
     with pytest.raises(Refusal, match="单元"):
         get_or_create_door(community=town.gh, text="4-101", by=SYSTEM, now=NOW)
-    assert queries.find_place_by_address("BG/GH/", "4-2-101") == two
+    assert queries.find_place_by_address("BG/GH/", "4-2-101") == second_entrance_door
 
 
 def test_compounds_tell_buildings_apart(town):
     for code, name in (("A", "桂花苑"), ("B", "丹桂苑")):
         compound = place(town.yx, Kind.COMPOUND, code, name)
         place(compound, Kind.BUILDING, "8", "8幢")
+
     assert queries.find_place_by_address("BG/YX/", "8幢") is None
     assert queries.find_place_by_address("BG/YX/", "丹桂苑8幢").path == "BG/YX/B/8/"
+
     with pytest.raises(Refusal, match="小区"):
         get_or_create_door(community=town.yx, text="8-1", by=SYSTEM, now=NOW)
 
@@ -137,25 +143,27 @@ def test_no_such_building(town, text):
 
 
 def test_edits_carry_what_they_were_based_on(town):
-    before = compute_place_version(town.gh)
-    rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW, based_on=before)
+    old_version = compute_place_version(town.gh)
+    rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW, based_on=old_version)
     with pytest.raises(Changed):
-        rename_place(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW, based_on=before)
+        rename_place(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW, based_on=old_version)
     assert Place.objects.get(pk=town.gh.pk).name == "桂花社区"
-    assert compute_place_version(town.gh) == before  # the old object, not the row
-    assert compute_place_version(Place.objects.get(pk=town.gh.pk)) != before
+    assert compute_place_version(town.gh) == old_version  # the old object, not the row
+    assert compute_place_version(Place.objects.get(pk=town.gh.pk)) != old_version
 
 
 def test_a_name_keeps_what_is_not_given(town):
     rename_place(place=town.gh, name="桂花社区", name_en="Osmanthus", phone="000-1", by=SYSTEM, now=NOW)
-    row = rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW)
-    assert (row.name_en, row.phone) == ("Osmanthus", "000-1")
+    community = rename_place(place=town.gh, name="桂花社区", by=SYSTEM, now=NOW)
+    assert (community.name_en, community.phone) == ("Osmanthus", "000-1")
 
 
 def test_on_the_map(town):
     square = '{"type":"Polygon","coordinates":[[[120.1,30.1],[120.2,30.1],[120.2,30.2],[120.1,30.1]]]}'
-    row = set_place_location(place=town.gh, lat_e7=301500000, lon_e7=1201500000, shape=square, by=SYSTEM, now=NOW)
-    assert row.shape.startswith('{"type": "MultiPolygon"')
+    community = set_place_location(place=town.gh, lat_e7=301500000, lon_e7=1201500000, shape=square, by=SYSTEM, now=NOW)
+
+    assert community.shape.startswith('{"type": "MultiPolygon"')
+
     for lat, lon in ((301500000, None), (910000000, 0), (0, 1800000001)):
         with pytest.raises(Refusal):
             set_place_location(place=town.gh, lat_e7=lat, lon_e7=lon, by=SYSTEM, now=NOW)
@@ -171,6 +179,7 @@ def test_doors_are_not_found_by_passers_by(town):
 
 def test_the_path_is_not_too_deep(town):
     assert len(town.door.path) < actions.LONGEST_PATH
+
     compound = place(town.gh, Kind.COMPOUND, "C" * 20, "很长")
     house = place(compound, Kind.BUILDING, "B" * 20, "更长")
     assert place(house, Kind.DOOR, "D" * 20, "最长").path.count("/") == 5

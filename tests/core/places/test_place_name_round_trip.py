@@ -21,6 +21,7 @@ def test_every_name_of_a_door_is_read_back(building, what, unit, number):
     unit = unit if what not in {"组", "队"} else ""
     name = format_door_name(f"{building}{what}", unit, number)
     written = address.Address(building, number, unit)
+
     for text in (
         name,
         address.translate_address_name(name),
@@ -38,9 +39,11 @@ def town(db):
         yard = place(town.gh, Kind.COMPOUND, code, name, name_en=english)
         for number in ("8", "9") if code == "A" else ("8", "10A"):
             place(yard, Kind.BUILDING, number, f"{number}幢")
+
     place(town.gh, Kind.BUILDING, "77", "敬老楼")
     for text in ("4-2-101", "4-1-101", "桂花南院8-101", "桂花北院8-101", "桂花北院10A-301", "77-201"):
         town.at(text)
+
     town.at("六组1号", town.yx)
     Place.objects.filter(pk=town.gh.pk).update(name_en="Guihua Estate")
     return town
@@ -49,13 +52,20 @@ def town(db):
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_every_title_leads_back_to_its_place(town, language):
     with translation.override(language):
-        for row in Place.objects.exclude(kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE]):
-            home = queries.get_community_path(row.path)
-            whole = queries.format_full_address(row)
-            for text in (whole, f"{whole}。", whole.translate(WIDE), whole.replace(" ", "")):
-                assert queries.find_place_by_address(home, text) == row, text
-            viewer = town.secretary if home == town.gh.path else town.stranger
-            assert row in queries.search_places(row.title, viewer=viewer, within=home), row.title
+        for stored_place in Place.objects.exclude(kind__in=[Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE]):
+            community_path = queries.get_community_path(stored_place.path)
+            full_address = queries.format_full_address(stored_place)
+            for text in (
+                full_address,
+                f"{full_address}。",
+                full_address.translate(WIDE),
+                full_address.replace(" ", ""),
+            ):
+                assert queries.find_place_by_address(community_path, text) == stored_place, text
+            viewer = town.secretary if community_path == town.gh.path else town.stranger
+            assert stored_place in queries.search_places(stored_place.title, viewer=viewer, within=community_path), (
+                stored_place.title
+            )
 
 
 @pytest.mark.parametrize("text", ["第四幢第一单元第101室", "4幢1单元101房间", "４＃１—１０１"])
@@ -71,8 +81,8 @@ def test_a_building_by_whatever_its_number_is_called(town, text):
 
 
 def test_a_house_with_a_name_takes_new_doors(town):
-    made = get_or_create_door(community=town.gh, text="敬老楼 202", by=SYSTEM, now=NOW)
-    assert (made.path, made.name) == ("BG/GH/77/202/", "敬老楼202")
+    door = get_or_create_door(community=town.gh, text="敬老楼 202", by=SYSTEM, now=NOW)
+    assert (door.path, door.name) == ("BG/GH/77/202/", "敬老楼202")
 
 
 def test_the_yard_that_is_written_is_the_yard_that_is_meant(town):

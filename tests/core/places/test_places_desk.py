@@ -26,15 +26,16 @@ def body(page):
     return page.content.decode()
 
 
-def typed(**more):
-    return {"name": "桂花社区", "name_en": "Osmanthus", "phone": "000-1", "lat": "30.1", "lon": "120.2", **more}
+def typed(**overrides):
+    return {"name": "桂花社区", "name_en": "Osmanthus", "phone": "000-1", "lat": "30.1", "lon": "120.2", **overrides}
 
 
 def test_naming_and_putting_on_the_map(town, secretary):
     assert "桂花新村社区" in body(secretary.get(LIST))
     assert secretary.post(f"{LIST}{town.gh.uuid}/", typed()).status_code == 302
-    row = Place.objects.get(pk=town.gh.pk)
-    assert (row.name, row.name_en, row.phone, row.lat_e7, row.lon_e7) == (
+
+    community = Place.objects.get(pk=town.gh.pk)
+    assert (community.name, community.name_en, community.phone, community.lat_e7, community.lon_e7) == (
         "桂花社区", "Osmanthus", "000-1", 301000000, 1202000000,
     )  # fmt: skip
     assert 'value="30.1"' in body(secretary.get(f"{LIST}{town.gh.uuid}/?do=edit"))
@@ -57,55 +58,62 @@ def test_what_is_wrong_is_said_and_nothing_is_half_done(town, secretary, wrong, 
 
 def test_two_editors(town, secretary):
     address = f"{LIST}{town.gh.uuid}/"
-    first = re.search(r'name="based_on" value="(\w{16})"', body(secretary.get(f"{address}?do=edit"))).group(1)
+    old_version = re.search(r'name="based_on" value="(\w{16})"', body(secretary.get(f"{address}?do=edit"))).group(1)
     rename_place(place=town.gh, name="金桂社区", by=SYSTEM, now=NOW)
-    late = secretary.post(address, typed(based_on=first))
-    assert late.status_code == 422
-    assert "金桂社区" in body(late)
-    assert 'value="桂花社区"' in body(late)
-    again = re.search(r'name="based_on" value="(\w{16})"', body(late)).group(1)
-    assert secretary.post(address, typed(based_on=again)).status_code == 302
+    stale_response = secretary.post(address, typed(based_on=old_version))
+
+    assert stale_response.status_code == 422
+    assert "金桂社区" in body(stale_response)
+    assert 'value="桂花社区"' in body(stale_response)
+
+    current_version = re.search(r'name="based_on" value="(\w{16})"', body(stale_response)).group(1)
+    assert secretary.post(address, typed(based_on=current_version)).status_code == 302
 
 
 def test_adding_below(town, secretary):
     address = f"{LIST}{town.gh.uuid}/add/"
+
     assert secretary.get(address).status_code == 200
     assert secretary.post(address, {"kind": "building", "code": "9", "name": "9幢"}).status_code == 302
-    for wrong in ({"code": "9"}, {"code": "九"}, {"kind": "street"}, {"name": ""}):
-        new = {"kind": "building", "code": "10", "name": "又一幢", **wrong}
-        assert secretary.post(address, new).status_code == 422
+
+    for invalid_fields in ({"code": "9"}, {"code": "九"}, {"kind": "street"}, {"name": ""}):
+        form_data = {"kind": "building", "code": "10", "name": "又一幢", **invalid_fields}
+        assert secretary.post(address, form_data).status_code == 422
     assert "9幢" in body(secretary.get(f"{LIST}{town.gh.uuid}/"))
     assert Place.objects.filter(parent=town.gh).count() == 3
 
 
 def test_who_is_let_in(town, secretary):
     worker = client("worker", town.gh)
-    elsewhere = client("secretary", town.yx)
+    other_secretary = client("secretary", town.yx)
+
     assert worker.get(LIST).status_code == 404
     for address in (f"{LIST}{town.gh.uuid}/", f"{LIST}{town.door.uuid}/"):
-        assert elsewhere.get(address).status_code == 404
-        assert elsewhere.post(address, typed()).status_code == 404
-        assert elsewhere.post(f"{address}add/", {}).status_code == 404
-    assert "新村社区" not in body(elsewhere.get(LIST, {"q": "桂花"}))
+        assert other_secretary.get(address).status_code == 404
+        assert other_secretary.post(address, typed()).status_code == 404
+        assert other_secretary.post(f"{address}add/", {}).status_code == 404
+    assert "新村社区" not in body(other_secretary.get(LIST, {"q": "桂花"}))
     assert "3幢201" in body(secretary.get(LIST, {"q": "3幢２０１"}))
 
 
 def test_the_lists_ask_the_same_few_questions(town, secretary):
-    asked = []
+    query_counts = []
     for first, last in ((0, 5), (5, 25)):
         for number in range(first, last):
             place(town.gh, Kind.BUILDING, str(100 + number), f"桂{number}幢")
         secretary.get(LIST)  # fills the caches that all pages share
-        with no_query_per_row() as one:
+        with no_query_per_row() as detail_queries:
             secretary.get(f"{LIST}{town.gh.uuid}/")
-        with no_query_per_row() as two:
+        with no_query_per_row() as search_queries:
             secretary.get(LIST, {"q": "桂"})
-        asked.append((len(one), len(two)))
-    assert asked[0] == asked[1]
+        query_counts.append((len(detail_queries), len(search_queries)))
+
+    assert query_counts[0] == query_counts[1]
 
 
 def test_a_building_and_a_door_lead_to_who_lives_there_and_can_still_be_edited(town, secretary):
     assert secretary.get(f"{LIST}{town.door.uuid}/").url == f"/desk/households/{town.door.uuid}/"
+
     address = f"{LIST}{town.three.uuid}/"
     assert secretary.get(address).url == f"/desk/buildings/{town.three.uuid}/"
     assert secretary.post(address, typed(name="3幢")).url == f"/desk/buildings/{town.three.uuid}/"

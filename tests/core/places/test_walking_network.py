@@ -1,4 +1,4 @@
-"""The engine's arrays are made once for each version of the map, and say what is not connected."""
+"""The walking network is built once per version of the map and reports what is not connected."""
 
 from __future__ import annotations
 
@@ -20,11 +20,13 @@ pytestmark = pytest.mark.django_db
 
 def test_a_survey_comes_back_as_it_was_stored() -> None:
     street_map.survey()
-    raw = walking_network.deserialize_walking_network(bytes(Survey.objects.get().data))
-    again = walking_network.deserialize_walking_network(walking_network.serialize_walking_network(raw))
-    assert raw.names == again.names == ("", "桂花路", "台上弄")
+    network = walking_network.deserialize_walking_network(bytes(Survey.objects.get().data))
+    reloaded_network = walking_network.deserialize_walking_network(walking_network.serialize_walking_network(network))
+
+    assert network.names == reloaded_network.names == ("", "桂花路", "台上弄")
     assert all(
-        np.array_equal(getattr(raw, name), getattr(again, name)) for name in ("lon7", "lat7", "refs", "start", "flags")
+        np.array_equal(getattr(network, name), getattr(reloaded_network, name))
+        for name in ("lon7", "lat7", "refs", "start", "flags")
     )
 
 
@@ -32,17 +34,20 @@ def test_a_page_asks_one_question_until_something_changes(
     django_assert_num_queries: DjangoAssertNumQueries,
 ) -> None:
     street_map.build(build().gh)
-    first = walking_network.load_walking_map(NOON)
-    assert first
+    first_map = walking_network.load_walking_map(NOON)
+
+    assert first_map
+
     with django_assert_num_queries(1):
-        assert walking_network.load_walking_map(NOON) is first
-    assert [first.buildings[number] for number, _why in first.doors.report()] == ["BG/GH/88/"]
+        assert walking_network.load_walking_map(NOON) is first_map
+    assert [first_map.buildings[number] for number, _why in first_map.doors.report()] == ["BG/GH/88/"]
+
     street_map.house(Place.objects.get(path="BG/GH/"), "5", 700)
     walking_network.invalidate_walking_map()
-    second = walking_network.load_walking_map(NOON)
-    assert second
-    assert second is not first
-    assert "BG/GH/5/" in second.number
+    second_map = walking_network.load_walking_map(NOON)
+    assert second_map
+    assert second_map is not first_map
+    assert "BG/GH/5/" in second_map.number
 
 
 def test_an_edit_holds_between_its_dates() -> None:
@@ -60,10 +65,12 @@ def test_an_edit_holds_between_its_dates() -> None:
         set_by="system",
         set_at=NOON,
     )
+
     walking_network.invalidate_walking_map()
-    counts = []
+    gate_counts = []
     for days in (-1, 0, 6, 7):
-        ground = walking_network.load_walking_map(NOON, day=today + timedelta(days=days))
-        assert ground
-        counts.append(len(reach.gates(ground.net)))
-    assert counts == [0, 1, 1, 0]
+        walking_map = walking_network.load_walking_map(NOON, day=today + timedelta(days=days))
+        assert walking_map
+        gate_counts.append(len(reach.gates(walking_map.net)))
+
+    assert gate_counts == [0, 1, 1, 0]

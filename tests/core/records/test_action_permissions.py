@@ -44,15 +44,25 @@ def test_calendar_and_retention(s: Scene) -> None:
         days=[calendar.EnteredDay(date(2040, 1, 2), works=False)],
         source="国务院的通知",
     )
+
     office = appoint_to_office(
         group=s.world.committee, title="委员", person=s.world.li, starts_on=date(2024, 1, 1), **s.system
     )
     do(day_corrections.correct_record_dates, row=office, days={"starts_on": date(2024, 2, 1)})
-    kept = replace(
+
+    category = replace(
         retention.find_retention_category("meetings.names"), due=lambda _now, _days: Person.objects.order_by("pk")
     )
-    do(retention.create_retention_rule, kept=kept, days=kept.days, starts_on=s.today, source="档案办法", by=s.steward)
-    row = do(archive_disposal.create_disposal_list, kept=kept, reason="到期了")
+    do(
+        retention.create_retention_rule,
+        kept=category,
+        days=category.days,
+        starts_on=s.today,
+        source="档案办法",
+        by=s.steward,
+    )
+
+    disposal_list = do(archive_disposal.create_disposal_list, kept=category, reason="到期了")
     s.party("asker", s.clerk)
-    do(archive_disposal.remove_from_disposal_list, row=row, names=[str(s.world.wang.uuid)])
-    do(archive_disposal.decide_disposal_list, row=row, agreed=True, by=s.steward)
+    do(archive_disposal.remove_from_disposal_list, row=disposal_list, names=[str(s.world.wang.uuid)])
+    do(archive_disposal.decide_disposal_list, row=disposal_list, agreed=True, by=s.steward)

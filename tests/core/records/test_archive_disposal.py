@@ -1,4 +1,4 @@
-"""Archives go only when one person listed them and another agreed; the list stays."""
+"""Archives are destroyed only after one person lists them and another approves; the list itself is kept."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def world() -> World:
 
 
 def answered(world: World, words: str) -> str:
-    """A voice that was answered on the first day."""
+    """Record a voice, answer it on the first day, and return its number."""
     voice = intake.record_voice(by=world.worker, now=NOON, words=words, channel="counter", place=world.door).voice
     intake.answer_voice_directly(number=voice.thread.number, text="换好了", by=world.worker, now=NOON)
     return voice.thread.number
@@ -39,7 +39,8 @@ def texts() -> set[str]:
 def night() -> None:
     """What the nightly job does."""
     assert dict(retention.delete_all_expired(now=DUE)).get("voice.words") is None
-    for _kept, step in archive_disposal.list_approved_disposals():
+
+    for _category, step in archive_disposal.list_approved_disposals():
         while step(now=DUE):
             pass
 
@@ -47,38 +48,57 @@ def night() -> None:
 def test_archives_go_when_two_people_agreed(world: World) -> None:
     number = answered(world, "灯坏了")
     night()
+
     assert "灯坏了" in texts()
-    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过，没有价值", by=world.clerk, now=DUE)
-    assert archive_disposal.list_disposal_labels(row) == [number]
+
+    disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过，没有价值", by=world.clerk, now=DUE)
+    assert archive_disposal.list_disposal_labels(disposal_list) == [number]
+
     with pytest.raises(Refusal, match="不能自行审批"):
-        archive_disposal.decide_disposal_list(row=row, agreed=True, by=world.clerk, now=DUE)
+        archive_disposal.decide_disposal_list(row=disposal_list, agreed=True, by=world.clerk, now=DUE)
+
     night()
     assert "灯坏了" in texts()
-    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+
+    archive_disposal.decide_disposal_list(
+        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
+    )
     night()
     assert "灯坏了" not in texts()
-    row.refresh_from_db()
-    assert (row.gone, row.ended_at, archive_disposal.list_disposal_labels(row)) == (1, DUE, [number])
+
+    disposal_list.refresh_from_db()
+    assert (disposal_list.gone, disposal_list.ended_at, archive_disposal.list_disposal_labels(disposal_list)) == (
+        1,
+        DUE,
+        [number],
+    )
     assert not list(checks.run_integrity_checks())
 
 
 def test_only_what_stands_on_the_list_goes(world: World) -> None:
     answered(world, "灯坏了")
-    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     answered(world, "门坏了")  # due as well, but nobody looked at it
-    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    archive_disposal.decide_disposal_list(
+        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
+    )
     night()
+
     assert "灯坏了" not in texts()
     assert "门坏了" in texts()
 
 
 def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World) -> None:
     answered(world, "灯坏了")
-    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     with pytest.raises(Refusal, match="已有待处理的销毁清单"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE)
-    archive_disposal.decide_disposal_list(row=row, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE)
+
+    archive_disposal.decide_disposal_list(
+        row=disposal_list, agreed=False, by=replace(world.clerk, ref="login:other"), now=DUE
+    )
     night()
+
     assert "灯坏了" in texts()
     assert archive_disposal.create_disposal_list(kept=WORDS, reason="再看", by=world.clerk, now=DUE).size == 1
 
@@ -86,38 +106,50 @@ def test_a_list_sent_back_destroys_nothing_and_another_can_be_made(world: World)
 def test_what_is_refused(world: World) -> None:
     with pytest.raises(Refusal, match="暂无到期记录"):
         archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+
     with pytest.raises(Refusal, match="鉴定意见"):
         archive_disposal.create_disposal_list(kept=WORDS, reason=" ", by=world.clerk, now=DUE)
+
     for by in (ANONYMOUS, world.worker):
         with pytest.raises(Http404):
             archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=by, now=DUE)
-    looks = next(kept for kept in retention.list_data_categories() if kept.name == "access.looks")
+
+    access_log_category = next(
+        category for category in retention.list_data_categories() if category.name == "access.looks"
+    )
     with pytest.raises(Http404):
-        archive_disposal.create_disposal_list(kept=looks, reason="看过", by=world.clerk, now=DUE)
+        archive_disposal.create_disposal_list(kept=access_log_category, reason="看过", by=world.clerk, now=DUE)
 
 
 def test_the_pages_of_two_colleagues(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     number = answered(world, "灯坏了")
     monkeypatch.setattr("django.utils.timezone.now", lambda: DUE)
-    first, second = (signed_in(name, "office", world.street) for name in ("office-1", "gh-colleague"))
-    assert "已结案事项的原话" in first.get("/desk/archives/").content.decode()
-    assert number in first.get("/desk/archives/voice.words/").content.decode()
-    page = first.post("/desk/archives/voice.words/", {"reason": "看过"})["Location"]
-    assert "须由另一位同事审批" in first.get(page).content.decode()
-    second.post(page, {"agree": "1"})
+    requester, approver = (signed_in(name, "office", world.street) for name in ("office-1", "gh-colleague"))
+
+    assert "已结案事项的原话" in requester.get("/desk/archives/").content.decode()
+    assert number in requester.get("/desk/archives/voice.words/").content.decode()
+
+    list_url = requester.post("/desk/archives/voice.words/", {"reason": "看过"})["Location"]
+    assert "须由另一位同事审批" in requester.get(list_url).content.decode()
+
+    approver.post(list_url, {"agree": "1"})
     assert Appraisal.objects.get().agreed
-    assert "今晚销毁" in first.get(page).content.decode()
+    assert "今晚销毁" in requester.get(list_url).content.decode()
 
 
 @pytest.mark.parametrize("spared", [{"灯坏了"}, {"灯坏了", "门坏了"}])
 def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[str]) -> None:
     numbers = {words: answered(world, words) for words in ("灯坏了", "门坏了")}
-    row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
-    archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
+    disposal_list = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
+    archive_disposal.decide_disposal_list(
+        row=disposal_list, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE
+    )
     office = signed_in("office-1", "office", world.street)
-    page = f"/desk/archives/list/{row.uuid}/"
-    office.post(page, {"spare": "1", "names": [numbers[words] for words in spared]})
+    list_url = f"/desk/archives/list/{disposal_list.uuid}/"
+    office.post(list_url, {"spare": "1", "names": [numbers[words] for words in spared]})
     night()
+
     assert texts() & numbers.keys() == spared
+
     colleague = signed_in("gh-colleague", "office", world.street)  # the night has removed the old session
-    assert colleague.post(page, {"spare": "1", "names": numbers["门坏了"]}).status_code == 422
+    assert colleague.post(list_url, {"spare": "1", "names": numbers["门坏了"]}).status_code == 422

@@ -1,4 +1,4 @@
-"""Uploads: read by their bytes, stripped of what is hidden in them, refused in words when they are hostile."""
+"""Uploads are recognized by their content, stripped of metadata, and refused with a reason when hostile."""
 
 from __future__ import annotations
 
@@ -22,18 +22,18 @@ GPS = 0x8825
 
 def thread() -> Thread:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
-        made = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.add_entry(made, "said", {})
-    return made
+        new_thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(new_thread, "said", {})
+    return new_thread
 
 
 def with_place() -> bytes:
     exif = Image.Exif()
     exif[0x0110] = "某某手机"
     exif.get_ifd(GPS)[2] = (30.0, 15.0, 0.0)
-    out = io.BytesIO()
-    Image.new("RGB", (64, 48), "teal").save(out, "JPEG", exif=exif)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    Image.new("RGB", (64, 48), "teal").save(buffer, "JPEG", exif=exif)
+    return buffer.getvalue()
 
 
 def huge(width: int, height: int) -> bytes:
@@ -49,31 +49,32 @@ def huge(width: int, height: int) -> bytes:
 
 def test_the_place_hidden_in_a_photo_is_gone() -> None:
     data = with_place()
-    with Image.open(io.BytesIO(data)) as before:
-        assert before.getexif().get_ifd(GPS)
-    kept = attachments.create_attachment(thread(), data, role="after", now=NOON)
-    stored = (get_media_folder() / kept.path).read_bytes()
-    with Image.open(io.BytesIO(stored)) as after:
-        assert not dict(after.getexif())
-        assert after.size == (64, 48)
-    assert hashlib.sha256(stored).hexdigest() == kept.sha256
-    assert kept.content_type == "image/jpeg"
+    with Image.open(io.BytesIO(data)) as original_image:
+        assert original_image.getexif().get_ifd(GPS)
+
+    attachment = attachments.create_attachment(thread(), data, role="after", now=NOON)
+    stored = (get_media_folder() / attachment.path).read_bytes()
+    with Image.open(io.BytesIO(stored)) as stored_image:
+        assert not dict(stored_image.getexif())
+        assert stored_image.size == (64, 48)
+    assert hashlib.sha256(stored).hexdigest() == attachment.sha256
+    assert attachment.content_type == "image/jpeg"
 
 
 def test_a_large_photo_becomes_smaller() -> None:
-    kept = attachments.create_attachment(thread(), photo(size=(4000, 3000)), role="after", now=NOON)
-    assert (kept.width, kept.height) == (attachments.MAX_LONG_EDGE, attachments.MAX_LONG_EDGE * 3 // 4)
+    attachment = attachments.create_attachment(thread(), photo(size=(4000, 3000)), role="after", now=NOON)
+    assert (attachment.width, attachment.height) == (attachments.MAX_LONG_EDGE, attachments.MAX_LONG_EDGE * 3 // 4)
 
 
 def test_a_second_picture_behind_a_jpeg_is_left_out() -> None:
     """Portrait photos hold the depth, newer ones a brighter copy; Pillow calls such a file MPO."""
     file = io.BytesIO()
-    second = Image.new("RGB", (300, 200), "red")
-    Image.new("RGB", (1200, 900), "green").save(file, "MPO", save_all=True, append_images=[second])
+    second_image = Image.new("RGB", (300, 200), "red")
+    Image.new("RGB", (1200, 900), "green").save(file, "MPO", save_all=True, append_images=[second_image])
     stored, kind, *size = attachments.sanitize_upload(file.getvalue())
-    with Image.open(io.BytesIO(stored)) as kept:
-        assert (kind, kept.format, kept.size, size) == ("image/jpeg", "JPEG", (1200, 900), [1200, 900])
-        assert kept.getpixel((600, 450))[1] > 100
+    with Image.open(io.BytesIO(stored)) as stored_image:
+        assert (kind, stored_image.format, stored_image.size, size) == ("image/jpeg", "JPEG", (1200, 900), [1200, 900])
+        assert stored_image.getpixel((600, 450))[1] > 100
 
 
 @pytest.mark.parametrize(
@@ -97,8 +98,8 @@ def test_a_png_looks_as_on_white_paper(mode: str, colour: object, seen: int) -> 
     [((1080, 24000), (1000, 22222)), ((24000, 1080), (22222, 1000)), ((720, 9000), (720, 9000)), ((90, 60), (90, 60))],
 )
 def test_a_long_screenshot_stays_readable(size: tuple[int, int], kept: tuple[int, int]) -> None:
-    _stored, _kind, *stored = attachments.sanitize_upload(photo(size=size))
-    assert tuple(stored) == kept
+    _stored, _kind, *stored_size = attachments.sanitize_upload(photo(size=size))
+    assert tuple(stored_size) == kept
 
 
 @pytest.mark.parametrize(
@@ -117,8 +118,8 @@ def test_what_a_phone_offers_beside_photos_is_named(data: bytes, said: str) -> N
 
 
 def test_a_pdf_is_kept_as_it_is() -> None:
-    kept = attachments.create_attachment(thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
-    assert (kept.content_type, kept.path.rsplit(".", 1)[1]) == ("application/pdf", "pdf")
+    attachment = attachments.create_attachment(thread(), b"%PDF-1.7 bill %%EOF", role="bill", now=NOON)
+    assert (attachment.content_type, attachment.path.rsplit(".", 1)[1]) == ("application/pdf", "pdf")
 
 
 @pytest.mark.parametrize(
@@ -139,8 +140,8 @@ def test_a_pdf_is_kept_as_it_is() -> None:
     ids=["empty", "text", "svg", "html", "gif", "broken", "cut off", "program", "too large", "54 Mpx", "900 Mpx"],
 )
 def test_what_is_hostile_or_broken_is_refused_in_words(data: bytes) -> None:
-    made = thread()
+    new_thread = thread()
     with pytest.raises(attachments.BadFile, match=r"[一-龥]"):
-        attachments.create_attachment(made, data, role="after", now=NOON)
+        attachments.create_attachment(new_thread, data, role="after", now=NOON)
     assert Attachment.objects.count() == 0
     assert not list(get_media_folder().rglob("*.*"))

@@ -27,22 +27,23 @@ FORMATS = {
 
 
 def encode(folder: Path, source: str, options: str) -> bytes:
-    made = folder / "made"
-    subprocess.run(["ffmpeg", "-v", "error", "-y", "-f", "lavfi", "-i", source, *options.split(), made], check=True)
-    return made.read_bytes()
+    output = folder / "made"
+    subprocess.run(["ffmpeg", "-v", "error", "-y", "-f", "lavfi", "-i", source, *options.split(), output], check=True)
+    return output.read_bytes()
 
 
 def find_refusal(data: bytes) -> str:
     try:
         audio.validate_audio_upload(data)
-    except audio.BadSound as bad:
-        return str(bad).split("，")[0].split("。")[0]
+    except audio.BadSound as error:
+        return str(error).split("，")[0].split("。")[0]
     return ""
 
 
 @pytest.mark.parametrize("tools", ["without", pytest.param("with", marks=pytest.mark.full)])
 def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
     assert ffmpeg.is_ffmpeg_installed() == (tools == "with")
+
     cases = [
         (wav(60), ""),
         (amr(60), ""),
@@ -58,7 +59,7 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
         (b"#EXTM3U\nother.wav\n", "文件不是录音或已损坏"),
         (wav() + bytes(12 * 2**20), "文件过大"),
     ]
-    assert [find_refusal(data) for data, _said in cases] == [said for _data, said in cases]
+    assert [find_refusal(data) for data, _refusal in cases] == [refusal for _data, refusal in cases]
 
 
 @pytest.mark.full
@@ -67,20 +68,25 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
     data = encode(tmp_path, "sine=400:d=5", f"-metadata title=secret-place {options}")
+
     assert audio.validate_audio_upload(data).content_type == content_type
     assert 3.9 < audio_lengths.measure_audio_seconds(data) < 5.2
+
     converted = audio.convert_to_aac(data)
     assert converted is not None
     assert b"secret-place" not in converted.data
+
     (tmp_path / "out").write_bytes(converted.data)
     (stream,) = json.loads(ffmpeg.run_ffmpeg_tool("ffprobe", "-show_streams", "-of", "json", tmp_path / "out"))[
         "streams"
     ]
     assert (stream["codec_name"], stream["channels"]) == ("aac", 1)
     assert 20_000 < int(stream["bit_rate"]) < 28_000
+
     monkeypatch.setenv("PATH", "")
     assert (audio.validate_audio_upload(data).data, audio.convert_to_aac(data)) == (data, None)
-    for size in range(0, 900, 7):  # cut off anywhere, it is kept or refused and nothing else
+
+    for size in range(0, 900, 7):  # a truncated file is accepted or refused, but raises no other error
         with suppress(audio.BadSound):
             audio.validate_audio_upload(data[:size])
 
@@ -89,8 +95,10 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
 @pytest.mark.once
 def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert find_refusal(encode(tmp_path, "anullsrc=d=2", FORMATS["chrome"][0])) == "录音没有声音"
+
     film = encode(tmp_path, "color=s=32x32:d=1", "-f mp4")
     assert find_refusal(film) == "文件不是录音或已损坏"
+
     monkeypatch.setenv("PATH", "")
     assert find_refusal(film) == "文件不是录音或已损坏"
 

@@ -52,29 +52,33 @@ def world(db: None, time_machine) -> World:
 
 
 def correct(row: Model, by: Viewer, **days: date) -> None:
-    """As somebody who may, after a worker of another community was turned away."""
+    """Assert that a stranger may not correct the dates, then correct them as `by`."""
     now = timezone.now()
     with pytest.raises(Http404):
         correct_record_dates(row=row, days=days, by=Viewer(ref="login:stranger"), now=now)
+
     correct_record_dates(row=row, days=days, by=by, now=now)
     row.refresh_from_db()
 
 
 def kept(row: Model) -> list[tuple[str, str]]:
-    return [(one.was[:10], one.value[:10]) for one in list_date_corrections(row)][::-1]
+    return [(correction.was[:10], correction.value[:10]) for correction in list_date_corrections(row)][::-1]
 
 
 def signed_case(world: World) -> Any:
-    how: dict[str, Any] = {"by": world.worker, "now": later(days=5)}
+    arguments: dict[str, Any] = {"by": world.worker, "now": later(days=5)}
     case = mediation.open_mediation_case(
-        place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="老周", **how
+        place=world.gh, first=world.wang, second=world.li, text="漏水", mediator="老周", **arguments
     )
-    how["number"] = case.thread.number
+    arguments["number"] = case.thread.number
     for party in (1, 2):
-        mediation.record_party_consent(party=party, answer="private", **how)
-    mediation.record_mediation_session(on=date(2026, 3, 3), text="各让一步", **how)
-    mediation.draft_mediation_agreement(text="修水管", perform_by=date(2026, 4, 1), **how)
-    mediation.record_agreement_signing(draft=1, parties=[1, 2], mediator=True, stamped=True, on=date(2026, 3, 5), **how)
+        mediation.record_party_consent(party=party, answer="private", **arguments)
+
+    mediation.record_mediation_session(on=date(2026, 3, 3), text="各让一步", **arguments)
+    mediation.draft_mediation_agreement(text="修水管", perform_by=date(2026, 4, 1), **arguments)
+    mediation.record_agreement_signing(
+        draft=1, parties=[1, 2], mediator=True, stamped=True, on=date(2026, 3, 5), **arguments
+    )
     return case
 
 
@@ -86,7 +90,9 @@ def test_the_court_deadline_follows_the_signing_both_ways(world: World) -> None:
             day,
             court_by,
         )
+
     correct(case, world.worker, session_noted_0=date(2026, 3, 1))
+
     assert case.notes.get(kind="session").on == date(2026, 3, 1)
     assert kept(case) == [("2026-03-05", "2026-03-04"), ("2026-03-04", "2026-03-06"), ("2026-03-03", "2026-03-01")]
     assert '"on":"2026-03-05"' in case.thread.entries.get(verb="agreement_signed").payload
@@ -114,12 +120,15 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
     case = signed_case(world)
     browser = signed_in("gh-colleague", "worker", world.gh)
     url = reverse("mediation:case", args=[case.thread.number])
+
     assert "do=correct_day" in browser.get(url).text
+
     version = browser.get(url, {"do": "correct_day"}).context["form"].initial["based_on"]
-    sent = {"do": "correct_day", "based_on": version, "session_noted_0": "2026-03-03"}
-    shown = browser.post(url, sent | {"agreement_signed_0": "2026-03-04"}, follow=True).text
-    assert "签订日期：原为 2026年3月5日，更正为 2026年3月4日" in shown
-    assert browser.post(url, sent | {"agreement_signed_0": "2026-03-06"}).status_code == 422
+    form_data = {"do": "correct_day", "based_on": version, "session_noted_0": "2026-03-03"}
+    page = browser.post(url, form_data | {"agreement_signed_0": "2026-03-04"}, follow=True).text
+    assert "签订日期：原为 2026年3月5日，更正为 2026年3月4日" in page
+    assert browser.post(url, form_data | {"agreement_signed_0": "2026-03-06"}).status_code == 422
+
     with pytest.raises(Changed):
         correct_record_dates(row=case, days={"due_on": TODAY}, by=world.worker, now=timezone.now())
     assert "已更正日期" in Client().get("/register/").text
@@ -127,9 +136,10 @@ def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(worl
 
 def test_objections_to_a_list_run_from_the_day_it_really_hung(world: World) -> None:
     poll = Poll(world.committee, "residents", by=world.clerk, deputies=1, members=3, days=30).register(hung=9)
-    before = poll.state.objections_until
+    old_deadline = poll.state.objections_until
     correct(poll.row, world.clerk, notice_hung_0=poll.today - 2 * DAY)
-    assert (poll.row.listed_on, poll.state.objections_until) == (poll.today - 2 * DAY, before + 7 * DAY)
+
+    assert (poll.row.listed_on, poll.state.objections_until) == (poll.today - 2 * DAY, old_deadline + 7 * DAY)
     assert not list(checks.run_integrity_checks())
 
 
@@ -137,37 +147,46 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     number = Street(world).heard()
     voice = Voice.objects.get(thread__number=number)
     correct(voice, world.worker, heard_0=later(days=-2))
+
     assert voice.heard_at == later(days=-2)
-    row = petitions.receive_petition(number=number, by=world.worker, now=NOON)
+
+    received_petition = petitions.receive_petition(number=number, by=world.worker, now=NOON)
     with pytest.raises(Http404):
         correct(voice, world.worker, heard_0=NOON)
-    correct(row, world.clerk, heard_0=later(days=-1))
-    assert row.due_on == date(2026, 3, 16)
-    how: dict[str, Any] = {"number": number, "by": world.clerk}
-    petitions.issue_petition_letter(verb=petition.ACCEPTED, now=NOON, **how)
-    petitions.record_petition_letter_delivery(on=TODAY, way="hand", now=NOON, **how)
-    petitions.issue_petition_letter(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **how)
-    petitions.record_petition_letter_delivery(on=date(2026, 3, 3), way="hand", now=later(days=5), **how)
-    correct(row, world.clerk, petition_served_1=date(2026, 3, 6))
+
+    correct(received_petition, world.clerk, heard_0=later(days=-1))
+    assert received_petition.due_on == date(2026, 3, 16)
+
+    arguments: dict[str, Any] = {"number": number, "by": world.clerk}
+    petitions.issue_petition_letter(verb=petition.ACCEPTED, now=NOON, **arguments)
+    petitions.record_petition_letter_delivery(on=TODAY, way="hand", now=NOON, **arguments)
+    petitions.issue_petition_letter(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **arguments)
+    petitions.record_petition_letter_delivery(on=date(2026, 3, 3), way="hand", now=later(days=5), **arguments)
+    correct(received_petition, world.clerk, petition_served_1=date(2026, 3, 6))
     assert petition.compute_petition_state_from_entries(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_loan_noted_on_paper_is_due_from_the_day_it_went_out(world: World) -> None:
-    how: dict[str, Any] = {"by": world.worker, "now": later(days=7)}
+    arguments: dict[str, Any] = {"by": world.worker, "now": later(days=7)}
     station = stations.open_lending_station(facility=room("图书室", None), group=world.committee, by=SYSTEM, now=NOON)
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, by=SYSTEM, now=NOON)
-    loan = lending.lend_copy(copy=copy, person=world.wang, station=station, **how).loan
-    due = loan.due_on
+    loan = lending.lend_copy(copy=copy, person=world.wang, station=station, **arguments).loan
+    old_due_on = loan.due_on
     correct(loan, world.worker, out_at=NOON)
-    assert loan.due_on == due - 7 * DAY
-    lending.return_copy(copy=copy, station=station, **how)
-    second = lending.lend_copy(copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)).loan
+
+    assert loan.due_on == old_due_on - 7 * DAY
+
+    lending.return_copy(copy=copy, station=station, **arguments)
+    second_loan = lending.lend_copy(
+        copy=copy, person=world.li, station=station, by=world.worker, now=later(days=8)
+    ).loan
     with pytest.raises(Refusal, match="借给他人"):
-        correct(second, world.worker, out_at=later(days=5))
+        correct(second_loan, world.worker, out_at=later(days=5))
+
     correct(loan, world.worker, closed_at=later(days=4))
-    correct(second, world.worker, out_at=later(days=5))
-    assert (loan.closed_at, second.out_at) == (later(days=4), later(days=5))
+    correct(second_loan, world.worker, out_at=later(days=5))
+    assert (loan.closed_at, second_loan.out_at) == (later(days=4), later(days=5))
 
 
 def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
@@ -177,7 +196,7 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
     visit = town.visited(pair, world.worker, days=3)
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=4))
     pair.refresh_from_db()
-    due = pair.next_due
+    old_next_due = pair.next_due
 
     def times(row: Any, *names: str) -> list[datetime]:
         row.refresh_from_db()
@@ -185,35 +204,41 @@ def test_a_visit_and_its_hours_keep_the_same_times(world: World) -> None:
 
     correct(visit, world.worker, began_at=later(days=2), ended_at=later(days=2, hours=2))
     hours = Help.objects.get()
-    assert (visit.state, hours.state, times(pair, "next_due")) == ("ended", "dropped", [due - DAY])
+    assert (visit.state, hours.state, times(pair, "next_due")) == ("ended", "dropped", [old_next_due - DAY])
+
     visits.confirm_or_deny_visit(visit=visit, happened=True, by=world.callback, now=later(days=10))
     assert times(hours, "began", "ended") == [later(days=2), later(days=2, hours=2)]
+
     corrections.correct_help_times(
         row=hours, began=later(days=3), ended=later(days=3, hours=1), by=world.colleague, now=later(days=10)
     )
     assert times(visit, "began_at", "ended_at") == [later(days=3), later(days=3, hours=1)]
-    assert (times(pair, "next_due"), len(kept(pair)), len(kept(hours))) == ([due], 4, 2)
+    assert (times(pair, "next_due"), len(kept(pair)), len(kept(hours))) == ([old_next_due], 4, 2)
 
 
 def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World) -> None:
     term = {"starts_on": date(2024, 1, 1), "ends_on": date(2025, 1, 1), "by": SYSTEM, "now": NOON}
     office = groups.appoint_to_office(group=world.committee, title="委员", person=world.li, **term)
     correct(office, world.clerk, ends_on=date(2027, 1, 1))
+
     assert (office.ends_on, kept(world.committee)) == (date(2027, 1, 1), [("2025-01-01", "2027-01-01")])
+
     for day in (date(2026, 2, 1), date(2026, 2, 11)):
         people.record_departure(person=world.wang, on=day, by=world.worker, now=NOON)
-    shown = signed_in("gh-colleague", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/").text
-    assert "迁出或去世日期：原为 2026年2月1日，更正为 2026年2月11日" in shown
+    page = signed_in("gh-colleague", "worker", world.gh).get(f"/desk/people/{world.wang.uuid}/").text
+    assert "迁出或去世日期：原为 2026年2月1日，更正为 2026年2月11日" in page
 
 
 def test_the_days_on_which_an_authority_was_told(world: World) -> None:
-    noticed = {"kind": reporting_models.ReportKind.VIOLENCE, "place": world.gh, "text": "有伤", "name": "王桂芳"}
-    report = reporting.create_mandatory_report(**noticed, by=world.worker, now=NOON)
+    report_fields = {"kind": reporting_models.ReportKind.VIOLENCE, "place": world.gh, "text": "有伤", "name": "王桂芳"}
+    report = reporting.create_mandatory_report(**report_fields, by=world.worker, now=NOON)
     reporting.record_report_to_authority(
         uuid=report.uuid, authority="police", at=NOON, text="报警了", by=world.worker, now=NOON
     )
     correct(report, world.worker, reported_at=later(hours=-2))
+
     assert report.reported_at == later(hours=-2)
+
     audit = privacy.create_compliance_sheet(
         kind="audit",
         subject="审计",
@@ -225,5 +250,6 @@ def test_the_days_on_which_an_authority_was_told(world: World) -> None:
     type(audit).objects.update(approved=True, decided_at=NOON, filed_with="区网信办", filed_on=TODAY)
     with pytest.raises(Refusal, match="须在批准日期至今天之间"):
         correct(audit, world.clerk, filed_on=TODAY - DAY)
+
     correct(audit, world.clerk, filed_on=TODAY + DAY)
     assert kept(audit) == [("2026-03-02", "2026-03-03")]

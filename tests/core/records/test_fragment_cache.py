@@ -26,11 +26,11 @@ def _kept(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 def test_built_once_for_each_language_until_somebody_writes() -> None:
-    made: list[str] = []
+    build_languages: list[str] = []
 
     def make() -> SafeString:
-        made.append(translation.get_language() or "")
-        return SafeString(f"<p>{len(made)}</p>")
+        build_languages.append(translation.get_language() or "")
+        return SafeString(f"<p>{len(build_languages)}</p>")
 
     assert [
         fragment_cache.get_cached_fragment("a", make),
@@ -41,10 +41,12 @@ def test_built_once_for_each_language_until_somebody_writes() -> None:
         "<p>1</p>",
         "<p>2</p>",
     ]
+
     with translation.override("en"):
         assert fragment_cache.get_cached_fragment("a", make) == "<p>3</p>"
+
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
         writer.add_entry(thread, "said", {"n": 1})
     assert fragment_cache.get_cached_fragment("a", make) == "<p>4</p>"
-    assert made == ["zh-hans", "zh-hans", "en", "zh-hans"]
+    assert build_languages == ["zh-hans", "zh-hans", "en", "zh-hans"]

@@ -1,4 +1,4 @@
-"""A row is locked and found even when it was pointed elsewhere while one waited for it."""
+"""`lock_row` finds a row even if its foreign key changed while the caller waited for the lock."""
 
 import threading
 import time
@@ -15,15 +15,15 @@ from tests.core.street_setup import build
 def test_who_waited_finds_the_row_where_it_is_now() -> None:
     town = build()
     door = town.door
-    elsewhere = town.gh
-    found: list[Place | None] = []
-    waits = threading.Event()
+    new_parent = town.gh
+    locked_places: list[Place | None] = []
+    is_waiting = threading.Event()
 
     def wait() -> None:
         try:
-            waits.set()
+            is_waiting.set()
             with transaction.atomic():
-                found.append(lock_row(Place, "parent", path=door.path))
+                locked_places.append(lock_row(Place, "parent", path=door.path))
         finally:
             connections.close_all()
 
@@ -31,11 +31,13 @@ def test_who_waited_finds_the_row_where_it_is_now() -> None:
     with transaction.atomic():
         list(Place.objects.select_for_update().filter(pk=door.pk))
         waiter.start()
-        waits.wait()
-        time.sleep(0.3)  # long enough to stand before the lock; when it is not, the test only proves less
-        Place.objects.filter(pk=door.pk).update(parent=elsewhere)
+        is_waiting.wait()
+        time.sleep(0.3)  # lets the thread reach the lock; if it does not, the test only proves less
+        Place.objects.filter(pk=door.pk).update(parent=new_parent)
     waiter.join()
-    assert [place and place.parent_id for place in found] == [elsewhere.pk]
+
+    assert [place and place.parent_id for place in locked_places] == [new_parent.pk]
+
     with transaction.atomic():
         assert lock_row(Place, path="XX/") is None
     assert connection.in_atomic_block is False

@@ -29,16 +29,17 @@ TEA = money.MoneyLineInput("tea", 12_345, DAY, incoming=False, what="<茶叶>", 
 @pytest.fixture
 def thread() -> Thread:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
-        row = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.add_entry(row, "said", {})
-    return row
+        new_thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(new_thread, "said", {})
+    return new_thread
 
 
 def test_many_lines_are_one_entry_and_plans_are_summed_apart(thread: Thread) -> None:
-    plan = replace(GIFT, planned=True, fen=7, day=DAY + timedelta(days=9))
+    planned_line = replace(GIFT, planned=True, fen=7, day=DAY + timedelta(days=9))
     for _press in range(2):
-        money.record_money_lines(thread, [GIFT, TEA, plan], by=SYSTEM, now=NOON, key="once")
+        money.record_money_lines(thread, [GIFT, TEA, planned_line], by=SYSTEM, now=NOON, key="once")
     rows = list(money.list_money_lines(thread))
+
     assert (money.compute_money_totals(rows).left, money.compute_money_totals(rows, planned=True).came) == (37_655, 7)
     assert [entry_text.describe_entry("test", line)[0] for line in load_thread_entries(thread)[1:]] == ["登记 3 笔收支"]
     assert not gate.filter_visible(Money.objects.all(), ANONYMOUS, "list").exists()
@@ -54,20 +55,24 @@ def test_one_bad_line_keeps_all_out(thread: Thread, wrong: dict[str, Any]) -> No
 
 def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> None:
     gift, tea = money.record_money_lines(thread, [GIFT, TEA], by=SYSTEM, now=NOON)
-    back = money.reverse_money_line(thread, str(gift.uuid), why="记了两遍", by=SYSTEM, now=NOON)
-    assert back
-    for row in (gift, back):
+    counter_line = money.reverse_money_line(thread, str(gift.uuid), why="记了两遍", by=SYSTEM, now=NOON)
+
+    assert counter_line
+
+    for line in (gift, counter_line):
         with pytest.raises(Refusal):
-            money.reverse_money_line(thread, str(row.uuid), why="再来", by=SYSTEM, now=NOON)
+            money.reverse_money_line(thread, str(line.uuid), why="再来", by=SYSTEM, now=NOON)
+
     rows = list(money.list_money_lines(thread))
     assert (money.list_unreversed_money_lines(rows), money.compute_money_totals(rows)) == (
         [tea],
         money.MoneyTotals(0, 12_345),
     )
     assert "商户捐的" not in str(MoneyReversalForm(rows=rows))
+
     page = render_to_string("records/money.html", {"table": money.build_money_table(rows, KINDS), "caption": "收支"})
-    for shown in ("已冲销", "−¥500.00", "&lt;茶叶&gt;", str(tea.receipt and tea.receipt.uuid)):
-        assert shown in page
+    for expected_text in ("已冲销", "−¥500.00", "&lt;茶叶&gt;", str(tea.receipt and tea.receipt.uuid)):
+        assert expected_text in page
     assert not list(checks.run_integrity_checks())
 
 
@@ -79,15 +84,17 @@ def test_a_changed_or_deleted_line_is_found(thread: Thread, change: dict[str, An
 
 
 def test_a_receipt_taken_out_in_the_open_is_no_finding(thread: Thread) -> None:
-    (row,) = money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
-    assert row.receipt
-    attachments.delete_attachment(row.receipt, by=SYSTEM, now=NOON)
+    (line,) = money.record_money_lines(thread, [TEA], by=SYSTEM, now=NOON)
+    assert line.receipt
+
+    attachments.delete_attachment(line.receipt, by=SYSTEM, now=NOON)
     assert not list(checks.run_integrity_checks())
 
 
 def test_the_form_reads_sums_as_people_write_them() -> None:
-    sent = {"kind": "tea", "fen": "１.２万元", "day": "2026年3月5日", "what": "茶叶", "key": "k"}
-    form = MoneyForm(sent, kinds=KINDS)
+    form_data = {"kind": "tea", "fen": "１.２万元", "day": "2026年3月5日", "what": "茶叶", "key": "k"}
+    form = MoneyForm(form_data, kinds=KINDS)
+
     assert form.is_valid()
     assert (form.build_money_line().fen, form.build_money_line().incoming) == (1_200_000, False)
-    assert "三四千" in str(MoneyForm({**sent, "fen": "三四千"}, kinds=KINDS).errors["fen"])
+    assert "三四千" in str(MoneyForm({**form_data, "fen": "三四千"}, kinds=KINDS).errors["fen"])

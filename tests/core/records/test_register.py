@@ -33,7 +33,7 @@ def where() -> list[str]:
 
 @pytest.fixture
 def unlocked() -> None:
-    """As an administrator who took the locks away first."""
+    """Remove the append-only triggers, as a tampering administrator would."""
     appendonly.remove_append_only_triggers()
 
 
@@ -50,10 +50,10 @@ def test_one_wrong_digit_never_passes(place: int) -> None:
     if number[place] == "-":
         return
     for digit in "0123456789":
-        wrong = number[:place] + digit + number[place + 1 :]
-        if wrong != number:
+        mistyped_number = number[:place] + digit + number[place + 1 :]
+        if mistyped_number != number:
             with pytest.raises(numbering.BadNumber):
-                numbering.parse_register_number(wrong)
+                numbering.parse_register_number(mistyped_number)
 
 
 def test_a_number_is_read_as_people_write_it() -> None:
@@ -75,6 +75,7 @@ def test_the_database_itself_refuses(statement: str) -> None:
         statement = "DELETE FROM records_entry WHERE 1 = 1"
     if "REPLACE" in statement and connection.vendor == "postgresql":
         statement = "UPDATE records_entry SET hash = hash"
+
     write()
     with pytest.raises(DatabaseError, match=r"only grows|pending trigger events"), transaction.atomic():
         connection.cursor().execute(statement)
@@ -85,7 +86,9 @@ def test_the_database_itself_refuses(statement: str) -> None:
 def test_missing_locks_are_found() -> None:
     write()
     appendonly.remove_append_only_triggers()
-    assert any("records_entry" in place for place in where())
+
+    assert any("records_entry" in location for location in where())
+
     appendonly.install_append_only_triggers()
     assert where() == []
 
@@ -104,78 +107,87 @@ def test_missing_locks_are_found() -> None:
 def test_every_change_is_found(statement: str) -> None:
     write()
     connection.cursor().execute(statement)
-    assert [place for place in where() if place not in appendonly.list_missing_triggers()]
+    assert [location for location in where() if location not in appendonly.list_missing_triggers()]
 
 
 @pytest.mark.usefixtures("unlocked")
 def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> None:
-    """The administrator rewrites an entry and every hash behind it; only the paper on the wall knows better."""
+    """An administrator rewrites an entry and every later hash; only the printed daily checksum reveals it."""
     write()
-    printed = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
+    printed_code = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
     head = canon.GENESIS
-    for row in Entry.objects.order_by("seq").select_related("thread"):
-        if row.seq == 2:
-            row.payload = row.payload.replace("话", "画")
+    for entry in Entry.objects.order_by("seq").select_related("thread"):
+        if entry.seq == 2:
+            entry.payload = entry.payload.replace("话", "画")
+
         text = build_entry_hash_input(
-            seq=row.seq,
-            number=row.thread.number,
-            verb=row.verb,
-            actor=row.actor,
-            on_behalf_of=row.on_behalf_of,
-            at=row.at,
-            payload=row.payload,
+            seq=entry.seq,
+            number=entry.thread.number,
+            verb=entry.verb,
+            actor=entry.actor,
+            on_behalf_of=entry.on_behalf_of,
+            at=entry.at,
+            payload=entry.payload,
         )
-        row.previous = head
-        row.hash = canon.compute_chain_hash(head, text)
-        head = row.hash
-        Entry.objects.filter(pk=row.pk).update(payload=row.payload, previous=row.previous, hash=row.hash)
+        entry.previous = head
+        entry.hash = canon.compute_chain_hash(head, text)
+        head = entry.hash
+        Entry.objects.filter(pk=entry.pk).update(payload=entry.payload, previous=entry.previous, hash=entry.hash)
+
     Chain.objects.update(head=head)
-    assert [place for place in where() if place not in appendonly.list_missing_triggers()] == ["2026-03-02"]
-    found = days.find_day_by_checksum(printed)
-    assert found is not None
-    assert not verify_day_checksum_in_register(found).whole
+
+    assert [location for location in where() if location not in appendonly.list_missing_triggers()] == ["2026-03-02"]
+
+    day = days.find_day_by_checksum(printed_code)
+    assert day is not None
+    assert not verify_day_checksum_in_register(day).whole
 
 
 @pytest.mark.usefixtures("unlocked")
 def test_a_resealed_day_no_longer_has_the_printed_code() -> None:
     write()
-    printed = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
+    printed_code = days.record_daily_checksum(date(2026, 3, 2), now=later(hours=13)).code
     connection.cursor().execute('UPDATE records_day SET heads = \'{"register":{"head":"00","seq":1}}\'')
+
     assert "2026-03-02" in where()
-    assert days.find_day_by_checksum(printed) is not None
+    assert days.find_day_by_checksum(printed_code) is not None
 
 
 def test_days_are_sealed_in_order_and_only_once() -> None:
     write()
     with write_to_register(by=SYSTEM, now=later(days=2)) as writer:
         writer.add_entry(Thread.objects.get(), "said", {})
-    sealed = days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3))
-    assert [day.date.day for day in sealed] == [2, 3, 4]
+    sealed_days = days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3))
+
+    assert [day.date.day for day in sealed_days] == [2, 3, 4]
     assert days.record_missing_daily_checksums(date(2026, 3, 5), now=later(days=3)) == []
-    assert len({day.code for day in sealed}) == 3
+    assert len({day.code for day in sealed_days}) == 3
     assert where() == []
 
 
 def test_shredding_without_saying_so_is_found() -> None:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        row, reference = store_sealed_text("很私人的话")
+        sealed_text, reference = store_sealed_text("很私人的话")
         writer.add_entry(thread, "said", {"words": reference})
     assert where() == []
-    erase_sealed_text(row, now=NOON)
+
+    erase_sealed_text(sealed_text, now=NOON)
     assert where() == [thread.number]
+
     with write_to_register(by=SYSTEM, now=NOON) as writer:
-        writer.add_entry(thread, "redacted", {"sealed": [str(row.uuid)]})
+        writer.add_entry(thread, "redacted", {"sealed": [str(sealed_text.uuid)]})
     assert where() == []
 
 
 def test_a_changed_private_word_is_found() -> None:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
         thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        row, reference = store_sealed_text("原来的话")
+        sealed_text, reference = store_sealed_text("原来的话")
         writer.add_entry(thread, "said", {"words": reference})
-    row.text = "改过的话"
-    row.save()
+    sealed_text.text = "改过的话"
+    sealed_text.save()
+
     assert where() == [thread.number]
 
 

@@ -1,4 +1,4 @@
-"""Whatever is altered, deleted, swapped or cut off in the chain, the check names it: random cases."""
+"""Random tampering with the register: the integrity check names whatever is altered, deleted, swapped or cut off."""
 
 from __future__ import annotations
 
@@ -23,21 +23,21 @@ COLUMNS = ("verb", "actor", "on_behalf_of", "payload", "hash", "previous", "at",
 
 @pytest.fixture
 def register() -> None:
-    """A dozen lines in two threads, and no locks: as an administrator who took them away first."""
+    """A dozen entries in two threads, with the append-only triggers removed."""
     with write_to_register(by=SYSTEM, now=NOON) as writer:
-        rooms = [
+        threads = [
             writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-            for _room in range(2)
+            for _thread in range(2)
         ]
         for index in range(LINES):
-            writer.add_entry(rooms[index % 2], "said", {"n": index, "text": "话"})
+            writer.add_entry(threads[index % 2], "said", {"n": index, "text": "话"})
     appendonly.remove_append_only_triggers()
 
 
 def named() -> set[str]:
-    """Where the register's own checks point, the missing locks apart; what the apps check is not touched here."""
-    own = (check for check in checks.list_integrity_checks() if check.run.__module__ == checks.__name__)
-    steps = (step for check in own for step in check.run())
+    """Return the locations that the register's own checks report, apart from the missing triggers."""
+    register_checks = (check for check in checks.list_integrity_checks() if check.run.__module__ == checks.__name__)
+    steps = (step for check in register_checks for step in check.run())
     return {step.where for step in steps if isinstance(step, checks.Finding)} - set(appendonly.list_missing_triggers())
 
 
@@ -64,27 +64,28 @@ def test_one_change_anywhere_is_named(register: None, data: st.DataObject) -> No
     seq = data.draw(st.integers(1, LINES))
     kind = data.draw(st.sampled_from(["alter", "delete", "swap", "cut off", "slip in"]))
     with transaction.atomic():
-        row = Entry.objects.get(seq=seq)
+        entry = Entry.objects.get(seq=seq)
         if kind == "alter":
             column = data.draw(st.sampled_from(COLUMNS))
-            Entry.objects.filter(seq=seq).update(**{column: other(column, row)})
+            Entry.objects.filter(seq=seq).update(**{column: other(column, entry)})
             assert f"#{seq}" in named(), column
         elif kind == "delete":
             Entry.objects.filter(seq=seq).delete()
             assert named() & {f"#{seq}", "台账"}
         elif kind == "swap":
-            second = data.draw(st.integers(1, LINES).filter(lambda number: number != seq))
-            swap(seq, second)
-            assert f"#{min(seq, second)}" in named()
+            other_seq = data.draw(st.integers(1, LINES).filter(lambda number: number != seq))
+            swap(seq, other_seq)
+            assert f"#{min(seq, other_seq)}" in named()
         elif kind == "cut off":
             Entry.objects.filter(seq__gte=seq).delete()
             assert "台账" in named()
         else:
             Entry.objects.create(
-                seq=LINES + 1, thread=row.thread, verb="said", actor="system", at=NOON, payload="{}",
+                seq=LINES + 1, thread=entry.thread, verb="said", actor="system", at=NOON, payload="{}",
                 previous=Entry.objects.get(seq=LINES).hash, hash="0" * 64,
             )  # fmt: skip
             assert named() & {f"#{LINES + 1}", "台账"}
+
         transaction.set_rollback(True)
     assert named() == set()
 
@@ -98,12 +99,16 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
         with write_to_register(by=SYSTEM, now=now) as writer:
             thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
             writer.add_entry(thread, "said", {"n": -1})
+
         for number, jump in enumerate(jumps):
             now += timedelta(seconds=jump)
             with write_to_register(by=SYSTEM, now=now) as writer:
                 writer.add_entry(thread, "said", {"n": number})
             days.record_missing_daily_checksums(to_local_date(now), now=now)
-        order = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
-        assert order == [(place + 1, f'{{"n":{place - 1}}}') for place in range(len(jumps) + 1)]
+
+        stored_entries = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
+
+        assert stored_entries == [(index + 1, f'{{"n":{index - 1}}}') for index in range(len(jumps) + 1)]
         assert named() == set()
+
         transaction.set_rollback(True)

@@ -1,4 +1,4 @@
-"""Exactly what is due goes, whatever its age, and nothing that a law wants kept; the seals of what went still fit."""
+"""Retention deletes exactly what is due and nothing that a law requires to be kept; the seals still verify."""
 
 from __future__ import annotations
 
@@ -41,13 +41,13 @@ def town():
 
 
 def kept(name: str) -> RetentionCategory:
-    found = retention.find_retention_category(name)
-    assert found is not None
-    return found
+    category = retention.find_retention_category(name)
+    assert category is not None
+    return category
 
 
 def run(now) -> dict[str, int]:
-    return {name: gone for name, gone in retention.delete_all_expired(now=now) if gone}
+    return {name: deleted_count for name, deleted_count in retention.delete_all_expired(now=now) if deleted_count}
 
 
 def look(now, by=BY):
@@ -71,6 +71,7 @@ def test_form_tokens_go_exactly_when_they_are_due(ages):
     Once.objects.all().delete()
     for number, age in enumerate(ages):
         Once.objects.create(key=f"k{number}", at=NOW - timedelta(days=age))
+
     assert retention.count_expired_rows(retention.list_expired_rows(kept("records.once"), now=NOW)) == sum(
         age > 30 for age in ages
     )
@@ -86,21 +87,24 @@ def test_consents_and_delegations_go_exactly_when_they_are_due(town, ages):
     son = people.add_person(name="王小明", place=town.door, by=SYSTEM, now=NOW)
     for age in ages:
         at = NOW - timedelta(days=age)
-        common = {"person": wang, "wording": "好", "given_at": at, "recorded_by": "system"}
-        Consent.objects.create(purpose="news", withdrawn_at=at, **common)
-        Consent.objects.create(purpose="words", withdrawn_at=None, **common)
-        days = {"starts_on": date(2020, 1, 1), "ends_on": TODAY - timedelta(days=age)}
-        Delegation.objects.create(principal=wang, delegate=son, purposes="voice", recorded_by="system", **days)
+        consent_fields = {"person": wang, "wording": "好", "given_at": at, "recorded_by": "system"}
+        Consent.objects.create(purpose="news", withdrawn_at=at, **consent_fields)
+        Consent.objects.create(purpose="words", withdrawn_at=None, **consent_fields)
+        period = {"starts_on": date(2020, 1, 1), "ends_on": TODAY - timedelta(days=age)}
+        Delegation.objects.create(principal=wang, delegate=son, purposes="voice", recorded_by="system", **period)
+
     for name in ("people.consents", "people.delegations"):
         retention.delete_expired_batch(kept(name), now=NOW)
-    young = sorted(age for age in ages if age <= 1096)
-    assert sorted((NOW - row.withdrawn_at).days for row in Consent.objects.filter(purpose="news")) == young
-    assert sorted((TODAY - row.ends_on).days for row in Delegation.objects.all()) == young
+
+    remaining_ages = sorted(age for age in ages if age <= 1096)
+
+    assert sorted((NOW - row.withdrawn_at).days for row in Consent.objects.filter(purpose="news")) == remaining_ages
+    assert sorted((TODAY - row.ends_on).days for row in Delegation.objects.all()) == remaining_ages
     assert Consent.objects.filter(purpose="words").count() == len(ages), "a yes that stands never goes"
 
 
 def test_a_larger_heap_goes_in_batches(town):
-    Once.objects.bulk_create(Once(key=f"k{n}", at=NOW - timedelta(days=40)) for n in range(retention.BATCH + 7))
+    Once.objects.bulk_create(Once(key=f"k{index}", at=NOW - timedelta(days=40)) for index in range(retention.BATCH + 7))
     assert retention.delete_expired_batch(kept("records.once"), now=NOW) == retention.BATCH
     assert retention.delete_expired_batch(kept("records.once"), now=NOW) == 7
     assert retention.delete_expired_batch(kept("records.once"), now=NOW) == 0
@@ -109,12 +113,13 @@ def test_a_larger_heap_goes_in_batches(town):
 def test_sessions_links_counters_and_cards(town):
     wang = people.add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
     for age in (0, 20, 400):
-        then = NOW - timedelta(days=age)
-        Session.objects.create(session_key=f"s{age}", session_data="", expire_date=then)
-        Attempt.objects.create(bucket=f"b{age}", window_ends_at=then)
-        OneTimeLink.objects.create(group=town.property, token_mac=f"m{age}", made_at=then, expires_at=then)
-        card = access.issue_neighbour_card(wang, by=SYSTEM, now=then).card
-        access.revoke_card(card, by=SYSTEM, now=then)
+        moment = NOW - timedelta(days=age)
+        Session.objects.create(session_key=f"s{age}", session_data="", expire_date=moment)
+        Attempt.objects.create(bucket=f"b{age}", window_ends_at=moment)
+        OneTimeLink.objects.create(group=town.property, token_mac=f"m{age}", made_at=moment, expires_at=moment)
+        card = access.issue_neighbour_card(wang, by=SYSTEM, now=moment).card
+        access.revoke_card(card, by=SYSTEM, now=moment)
+
     assert run(NOW) == {"access.sessions": 2, "access.attempts": 2, "access.links": 1, "access.cards": 1}
     assert Session.objects.get().session_key == "s0"
     assert wang.cards.count() == 2
@@ -123,29 +128,34 @@ def test_sessions_links_counters_and_cards(town):
 
 def test_requests_are_kept_three_years_whatever_a_rule_says(town):
     wang = people.add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
-    row = people.create_data_request(person=wang, kind="copy", proof="known", note="给儿子看", by=town.worker, now=NOW)
-    people.grant_copy_request(request=row, by=town.worker, now=NOW)
-    still_open = people.create_data_request(person=wang, kind="copy", proof="known", by=town.worker, now=NOW)
+    granted_request = people.create_data_request(
+        person=wang, kind="copy", proof="known", note="给儿子看", by=town.worker, now=NOW
+    )
+    people.grant_copy_request(request=granted_request, by=town.worker, now=NOW)
+    open_request = people.create_data_request(person=wang, kind="copy", proof="known", by=town.worker, now=NOW)
     RetentionRule.objects.create(
         kind="people.requests", days=1, starts_on=TODAY, source="x", set_by="login:x", set_at=NOW
     )
+
     assert "people.requests" not in run(later(days=1096))
     assert run(later(days=1097))["people.requests"] == 1
-    assert DataRequest.objects.get() == still_open
+    assert DataRequest.objects.get() == open_request
     assert not findings()
 
 
 def test_who_moved_away_is_forgotten_after_two_years_but_not_with_something_running(town):
-    gone = people.add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
-    asking = people.add_person(name="李志强", place=town.door, by=SYSTEM, now=NOW)
-    lives = people.add_person(name="周敏", place=town.door, by=SYSTEM, now=NOW)
-    for person in (gone, asking):
+    departed_person = people.add_person(name="王桂芳", place=town.door, by=SYSTEM, now=NOW)
+    person_with_request = people.add_person(name="李志强", place=town.door, by=SYSTEM, now=NOW)
+    resident = people.add_person(name="周敏", place=town.door, by=SYSTEM, now=NOW)
+    for person in (departed_person, person_with_request):
         people.record_departure(person=person, by=town.worker, now=NOW)
-    people.create_data_request(person=asking, kind="copy", proof="known", by=town.worker, now=NOW)
+
+    people.create_data_request(person=person_with_request, kind="copy", proof="known", by=town.worker, now=NOW)
+
     assert "people.left" not in run(later(days=731))
     assert run(later(days=732))["people.left"] == 1
     assert set(Person.objects.values_list("name", flat=True)) == {"李志强", "周敏"}
-    assert lives.left_on is None
+    assert resident.left_on is None
 
 
 # the log of looks
@@ -155,6 +165,7 @@ def test_looks_are_kept_six_months_whatever_a_rule_says(town):
     look(NOW)
     access.seal_pending_access_log(now=later(hours=2))
     RetentionRule.objects.create(kind="access.looks", days=1, starts_on=TODAY, source="x", set_by="x", set_at=NOW)
+
     assert "access.looks" not in run(later(days=184))
     assert run(later(days=185))["access.looks"] == 1
     assert not Look.objects.exists()
@@ -164,17 +175,21 @@ def test_the_chain_of_looks_verifies_after_they_went(town):
     for hour in range(4):
         look(later(hours=hour))
         look(later(hours=hour))
+
     access.seal_pending_access_log(now=later(hours=5))
     record_daily_checksum(to_local_date(NOW), now=later(days=1))
     look(later(days=300))
     access.seal_pending_access_log(now=later(days=301))
+
     assert run(later(days=366, hours=2))["access.looks"] == 2, "the first hour only: the second is a day short"
     assert run(later(days=400))["access.looks"] == 6
     assert Look.objects.count() == 1, "only the young look is left"
     assert LookTombstone.objects.count() == 4
     assert not findings()
-    said = Entry.objects.filter(verb="looks.expired")
-    assert said.exists()
+
+    expiry_entries = Entry.objects.filter(verb="looks.expired")
+    assert expiry_entries.exists()
+
     look(later(days=401))
     access.seal_pending_access_log(now=later(days=402))
     assert not findings(), "and goes on behind the tombstones"
@@ -192,12 +207,13 @@ def test_a_look_goes_only_behind_a_tombstone(town):
 
 
 def test_a_tombstone_the_register_does_not_know_is_found(town):
-    """Somebody with the database in her hands makes looks vanish: the hash fits, and still it is told."""
+    """Somebody with database access deletes log rows behind a tombstone with the right hash; it is still reported."""
     look(NOW)
     (seal,) = access.seal_pending_access_log(now=later(hours=2))
     _count, looks = hash_access_log_rows(Look.objects.order_by("pk"))
     LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks=looks, at=NOW)
     Look.objects.all().delete()
+
     assert [finding.what for finding in findings()] == ["这一小时的查看记录不在了，台账里没有到期删除的记录"]
 
 
@@ -206,6 +222,7 @@ def test_a_tombstone_with_another_hash_is_found(town):
     (seal,) = access.seal_pending_access_log(now=later(hours=2))
     LookTombstone.objects.create(seal=seal, first_id=1, last_id=seal.last_id, looks="0" * 64, at=NOW)
     Look.objects.all().delete()
+
     assert "这一小时的查看记录被改动过" in [finding.what for finding in findings()]
 
 
@@ -214,14 +231,16 @@ def test_what_was_tampered_with_is_evidence_and_stays(town):
     access.seal_pending_access_log(now=later(hours=2))
     look(later(hours=3), by=Viewer(ref="login:y"))
     access.seal_pending_access_log(now=later(hours=5))
-    first = LookSeal.objects.order_by("seq").first()
-    assert first is not None
+    first_seal = LookSeal.objects.order_by("seq").first()
+    assert first_seal is not None
+
     Chain.objects.filter(name="access").update(head="0" * 64)
     from mulin.core.records import appendonly  # noqa: PLC0415
 
     appendonly.remove_append_only_triggers()
-    Look.objects.filter(pk=first.last_id).update(purpose="别的")
+    Look.objects.filter(pk=first_seal.last_id).update(purpose="别的")
     appendonly.install_append_only_triggers()
+
     assert "access.looks" not in run(later(days=400))
     assert Look.objects.count() == 2
 
@@ -234,21 +253,32 @@ def test_a_rule_holds_from_its_day_on_and_never_below_the_floor(town):
     rule = {"kept": kept("access.looks"), "source": "街道办公会", "by": steward, "now": NOW}
     with pytest.raises(Refusal, match="184"):
         retention.create_retention_rule(days=183, starts_on=TODAY, **rule)
-    for wrong in ({"days": 0}, {"days": 40_000}, {"source": " "}, {"starts_on": TODAY - timedelta(days=1)}):
+
+    for invalid_fields in ({"days": 0}, {"days": 40_000}, {"source": " "}, {"starts_on": TODAY - timedelta(days=1)}):
         with pytest.raises(Refusal):
-            retention.create_retention_rule(**{"days": 200, "starts_on": TODAY, **rule, **wrong})
+            retention.create_retention_rule(**{"days": 200, "starts_on": TODAY, **rule, **invalid_fields})
+
     with pytest.raises(Http404):
         retention.create_retention_rule(days=200, starts_on=TODAY, **{**rule, "by": town.secretary})
+
     retention.create_retention_rule(days=200, starts_on=TODAY + timedelta(days=2), **rule)
-    on = [retention.get_retention_days(kept("access.looks"), on=TODAY + timedelta(days=day)) for day in (0, 1, 2, 3)]
-    assert on == [366, 366, 200, 200]
+    retention_days = [
+        retention.get_retention_days(kept("access.looks"), on=TODAY + timedelta(days=day)) for day in (0, 1, 2, 3)
+    ]
+
+    assert retention_days == [366, 366, 200, 200]
 
 
 def test_every_class_has_a_ground_and_no_default_below_its_floor(town):
-    names = {one.name for one in retention.list_data_categories()}
+    names = {category.name for category in retention.list_data_categories()}
+
     assert len(names) >= 12
-    assert all(str(one.title) and str(one.source) and one.days >= one.floor for one in retention.list_data_categories())
-    assert all(str(one.floor_source) for one in retention.list_data_categories() if one.floor)
+    assert all(
+        str(category.title) and str(category.source) and category.days >= category.floor
+        for category in retention.list_data_categories()
+    )
+    assert all(str(category.floor_source) for category in retention.list_data_categories() if category.floor)
+
     with pytest.raises(ValueError, match="floor"):
         retention.register(RetentionCategory("x", "x", 1, "x", lambda _now, _days: [], lambda _rows, _now: 0, floor=2))
 
@@ -269,18 +299,20 @@ def test_some_classes_can_only_be_kept_shorter(town):
 
 
 def test_the_nightly_job_tells_how_much_went(town):
-    Once.objects.bulk_create(Once(key=f"k{n}", at=NOW - timedelta(days=40)) for n in range(retention.BATCH + 7))
+    Once.objects.bulk_create(Once(key=f"k{index}", at=NOW - timedelta(days=40)) for index in range(retention.BATCH + 7))
     job = jobs.enqueue_job("retention", by=SYSTEM, now=NOW, key="retention:2026-11-24")
-    done = run_next_job(lambda: NOW)
-    assert done is not None
-    assert (done.pk, done.state) == (job.pk, "done")
-    assert dict(list_job_counters(done)) == {kept("records.once").title: retention.BATCH + 7}
+    finished_job = run_next_job(lambda: NOW)
+
+    assert finished_job is not None
+    assert (finished_job.pk, finished_job.state) == (job.pk, "done")
+    assert dict(list_job_counters(finished_job)) == {kept("records.once").title: retention.BATCH + 7}
     assert not Once.objects.exists()
 
 
 def test_finished_jobs_go_too(town):
     jobs.enqueue_job("retention", by=SYSTEM, now=NOW, key="a")
     run_next_job(lambda: NOW)
+
     assert Job.objects.exists()
     assert "jobs.finished" not in run(later(days=90))
     assert run(later(days=91))["jobs.finished"] == 1
@@ -291,28 +323,33 @@ def test_finished_jobs_go_too(town):
 
 def test_the_pages_are_the_stewards(town):
     steward = client("steward", town.street)
-    worker = client("secretary", town.gh)
-    assert worker.get("/desk/retention/").status_code == 404
-    assert worker.get("/desk/retention/records.once/").status_code == 404
+    secretary = client("secretary", town.gh)
+
+    assert secretary.get("/desk/retention/").status_code == 404
+    assert secretary.get("/desk/retention/records.once/").status_code == 404
+
     pages = "".join(steward.get(f"/desk/retention/?page={number}").content.decode() for number in (1, 2, 3))
-    assert all(str(one.title) in pages for one in retention.list_data_categories())
+    assert all(str(category.title) in pages for category in retention.list_data_categories())
     assert steward.get("/desk/retention/nonsense/").status_code == 404
 
 
 def test_trying_a_number_tells_and_changes_nothing(town):
     Once.objects.create(key="k", at=timezone.now() - timedelta(days=20))
     steward = client("steward", town.street)
-    where = "/desk/retention/records.once/"
-    assert "暂无到期数据" in steward.get(where).content.decode()
-    form = {"days": "10", "starts_on": to_local_date(timezone.now()).isoformat(), "source": "街道办公会"}
-    tried = steward.post(where, {**form, "try": "1"})
-    assert tried.status_code == 200
-    assert "今晚将删除 1 项" in tried.content.decode()
+    url = "/desk/retention/records.once/"
+
+    assert "暂无到期数据" in steward.get(url).content.decode()
+
+    form_data = {"days": "10", "starts_on": to_local_date(timezone.now()).isoformat(), "source": "街道办公会"}
+    preview = steward.post(url, {**form_data, "try": "1"})
+    assert preview.status_code == 200
+    assert "今晚将删除 1 项" in preview.content.decode()
     assert not RetentionRule.objects.exists()
-    assert steward.post(where, form).status_code == 302
-    assert "今晚将删除 1 项" in steward.get(where).content.decode()
+    assert steward.post(url, form_data).status_code == 302
+    assert "今晚将删除 1 项" in steward.get(url).content.decode()
     assert RetentionRule.objects.get().source == "街道办公会"
-    low = steward.post("/desk/retention/access.looks/", form)
-    assert low.status_code == 422
-    assert "184" in low.content.decode()
+
+    below_floor_response = steward.post("/desk/retention/access.looks/", form_data)
+    assert below_floor_response.status_code == 422
+    assert "184" in below_floor_response.content.decode()
     assert RetentionRule.objects.count() == 1

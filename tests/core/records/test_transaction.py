@@ -60,11 +60,11 @@ def till_transaction(by: Viewer = KEEPER, **options: Any) -> AbstractContextMana
 
 
 def pay(amount: int, *, by: Viewer = KEEPER, key: str = "") -> str:
-    with till_transaction(by, key=key) as held:
-        if held.earlier_result is not None:
-            return held.earlier_result
-        receipt = f"balance {held.apply_entry('paid', {'amount': amount})}"
-        held.store_result(receipt)
+    with till_transaction(by, key=key) as locked:
+        if locked.earlier_result is not None:
+            return locked.earlier_result
+        receipt = f"balance {locked.apply_entry('paid', {'amount': amount})}"
+        locked.store_result(receipt)
         return receipt
 
 
@@ -89,25 +89,25 @@ def test_without_a_token_nothing_is_a_replay() -> None:
 
 
 def test_a_form_that_stored_no_result_is_a_replay_too() -> None:
-    with till_transaction(key="a") as first:
-        assert not first.is_replay
-    with till_transaction(key="a") as second:
-        assert (second.is_replay, second.earlier_result) == (True, "")
+    with till_transaction(key="a") as first_transaction:
+        assert not first_transaction.is_replay
+    with till_transaction(key="a") as second_transaction:
+        assert (second_transaction.is_replay, second_transaction.earlier_result) == (True, "")
 
 
 def test_a_replay_cannot_change_the_stored_result() -> None:
     pay(5, key="a")
-    with till_transaction(key="a", default_result="default") as held:
-        held.store_result("other")
+    with till_transaction(key="a", default_result="default") as locked:
+        locked.store_result("other")
     assert Once.objects.get().result == "balance 5"
 
 
 def test_the_default_result_is_stored_unless_the_action_stores_one() -> None:
     with till_transaction(key="a", default_result="default"):
         pass
-    with till_transaction(key="b", default_result="default") as held:
-        held.store_result("first")
-        held.store_result("last")
+    with till_transaction(key="b", default_result="default") as locked:
+        locked.store_result("first")
+        locked.store_result("last")
     assert dict(Once.objects.values_list("key", "result")) == {"a": "default", "b": "last"}
 
 
@@ -131,41 +131,44 @@ def test_the_row_comes_before_the_permission_the_token_and_the_chain() -> None:
 
     with (
         CaptureQueriesContext(connection) as queries,
-        action_transaction(lock_till, authorize, by=KEEPER, now=NOW, key="a") as held,
+        action_transaction(lock_till, authorize, by=KEEPER, now=NOW, key="a") as locked,
     ):
-        held.apply_entry("paid", {"amount": 1})
+        locked.apply_entry("paid", {"amount": 1})
+
     steps = ("records_thread", "records_entry", "'permission'", "records_once", "records_chain")
-    met = [step for query in queries for step in steps if step in query["sql"]]
-    assert tuple(dict.fromkeys(met)) == steps
+    steps_seen = [step for query in queries for step in steps if step in query["sql"]]
+    assert tuple(dict.fromkeys(steps_seen)) == steps
 
 
 def test_a_caught_refusal_leaves_neither_an_entry_nor_a_new_state(till: Thread) -> None:
-    with till_transaction() as held:
-        held.apply_entry("paid", {"amount": 4})
+    with till_transaction() as locked:
+        locked.apply_entry("paid", {"amount": 4})
         with pytest.raises(Refusal, match="not enough"):
-            held.apply_entry("paid", {"amount": -5})
-        assert held.apply_entry("paid", {"amount": -4}) == 0
+            locked.apply_entry("paid", {"amount": -5})
+        assert locked.apply_entry("paid", {"amount": -4}) == 0
     assert list_amounts(till) == [4, -4]
-    assert [(before, after) for _entry, before, after in held.projected] == [(0, 4), (4, 0)]
+    assert [(before, after) for _entry, before, after in locked.projected] == [(0, 4), (4, 0)]
 
 
 def test_an_uncaught_refusal_undoes_the_earlier_entries() -> None:
-    with pytest.raises(Refusal), till_transaction() as held:  # noqa: PT012
-        held.apply_entry("paid", {"amount": 4})
-        held.apply_entry("paid", {"amount": -5})
+    with pytest.raises(Refusal), till_transaction() as locked:  # noqa: PT012
+        locked.apply_entry("paid", {"amount": 4})
+        locked.apply_entry("paid", {"amount": -5})
     assert not Entry.objects.exists()
 
 
 def test_the_rules_see_the_entry_that_the_register_will_hold(till: Thread) -> None:
-    with action_transaction(lock_till, None, by=Viewer(), now=NOW) as held:
-        held.writer.on_behalf_of = "unit:one"
-        held.apply_entry("paid", {"amount": 1})
-        held.apply_entry("paid", {"amount": 2}, on_behalf_of="")
+    with action_transaction(lock_till, None, by=Viewer(), now=NOW) as locked:
+        locked.writer.on_behalf_of = "unit:one"
+        locked.apply_entry("paid", {"amount": 1})
+        locked.apply_entry("paid", {"amount": 2}, on_behalf_of="")
+
     expected = [
         EntryData("paid", "passer-by", "unit:one", NOW, {"amount": 1}),
         EntryData("paid", "passer-by", "", NOW, {"amount": 2}),
     ]
-    assert [entry for entry, _before, _after in held.projected] == expected
+
+    assert [entry for entry, _before, _after in locked.projected] == expected
     assert load_thread_entries(till) == expected
 
 

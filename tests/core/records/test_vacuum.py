@@ -1,4 +1,4 @@
-"""What was committed beside SQLite's file comes into it, and only while nobody writes."""
+"""SQLite's write-ahead log is checkpointed into the database file, but only while nobody writes."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from mulin.core.records import vacuum
 
 
 def rows(file: Path) -> int:
-    """How many stand in the file alone. Another process copies it: this one would lose its locks with the copy."""
-    alone = file.with_name("alone.sqlite3")
-    subprocess.run(["/bin/cp", file, alone], check=True)
-    with closing(sqlite3.connect(alone)) as plain:
-        count: int = plain.execute("SELECT count(*) FROM said").fetchone()[0]
+    """Count rows without the WAL. `cp` makes the copy, because closing the file here would drop SQLite's locks."""
+    copy = file.with_name("alone.sqlite3")
+    subprocess.run(["/bin/cp", file, copy], check=True)
+    with closing(sqlite3.connect(copy)) as copy_connection:
+        count: int = copy_connection.execute("SELECT count(*) FROM said").fetchone()[0]
     return count
 
 
@@ -31,10 +31,13 @@ def test_what_stands_beside_the_file_is_gathered_unless_somebody_writes(
         writer.execute("PRAGMA journal_mode=WAL")
         writer.execute("PRAGMA wal_autocheckpoint=0")
         writer.execute("INSERT INTO said VALUES ('灯亮了')")
+
         assert rows(file) == 0
+
         writer.execute("BEGIN IMMEDIATE")
         writer.execute("INSERT INTO said VALUES ('又灭了')")
         assert not vacuum.checkpoint_wal_file(file)
+
         writer.execute("COMMIT")
         assert vacuum.checkpoint_wal_file(file)
         assert rows(file) == 2

@@ -1,4 +1,4 @@
-"""The working calendar: what the notices say, years nobody entered, and what an operator types or brings."""
+"""The working calendar: official holiday notices, years without one, and days that an operator enters."""
 
 from __future__ import annotations
 
@@ -73,6 +73,7 @@ def test_so_many_working_days_later_is_a_working_day_and_so_many_lie_between(day
     entered = {one: works for notice in NOTICES for one, works, _name in notice.days()}
     known = WorkingCalendar(entered, frozenset(entered_year.year for entered_year in entered))
     end = known.add_working_days(day, count)
+
     assert known.count_working_days(day + timedelta(days=1), end) == count
     assert count == 0 or known.is_working_day(end)
     assert end >= day + timedelta(days=count)
@@ -92,6 +93,7 @@ def test_of_a_day_entered_twice_the_last_word_holds_and_the_first_is_kept() -> N
         calendar.record_calendar_days(
             year=2026, days=[EnteredDay(day, works, "雪灾")], source="区通知", by=RULES, now=now
         )
+
     assert calendar.load_working_calendar().is_working_day(day)
     assert CalendarDay.objects.filter(day=day).count() == 2
     assert [row.works for row in calendar.list_calendar_days(2026) if row.day == day] == [True]
@@ -99,12 +101,20 @@ def test_of_a_day_entered_twice_the_last_word_holds_and_the_first_is_kept() -> N
 
 @pytest.mark.django_db
 def test_nobody_else_sets_days_and_a_ground_is_needed() -> None:
-    one = [EnteredDay(date(2027, 1, 1), works=False)]
+    new_year = [EnteredDay(date(2027, 1, 1), works=False)]
     with pytest.raises(Http404):
-        calendar.record_calendar_days(year=2027, days=one, source="通知", by=Viewer(ref="login:x"), now=timezone.now())
-    for more in ({"source": " ", "days": one}, {"source": "通知", "days": []}, {"source": "通知", "days": one * 2}):
+        calendar.record_calendar_days(
+            year=2027, days=new_year, source="通知", by=Viewer(ref="login:x"), now=timezone.now()
+        )
+
+    for invalid_fields in (
+        {"source": " ", "days": new_year},
+        {"source": "通知", "days": []},
+        {"source": "通知", "days": new_year * 2},
+    ):
         with pytest.raises(Refusal):
-            calendar.record_calendar_days(year=2027, by=RULES, now=timezone.now(), **more)
+            calendar.record_calendar_days(year=2027, by=RULES, now=timezone.now(), **invalid_fields)
+
     with pytest.raises(Refusal, match="2030-01-01"):
         calendar.record_calendar_days(
             year=2027, days=[EnteredDay(date(2030, 1, 1), works=False)], source="x", by=RULES, now=timezone.now()
@@ -113,6 +123,7 @@ def test_nobody_else_sets_days_and_a_ground_is_needed() -> None:
 
 def test_lines_are_read_as_people_type_them() -> None:
     text = "日期,安排,名称\n2027-01-01，放假，元旦\n2027年1月3日\t上班\t调休\n2027/2/6,补班\n"
+
     assert parse_calendar_lines(text) == [
         EnteredDay(date(2027, 1, 1), works=False, name="元旦"),
         EnteredDay(date(2027, 1, 3), works=True, name="调休"),
@@ -134,13 +145,16 @@ def test_the_page_names_the_missing_year_and_takes_a_file_in_the_encoding_of_exc
     CalendarDay.objects.filter(year=year).delete()
     page = office.get("/desk/calendar/").content.decode()
     assert f"{year} 年的放假安排尚未录入" in page
+
     from django.core.files.uploadedfile import SimpleUploadedFile  # noqa: PLC0415
 
     file = SimpleUploadedFile("days.csv", f"{year}-01-01,放假,元旦\n".encode("gb18030"))
-    done = office.post("/desk/calendar/", {"year": year, "days": "", "source": "通知", "file": file})
-    assert done.status_code == 302
+    saved_response = office.post("/desk/calendar/", {"year": year, "days": "", "source": "通知", "file": file})
+    assert saved_response.status_code == 302
     assert not calendar.load_working_calendar().is_working_day(date(year, 1, 1))
-    kept = office.post("/desk/calendar/", {"year": year, "days": "乱写 1", "source": "通知"})
-    assert kept.status_code == 422
-    assert "乱写 1" in kept.content.decode()
+
+    refused_response = office.post("/desk/calendar/", {"year": year, "days": "乱写 1", "source": "通知"})
+    assert refused_response.status_code == 422
+    assert "乱写 1" in refused_response.content.decode()
+
     assert signed_in("gh-worker", "worker", Place.objects.get(path="BG/GH/")).get("/desk/calendar/").status_code == 404

@@ -12,21 +12,24 @@ from mulin.core.spreadsheet import Sheet
 
 
 def xlsx(*rows: Iterable[Any], change: Callable[[Any], None] | None = None, **sheets: list[list[Any]]) -> bytes:
-    """A workbook of these rows, and of more sheets by name; `change` is given the workbook before it is saved."""
+    """Return a workbook of these rows, plus further sheets by name; `change` may edit it before it is saved."""
     book = openpyxl.Workbook()
     for row in rows:
         book.active.append(row)
-    for name, more in sheets.items():
+
+    for name, sheet_rows in sheets.items():
         sheet = book.create_sheet(name)
-        for row in more:
+        for row in sheet_rows:
             sheet.append(row)
+
     if change:
         change(book)
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def texts(sheet: Sheet) -> list[list[str]]:
-    """The entries as text."""
+    """Return the text of each cell of the data rows."""
     return [[cell.text for cell in line.cells] for line in sheet.lines]

@@ -27,15 +27,15 @@ def test_a_word_table_is_read_with_its_merges_and_without_its_title_and_notes():
     document = docx.Document(io.BytesIO(build_document("居民名单", table, "填表人：小王")))
     document.tables[0].cell(1, 1).merge(document.tables[0].cell(2, 1))
     document.tables[0].cell(3, 0).paragraphs[0].runs[0].font.strike = True
-    out = io.BytesIO()
-    document.save(out)
+    buffer = io.BytesIO()
+    document.save(buffer)
 
-    assert read_texts(out.getvalue())[:3] == [
+    assert read_texts(buffer.getvalue())[:3] == [
         ["姓名", "门牌", "电话"],
         ["甄大海", "5-701", "013900001235"],
         ["禹春兰", "5-701", "=1+1"],
     ]
-    assert [bool(line.cells[0].fault) for line in read_spreadsheet(out.getvalue()).lines] == [False, False, True]
+    assert [bool(line.cells[0].fault) for line in read_spreadsheet(buffer.getvalue()).lines] == [False, False, True]
 
 
 def test_tables_with_other_columns_are_offered_as_sheets():
@@ -57,11 +57,11 @@ def test_a_pdf_table_is_read_over_its_pages_with_wrapped_cells_joined():
 
 
 def test_a_scan_is_refused_with_the_cause():
-    out = io.BytesIO()
-    Image.new("RGB", (200, 300), "white").save(out, "PDF")
+    buffer = io.BytesIO()
+    Image.new("RGB", (200, 300), "white").save(buffer, "PDF")
 
     with pytest.raises(BadTable, match="第 1 页是扫描件"):
-        read_spreadsheet(out.getvalue())
+        read_spreadsheet(buffer.getvalue())
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Titles, heads, merged cells, totals: what stands round a list in a real file."""
+"""Titles, headings, merged cells and totals: what surrounds the data rows in real files."""
 
 import pytest
 
@@ -21,6 +21,7 @@ def merge(*areas):
 def test_columns_are_guessed_from_their_heads():
     sheet = read_spreadsheet("序号,居民 姓名,手机号码（必填）,血型,*住\u3000址\n1,王,110,x,3-201\n".encode())
     mapped = guess_column_mapping(PEOPLE, sheet.head)
+
     assert mapped == {"name": 1, "phone": 2, "door": 4}
     assert list_unmapped_headings(sheet, mapped) == ["序号", "血型"]
 
@@ -29,6 +30,7 @@ def test_a_title_above_is_passed_over():
     sheet = read_spreadsheet(
         xlsx(["桂花新村居民名单"], [], ["姓名", "门牌", "电话"], *PEOPLE_ROWS, change=merge("A1:C1"))
     )
+
     assert sheet.head == ("姓名", "门牌", "电话")
     assert texts(sheet) == PEOPLE_ROWS
     assert [line.number for line in sheet.lines] == [4, 5]
@@ -37,8 +39,11 @@ def test_a_title_above_is_passed_over():
 
 def test_heads_in_two_rows():
     rows = [["姓名", "门牌", "联系方式", None], [None, None, "电话", "微信"], ["王秀兰", "3-201", "13800001234", "w"]]
-    merged = merge("A1:A2", "B1:B2", "C1:D1")
-    for data in (xlsx(*rows, change=merged), "姓名,门牌,联系方式,\n,,电话,微信\n王秀兰,3-201,13800001234,w\n".encode()):
+    merge_headings = merge("A1:A2", "B1:B2", "C1:D1")
+    for data in (
+        xlsx(*rows, change=merge_headings),
+        "姓名,门牌,联系方式,\n,,电话,微信\n王秀兰,3-201,13800001234,w\n".encode(),
+    ):
         sheet = read_spreadsheet(data)
         assert sheet.head == ("姓名", "门牌", "电话", "微信")
         assert texts(sheet) == [["王秀兰", "3-201", "13800001234", "w"]]
@@ -117,6 +122,7 @@ def test_a_hidden_column_is_not_read_unasked_even_where_no_other_holds_the_same(
     sheet = read_spreadsheet(
         xlsx(*rows, change=lambda book: book.active.column_dimensions.group("B", "XFD", hidden=True))
     )
+
     assert guess_column_mapping(PEOPLE, sheet.head) == {"name": 0}
 
 

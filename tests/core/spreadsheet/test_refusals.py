@@ -1,4 +1,4 @@
-"""What is no table is refused in words that help."""
+"""Files that hold no readable table are refused with a helpful message."""
 
 import io
 import zipfile
@@ -15,17 +15,17 @@ def xlsx(*rows, title="Sheet"):
     book.active.title = title
     for row in rows:
         book.active.append(row)
-    out = io.BytesIO()
-    book.save(out)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def zipped(**parts):
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as file:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as file:
         for name, body in parts.items():
             file.writestr(name.replace("__", "/").replace("_", "."), body)
-    return out.getvalue()
+    return buffer.getvalue()
 
 
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
@@ -66,16 +66,17 @@ def test_what_cannot_be_read_is_refused_in_words(data, words):
 
 
 def test_entities_of_a_file_are_never_unfolded():
-    """A name that stands for a billion others, and one that stands for a file of this machine."""
-    office = "urn:schemas-microsoft-com:office:spreadsheet"
-    secret = Path(__file__).as_uri()
-    names = "".join(f'<!ENTITY n{n} "{f"&n{n - 1};" * 10}">' for n in range(1, 10))
+    """One entity expands to a billion characters; another refers to a local file."""
+    namespace = "urn:schemas-microsoft-com:office:spreadsheet"
+    local_file_uri = Path(__file__).as_uri()
+    entities = "".join(f'<!ENTITY n{level} "{f"&n{level - 1};" * 10}">' for level in range(1, 10))
     cells = "".join(f'<Cell><Data ss:Type="String">{text}</Data></Cell>' for text in ("姓名", "&n9;", "&own;"))
     data = (
-        f'<?xml version="1.0"?><!DOCTYPE x [<!ENTITY n0 "啊">{names}<!ENTITY own SYSTEM "{secret}">]>'
+        f'<?xml version="1.0"?><!DOCTYPE x [<!ENTITY n0 "啊">{entities}<!ENTITY own SYSTEM "{local_file_uri}">]>'
         '<?mso-application progid="Excel.Sheet"?>'
-        f'<Workbook xmlns="{office}" xmlns:ss="{office}">'
+        f'<Workbook xmlns="{namespace}" xmlns:ss="{namespace}">'
         f'<Worksheet ss:Name="一"><Table><Row>{cells}</Row><Row>{cells}</Row></Table></Worksheet></Workbook>'
     )
     sheet = read_spreadsheet(data.encode())
+
     assert sum(len(text) for line in sheet.lines for text in (cell.text for cell in line.cells)) < 100

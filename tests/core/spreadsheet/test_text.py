@@ -28,10 +28,11 @@ def test_a_nul_in_a_text_makes_no_utf_16_of_it(encoding, line, before):
 
 
 def test_a_short_list_narrows_no_long_one_that_is_read_beside_it():
-    before = csv.field_size_limit()
+    original_limit = csv.field_size_limit()
     assert len(texts(read_spreadsheet(f"姓名,说明\n王桂芳,{'话' * 200_000}\n".encode()))[0][1]) == 200_000
+
     read_spreadsheet(LIST.encode())
-    assert csv.field_size_limit() == before
+    assert csv.field_size_limit() == original_limit
 
 
 def test_rare_characters_survive_gb18030():
@@ -41,8 +42,12 @@ def test_rare_characters_survive_gb18030():
 @pytest.mark.parametrize("encoding", ["utf-8", "gb18030", "utf-16"])
 def test_a_file_cut_off_in_a_character_says_which(encoding):
     data = ("姓名,门牌\n" + "王桂芳,3-201\n" * 60 + "李四,三幢").encode(encoding)[:-1]
-    last = read_spreadsheet(data).lines[-1]
-    assert (last.number, last.cells[0].text, last.cells[1].text) == (62, "李四", f"三{REPLACEMENT_CHARACTER}")
+    last_line = read_spreadsheet(data).lines[-1]
+    assert (last_line.number, last_line.cells[0].text, last_line.cells[1].text) == (
+        62,
+        "李四",
+        f"三{REPLACEMENT_CHARACTER}",
+    )
 
 
 @pytest.mark.parametrize("separator", [",", ";", "\t", "，", "|"])
@@ -83,10 +88,11 @@ def test_what_programs_make_of_a_cell(written, text, fault):
 
 @given(st.lists(st.lists(st.text(max_size=8), min_size=3, max_size=3), max_size=6))
 def test_what_goes_out_comes_back(rows):
-    """Whatever stands in a list that was downloaded: the words, but for blanks at their ends."""
+    """Any text survives the round trip, except for spaces and apostrophes at its ends."""
     clean = [["王", *("".join(sign for sign in text if sign.isprintable()).strip() for text in row)] for row in rows]
     sheet = read_spreadsheet(build_csv([["姓名", "甲", "乙", "丙"], *clean]))
     width = len(sheet.head)
+
     assert [[text.strip(" '") for text in row] for row in texts(sheet)] == [
         [text.strip(" '") for text in row[:width]] for row in clean
     ]

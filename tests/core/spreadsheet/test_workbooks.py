@@ -53,11 +53,11 @@ def test_what_was_lost_is_named(value, fault):
 
 def repacked(data, old, new):
     """The workbook with something else in its XML."""
-    out = io.BytesIO()
-    with zipfile.ZipFile(io.BytesIO(data)) as before, zipfile.ZipFile(out, "w") as after:
-        for name in before.namelist():
-            after.writestr(name, before.read(name).replace(old, new))
-    return out.getvalue()
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(data)) as source, zipfile.ZipFile(buffer, "w") as target:
+        for name in source.namelist():
+            target.writestr(name, source.read(name).replace(old, new))
+    return buffer.getvalue()
 
 
 def test_formulas_give_the_value_that_the_file_remembers():
@@ -96,16 +96,18 @@ def hide(*names):
 def test_the_visible_sheet_with_a_list_is_read():
     data = xlsx(*ROLL, 名单=[["姓名", "门牌"], ["李", "3-202"]], 说明=[["请按格式填写"]], 空的=[], change=hide("Sheet"))
     sheet = read_spreadsheet(data)
+
     assert texts(sheet) == [["李", "3-202"]]
     assert sheet.told == ("已读取工作表“名单”，未读取“Sheet”、“说明”、“空的”。",)
 
 
 def test_of_several_lists_somebody_says_which():
     data = xlsx(*ROLL, 月季=[["姓名", "门牌"], ["李", "3-202"]], 空的=[])
-    with pytest.raises(WhichSheet, match="2 个工作表") as asked:
+    with pytest.raises(WhichSheet, match="2 个工作表") as refusal:
         read_spreadsheet(data)
-    assert asked.value.names == ("Sheet", "月季")
+    assert refusal.value.names == ("Sheet", "月季")
     assert texts(read_spreadsheet(data, sheet="月季")) == [["李", "3-202"]]
+
     with pytest.raises(BadTable, match="未找到工作表“桂花”"):
         read_spreadsheet(data, sheet="桂花")
 
@@ -121,7 +123,7 @@ def test_what_is_struck_through_is_asked_about():
         book.active["A3"].font = Font(strike=False, bold=True)
 
     sheet = read_spreadsheet(xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
-    assert [["带有删除线" in one.fault for one in line.cells] for line in sheet.lines] == [
+    assert [["带有删除线" in sheet_cell.fault for sheet_cell in line.cells] for line in sheet.lines] == [
         [True, False],
         [False, False],
     ]

@@ -42,9 +42,9 @@ def print_newspaper(world: World) -> Issue:
     return publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
 
 
-def correct_note(world: World, number: str, text: str, **more: object) -> None:
+def correct_note(world: World, number: str, text: str, **options: object) -> None:
     matter_corrections.correct_unit_report(
-        number=number, report="delivered_0", text=text, reason="写错了", by=world.unit, now=later(days=3), **more
+        number=number, report="delivered_0", text=text, reason="写错了", by=world.unit, now=later(days=3), **options
     )
 
 
@@ -56,13 +56,13 @@ def test_a_corrected_note_and_photo_are_at_no_public_address(world: World) -> No
 
     correct_note(world, number, "灯换好了", remove=[wrong_photo.sha256])
 
-    starts = [
+    addresses = [
         *(f"/t/{number}/{end}" for end in ("", "large/")),
         *(f"/newspaper/GH/1/{end}" for end in ("", "aloud.txt", "letter.txt")),
         *("/newspaper/feed.atom", f"/post/{number}/", f"/api/v1/matters/{number}", "/open311/v2/requests.json"),
     ]
     texts = [
-        *(Client().get(address).getvalue().decode() for address in starts),
+        *(Client().get(address).getvalue().decode() for address in addresses),
         *on_paper(issue),
         *Notification.objects.values_list("text", flat=True),
     ]
@@ -153,20 +153,20 @@ def test_the_reply_for_a_group_follows_take_down_and_correction(world: World) ->
     hide(world, number, NAME)
     assert NAME not in worker.get(f"/post/{number}/").text
 
-    sent = {"part": "ending", "how": "replace", "text": f"水务所，找{NAME}", "reason": "转错了"}
-    reply = worker.post(f"/desk/voice/{number}/?do=correct", sent, follow=True)
+    form_data = {"part": "ending", "how": "replace", "text": f"水务所，找{NAME}", "reason": "转错了"}
+    reply = worker.post(f"/desk/voice/{number}/?do=correct", form_data, follow=True)
     assert reply.redirect_chain == [(f"/post/{number}/", 302)]
     assert [words in reply.text for words in (NAME, "供电所", "水务所")] == [False, False, True]
 
 
 def test_the_page_of_a_report_that_joined_a_matter_has_its_notice(world: World) -> None:
     number = finish_named_matter(world)
-    joined = record_report(world)
-    linking.link_voice_to_matter(voice=joined, matter=number, by=world.worker, now=later(hours=2))
+    joined_number = record_report(world)
+    linking.link_voice_to_matter(voice=joined_number, matter=number, by=world.worker, now=later(hours=2))
 
     hide(world, number, NAME)
 
-    page = Client().get(f"/t/{joined}/", follow=True).text
+    page = Client().get(f"/t/{joined_number}/", follow=True).text
     assert NAME not in page
     assert "隐去了部分文字" in page
     assert "隐去了部分文字" in Client().get(f"/t/{number}/large/").text

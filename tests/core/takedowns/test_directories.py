@@ -105,15 +105,15 @@ def test_a_hidden_telephone_is_not_offered_for_dialling(directories: Directories
 
 def test_a_worker_reaches_only_her_own_community(directories: Directories) -> None:
     world = directories.town.world
-    elsewhere = add_shop(f"{NAME}家的米店", world.yx)
+    other_communitys_shop = add_shop(f"{NAME}家的米店", world.yx)
     worker = signed_in("gh-worker", "worker", world.gh)
 
     assert post_words(worker, NAME, world.yx).status_code == 422
     assert post_words(worker, "家的米店", world.gh).status_code == 422
     assert post_words(worker, NAME, world.gh).status_code == 302
 
-    elsewhere.refresh_from_db()
-    assert elsewhere.name == f"{NAME}家的米店"
+    other_communitys_shop.refresh_from_db()
+    assert other_communitys_shop.name == f"{NAME}家的米店"
 
 
 def test_the_office_reaches_every_community(directories: Directories) -> None:

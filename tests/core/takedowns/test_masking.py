@@ -35,7 +35,7 @@ def test_a_full_column_gives_up_the_neighbouring_characters() -> None:
 
 
 def test_verdicts_dates_counts_and_units_are_never_rewritten() -> None:
-    fixed = {
+    fixed_values = {
         "outcome": "solved",
         "solved": False,
         "due": "2026-12-03",
@@ -45,4 +45,4 @@ def test_verdicts_dates_counts_and_units_are_never_rewritten() -> None:
         "into": "GH-2026-000123-4",
     }
 
-    assert rewrite_value(fixed | {"text": "换好了"}, lambda _text: "没了") == fixed | {"text": "没了"}
+    assert rewrite_value(fixed_values | {"text": "换好了"}, lambda _text: "没了") == fixed_values | {"text": "没了"}

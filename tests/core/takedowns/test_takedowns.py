@@ -60,9 +60,9 @@ def list_findings() -> list[str]:
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
-def hide(world: World, number: str, *words: str, **more: object) -> Takedown:
-    more = {"ground": Ground.PERSONAL_DATA, "by": world.worker} | more
-    return actions.take_down(number=number, words=words, now=timezone.now(), **more)
+def hide(world: World, number: str, *words: str, **options: object) -> Takedown:
+    options = {"ground": Ground.PERSONAL_DATA, "by": world.worker} | options
+    return actions.take_down(number=number, words=words, now=timezone.now(), **options)
 
 
 def restore(world: World, takedown: Takedown) -> None:
@@ -114,6 +114,7 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     edit_matter(world, matter, where=f"{NAME}家门口")
     finish_with_note(world, matter, f"已联系{NAME}，电话{PHONE}")
     article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))).thread.number
+
     story = parking.begin(
         place=world.gh, committee=world.committee, unit=world.property, start=now.replace(hour=11) - timedelta(days=20)
     )
@@ -122,23 +123,30 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     parking.debate(story)
     parking.owe(story, (now - timedelta(days=3)).date())
     meetings.post_minutes(number=story.council, text=f"{NAME}在会上说，消防通道不能停车。", by=story.keeper, now=now)
+
     Class(world.gh, seats=2)
     activity = Activity.objects.get().number
-    hidden = {matter: [NAME, PHONE], article: [NAME], story.council: [NAME, "一律不停车"], activity: ["手机课"]}
+
+    words_by_number = {
+        matter: [NAME, PHONE],
+        article: [NAME],
+        story.council: [NAME, "一律不停车"],
+        activity: ["手机课"],
+    }
     markers = [NAME, PHONE, "一律不停车", "手机课"]
     starts = [
         *UNLINKED_ADDRESSES,
-        *(f"/post/{number}/" for number in [*hidden, story.resolution]),
+        *(f"/post/{number}/" for number in [*words_by_number, story.resolution]),
         f"/t/{matter}/",
         f"/t/{matter}/large/",
         f"/api/v1/matters/{matter}",
         f"/api/v1/meetings/{story.council}",
     ]
-    before = "".join(Client().get(address).getvalue().decode() for address in starts)
-    assert [marker for marker in markers if marker not in before] == []
-    hashes = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
+    text_before = "".join(Client().get(address).getvalue().decode() for address in starts)
+    assert [marker for marker in markers if marker not in text_before] == []
+    entries_before = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
 
-    takedowns = [hide(world, number, *words) for number, words in hidden.items()]
+    takedowns = [hide(world, number, *words) for number, words in words_by_number.items()]
 
     pages = crawl_public_texts(["/", *starts])
     assert len(pages) > 40
@@ -146,7 +154,7 @@ def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) ->
     assert matter not in Client().get("/search/", {"q": NAME}).text
     assert article not in Client().get("/search/", {"q": NAME}).text
     assert not [text for text in Notification.objects.values_list("text", flat=True) if NAME in text]
-    assert list(Entry.objects.order_by("seq").values_list("payload", "hash"))[: len(hashes)] == hashes
+    assert list(Entry.objects.order_by("seq").values_list("payload", "hash"))[: len(entries_before)] == entries_before
     assert list_findings() == []
 
     for takedown in takedowns:
@@ -167,19 +175,24 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
     assert f'href="{address}"' in worker.get(f"/t/{number}/").text
     assert address not in read_matter_page(number)
     page = lxml.html.fromstring(worker.get(address).text)
-    sent = {
+    form_data = {
         "texts": page.xpath(f"//label[contains(., '{PHONE}')]/input/@value"),
         "photos": [str(picture.uuid)],
         "ground": "personal_data",
         "key": "once",
     }
 
-    assert [worker.post(address, sent).status_code for _press in range(2)] == [302, 302]
+    assert [worker.post(address, form_data).status_code for _press in range(2)] == [302, 302]
 
     takedown = Takedown.objects.get()
-    public = read_matter_page(number)
-    assert [words in public for words in (PHONE, "已上门", str(picture.uuid), "已办好")] == [False, False, False, True]
-    assert "桂花新村社区隐去了部分文字和照片：涉及个人信息。" in public
+    public_page = read_matter_page(number)
+    assert [words in public_page for words in (PHONE, "已上门", str(picture.uuid), "已办好")] == [
+        False,
+        False,
+        False,
+        True,
+    ]
+    assert "桂花新村社区隐去了部分文字和照片：涉及个人信息。" in public_page
     assert f"桂花新村社区隐去了 {number} 的部分文字和照片：涉及个人信息" in Client().get("/register/").text
     assert Client().get(f"/photo/{picture.uuid}/").status_code == 404
     assert f"已上门，电话{PHONE}" in worker.get(address).text
@@ -193,12 +206,12 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
 
 def test_later_actions_do_not_bring_the_words_back(world: World) -> None:
     number = open_named_matter(world)
-    opened_form = Matter.objects.get().version
+    old_version = Matter.objects.get().version
     takedown = hide(world, number, NAME)
 
     with pytest.raises(Changed):
         matters.edit_matter_text(
-            number=number, title=NAME, description=NAME, based_on=opened_form, by=world.worker, now=timezone.now()
+            number=number, title=NAME, description=NAME, based_on=old_version, by=world.worker, now=timezone.now()
         )
     edit_matter(world, number, description="夜里睡不着")
     finish_with_note(world, number, "已劝阻")
@@ -221,6 +234,7 @@ def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
     for address in (f"/t/{number}/", f"/t/{number}/large/", f"/api/v1/matters/{number}"):
         text = Client().get(address).text
         assert ("某某" in text, "已修改标题和说明" in text) == (False, True)
+
     messages = str(list(Notification.objects.values_list("text", "short")))
     assert ("某某" in messages, "夜间麻将声扰民" in messages) == (False, True)
     assert "四楼的甲某某举报" in signed_in("gh-worker", "worker", world.gh).get(f"/desk/takedown/{number}/").text
@@ -284,13 +298,13 @@ def test_a_community_leaves_abuse_in_words_about_its_own_work_to_the_office(worl
 
 def test_the_later_of_two_take_downs_of_one_text_is_restored_first(world: World) -> None:
     number = open_named_matter(world)
-    first = hide(world, number, NAME)
-    second = hide(world, number, whole_texts=[Matter.objects.get().title])
+    first_takedown = hide(world, number, NAME)
+    second_takedown = hide(world, number, whole_texts=[Matter.objects.get().title])
 
-    with pytest.raises(Refusal, match=f"先恢复第 {second.pk} 号"):
-        restore(world, first)
-    restore(world, second)
-    restore(world, first)
+    with pytest.raises(Refusal, match=f"先恢复第 {second_takedown.pk} 号"):
+        restore(world, first_takedown)
+    restore(world, second_takedown)
+    restore(world, first_takedown)
 
     assert Matter.objects.get().title == f"四楼的{NAME}反映麻将声"
 
@@ -310,9 +324,14 @@ def test_an_article_corrected_from_an_older_form_keeps_the_words_hidden(world: W
     article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),)))
     hide(world, article.thread.number, NAME)
 
-    right = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说两盏灯都亮了。"),))
+    corrected_content = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说两盏灯都亮了。"),))
     articles.correct_article(
-        uuid=article.uuid, said=right, correction="是两盏", based_on=article.version, by=world.clerk, now=timezone.now()
+        uuid=article.uuid,
+        said=corrected_content,
+        correction="是两盏",
+        based_on=article.version,
+        by=world.clerk,
+        now=timezone.now(),
     )
 
     page = Client().get(f"/news/{article.thread.number}/").text
@@ -353,6 +372,7 @@ def test_an_erasure_makes_a_task_that_ends_on_the_page(world: World, erased: str
         restore(world, takedown)
     assert list_findings() == []
     assert tasks.list_open_tasks(world.stranger, now=now, only="takedown.review") == []
+
     (task,) = tasks.list_open_tasks(world.worker, now=now, only="takedown.review")
     worker = signed_in("gh-worker", "worker", world.gh)
     assert "核查完毕" in worker.get(task.url).text
