@@ -1,4 +1,4 @@
-"""An association's year and its terms, on both sides of each day."""
+"""An association's annual figures and filing requirements, tested on both sides of each date boundary."""
 
 from __future__ import annotations
 
@@ -20,42 +20,55 @@ EDGES = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01
 
 
 def found(world: World, now: str = "2026-03-01 07:00", name: str = "桂花合唱团") -> Association:
-    about = actions.AssociationProfile(name, "culture", "leisure", "唱歌")
-    return actions.found_association(about=about, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
+    profile = actions.AssociationProfile(name, "culture", "leisure", "唱歌")
+    return actions.found_association(about=profile, place=world.gh, leader=world.li, by=world.worker, now=moment(now))
 
 
 def test_dates_count_from_new_year_to_new_year(world: World) -> None:
     choir = found(world)
     practice = announce(world, "2027-03-10 09:00", kind="practice", group=choir.group)
-    for starts, minutes, came in zip(EDGES, (10, 20, 40, 80), (1, 2, 4, 8), strict=True):
-        one = record(practice, starts, minutes, came=came)
-        Presence.objects.bulk_create(Presence(occasion=one, person=who, helped=True) for who in (world.wang, world.li))
-    year = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
-    assert (year.held, year.minutes, year.came, year.people, year.helped_minutes) == (2, 60, 6, 2, 120)
+    for starts, minutes, attendee_count in zip(EDGES, (10, 20, 40, 80), (1, 2, 4, 8), strict=True):
+        occasion = record(practice, starts, minutes, came=attendee_count)
+        Presence.objects.bulk_create(
+            Presence(occasion=occasion, person=person, helped=True) for person in (world.wang, world.li)
+        )
+
+    annual_figures = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
+
+    assert (
+        annual_figures.held,
+        annual_figures.minutes,
+        annual_figures.came,
+        annual_figures.people,
+        annual_figures.helped_minutes,
+    ) == (2, 60, 6, 2, 120)
 
 
 def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(world: World) -> None:
     choir = found(world)
-    sums = []
+    money_lines = []
     for edge, fen in zip(EDGES, (1, 2, 4, 8), strict=True):
-        sums.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
-        sums.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
-    money.record_money_lines(choir.thread, sums, by=world.worker, now=moment("2028-02-01"))
-    year = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
-    assert (year.fen_before, year.fen_in, year.fen_out) == (990, 6000, 60)
+        money_lines.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
+        money_lines.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
+
+    money.record_money_lines(choir.thread, money_lines, by=world.worker, now=moment("2028-02-01"))
+    annual_figures = queries.compute_annual_figures(choir, 2027, day("2028-02-01"))
+
+    assert (annual_figures.fen_before, annual_figures.fen_in, annual_figures.fen_out) == (990, 6000, 60)
 
 
 def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
     choir = found(world)
     people = neighbours(world.door, 7)
-    starts = ("2027-12-31", "2028-01-01", *["2027-01-01"] * 5)
-    ends = (None, None, "2027-12-31", "2028-01-01", "2028-01-01", None, None)
+    start_dates = ("2027-12-31", "2028-01-01", *["2027-01-01"] * 5)
+    end_dates = (None, None, "2027-12-31", "2028-01-01", "2028-01-01", None, None)
     Membership.objects.bulk_create(
-        Membership(group=choir.group, person=who, starts_on=first, ends_on=last)
-        for who, first, last in zip(people, starts, ends, strict=True)
+        Membership(group=choir.group, person=person, starts_on=starts_on, ends_on=ends_on)
+        for person, starts_on, ends_on in zip(people, start_dates, end_dates, strict=True)
     )
-    for who, left in ((people[5], "2027-12-31"), (people[6], "2028-01-01")):
-        Person.objects.filter(pk=who.pk).update(left_on=left)
+    for person, left_on in ((people[5], "2027-12-31"), (people[6], "2028-01-01")):
+        Person.objects.filter(pk=person.pk).update(left_on=left_on)
+
     assert [
         queries.compute_annual_figures(choir, 2027, day(today)).members for today in ("2027-12-30", "2028-02-01")
     ] == [6, 5]
@@ -63,8 +76,9 @@ def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
 
 
 def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
-    year = queries.AnnualFigures(10, 2, 92, 12, 3, 93, fen_before=100_00, fen_in=30_50, fen_out=200_00)
-    assert dict(year.lines) == {
+    annual_figures = queries.AnnualFigures(10, 2, 92, 12, 3, 93, fen_before=100_00, fen_in=30_50, fen_out=200_00)
+
+    assert dict(annual_figures.lines) == {
         "成员人数": "10",
         "活动次数": "2",
         "活动时长（小时）": "1.5",
@@ -76,13 +90,15 @@ def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
         "支出": "200 元",
         "结余": "−69.5 元",
     }
-    assert [replace(year, fen_out=fen).lines[-1][1] for fen in (130_50, 130_51)] == ["0 元", "−0.01 元"]
+    assert [replace(annual_figures, fen_out=fen).lines[-1][1] for fen in (130_50, 130_51)] == ["0 元", "−0.01 元"]
 
 
 def test_an_active_association_entered_before_july_owes_its_account_by_the_end_of_march(world: World) -> None:
     june = found(world, "2026-06-30 23:59")
     july = found(world, "2026-07-01 00:00", "桂花舞蹈队")
+
     assert due_days(world, "culture.account", "2027-01-01 00:00") == []
+
     Association.objects.update(state=associations.FILED)
     assert [queries.owes_annual_account(row, 2026) for row in queries.get_association_queryset().order_by("pk")] == [
         True,
@@ -90,12 +106,14 @@ def test_an_active_association_entered_before_july_owes_its_account_by_the_end_o
     ]
     assert list(Association.objects.filter(queries.build_annual_account_due_filter(2026))) == [june]
     assert set(Association.objects.filter(queries.build_annual_account_due_filter(2027))) == {june, july}
+
     actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
     assert YearAccount.objects.get().whole is False
     assert [due_days(world, "culture.account", now) for now in ("2026-12-31 23:59", "2027-01-01")] == [
         [],
         ["2027-03-31"],
     ]
+
     actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2027-01-01 00:00"))
     assert YearAccount.objects.values_list("whole", "posted_on").get() == (True, day("2027-01-01"))
     assert due_days(world, "culture.account", "2027-01-01") == []
@@ -111,8 +129,8 @@ def test_only_years_from_its_first_to_this_one_are_posted(world: World) -> None:
 
 def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
     rules = [
-        FilingRule(pk=pk, step=step, starts_on=day(first), members=members, fen=0)
-        for pk, step, first, members in (
+        FilingRule(pk=pk, step=step, starts_on=day(starts_on), members=members, fen=0)
+        for pk, step, starts_on, members in (
             (1, "filed", "2027-03-01", 7),
             (2, "filed", "2027-03-01", 8),
             (3, "filed", "2027-01-01", 6),
@@ -120,22 +138,29 @@ def test_the_latest_terms_of_a_step_hold_from_their_day() -> None:
         )
     ]
     days = ("2026-12-31", "2027-01-01", "2027-02-28", "2027-03-01", "2027-04-01")
-    assert [queries.get_filing_requirements("filed", day(on), rules).members for on in days] == [10, 6, 6, 8, 8]
+
+    assert [queries.get_filing_requirements("filed", day(asked_on), rules).members for asked_on in days] == [
+        10,
+        6,
+        6,
+        8,
+        8,
+    ]
 
 
 def test_filing_lies_not_in_the_future_and_registering_not_before_filing(world: World) -> None:
-    how = {"number": found(world).number, "by": world.clerk, "now": moment("2026-04-10 00:00")}
+    arguments = {"number": found(world).number, "by": world.clerk, "now": moment("2026-04-10 00:00")}
     for step in ("filed", "registered"):
         actions.set_filing_requirements(
             step=step,
             terms=associations.FilingRequirements(day("2026-01-01"), 1, 0, (), "办法"),
-            by=how["by"],
-            now=how["now"],
+            by=arguments["by"],
+            now=arguments["now"],
         )
 
     def file(step: str, on: str) -> str:
         return refusal_of(
-            actions.record_association_filing, step=step, papers=(), on=day(on), code="50000000000000000T", **how
+            actions.record_association_filing, step=step, papers=(), on=day(on), code="50000000000000000T", **arguments
         )
 
     assert [file("filed", "2026-04-11"), file("filed", "2026-04-10")] == ["办理日期不能晚于今天。", ""]

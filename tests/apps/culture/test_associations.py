@@ -1,4 +1,4 @@
-"""An association from the idea to its last account, as the counter, its leader and the sub-district meet it."""
+"""An association's life from founding to its last annual account, for the counter, its leader and the sub-district."""
 
 from __future__ import annotations
 
@@ -45,16 +45,17 @@ def choir(world: World) -> Association:
 
 def joined(world: World, row: Association, count: int) -> None:
     people = [
-        Person(name=f"邻居{n}", place=world.door, place_path=world.door.path, added_at=NOON) for n in range(count)
+        Person(name=f"邻居{index}", place=world.door, place_path=world.door.path, added_at=NOON)
+        for index in range(count)
     ]
-    for one in Person.objects.bulk_create(people):
-        search.index_person(one)
+    for person in Person.objects.bulk_create(people):
+        search.index_person(person)
     actions.add_association_members(number=row.number, people=people, by=world.worker, now=NOON)
 
 
-def filed(world: World, row: Association, **more: Any) -> None:
-    said = {"step": associations.FILED, "papers": FILING.papers, "by": world.clerk, "now": NOON} | more
-    actions.record_association_filing(number=row.number, **said)
+def filed(world: World, row: Association, **overrides: Any) -> None:
+    arguments = {"step": associations.FILED, "papers": FILING.papers, "by": world.clerk, "now": NOON} | overrides
+    actions.record_association_filing(number=row.number, **arguments)
 
 
 def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
@@ -62,65 +63,90 @@ def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
 
 
 def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association) -> None:
-    leader: dict[str, Any] = {"number": choir.number, "by": Viewer("login:li", person=str(world.li.uuid)), "now": NOON}
+    as_leader: dict[str, Any] = {
+        "number": choir.number,
+        "by": Viewer("login:li", person=str(world.li.uuid)),
+        "now": NOON,
+    }
     joined(world, choir, 8)
     with pytest.raises(Refusal, match=r"须达到 10 人，现有 9 人.*本地做法"):
-        actions.request_association_filing(**leader)
+        actions.request_association_filing(**as_leader)
+
     joined(world, choir, 1)
-    actions.request_association_filing(**leader)
+    actions.request_association_filing(**as_leader)
+
     assert tasks(world.clerk)["culture.filing"] == date(2026, 3, 17)
+
     with pytest.raises(Http404):
         filed(world, choir, by=world.worker)
+
     with pytest.raises(Refusal, match="任职"):
         filed(world, choir, by=replace(world.clerk, person=str(world.li.uuid)))
+
     with pytest.raises(Refusal, match="缺少材料：备案申请表。"):
         filed(world, choir, papers=FILING.papers[1:])
+
     filed(world, choir)
     assert "culture.filing" not in tasks(world.clerk)
     assert "已在街道备案" in Notification.objects.get().text
+
     with pytest.raises(Refusal, match="如需变更请联系街道办"):
-        actions.update_association(about=replace(CHOIR, name="另一个团"), **leader)
-    actions.suspend_or_close_association(why="天冷", for_good=False, **leader)
-    actions.reactivate_association(**leader)
+        actions.update_association(about=replace(CHOIR, name="另一个团"), **as_leader)
+
+    actions.suspend_or_close_association(why="天冷", for_good=False, **as_leader)
+    actions.reactivate_association(**as_leader)
     assert Association.objects.get().state == associations.FILED
+
     with pytest.raises(Refusal, match="由街道办"):
         actions.suspend_or_close_association(
             number=choir.number, why="散了", for_good=True, by=world.worker, now=later(days=9)
         )
+
     actions.suspend_or_close_association(
         number=choir.number, why="散了", for_good=True, by=world.clerk, now=later(days=9)
     )
     assert queries.parse_posted_figures(YearAccount.objects.get(whole=True)).members == 10
     assert not queries.list_visible_associations(world.worker, "list").exists()
     assert not list(checks.run_integrity_checks())
+
     YearAccount.objects.update(figures="{}")
     Association.objects.update(state=associations.FILED)
     assert len(list(checks.run_integrity_checks())) == 2
 
 
 def test_registering_wants_fifty_members_thirty_thousand_yuan_and_its_code(world: World, choir: Association) -> None:
-    said = {"step": associations.REGISTERED, "papers": REGISTERING.papers, "fen": 30_000_00, "code": CODE.lower()}
+    registration = {
+        "step": associations.REGISTERED,
+        "papers": REGISTERING.papers,
+        "fen": 30_000_00,
+        "code": CODE.lower(),
+    }
     joined(world, choir, 48)
     with pytest.raises(Refusal, match=r"须达到 50 人.*社会团体登记管理条例"):
-        filed(world, choir, **said)
+        filed(world, choir, **registration)
+
     joined(world, choir, 1)
-    for wrong, why in (
+    for mistake, message in (
         ({"fen": 29_999_99}, "30,000"),
         ({"code": CODE.replace("MJ", "JM")}, "代码有误"),
         ({"code": "91350100M000100Y43"}, "企业"),
     ):
-        with pytest.raises(Refusal, match=why):
-            filed(world, choir, **said | wrong)
-    filed(world, choir, **said)
+        with pytest.raises(Refusal, match=message):
+            filed(world, choir, **registration | mistake)
+
+    filed(world, choir, **registration)
+
     assert Association.objects.get().credit_code == CODE
 
 
 def test_local_terms_hold_from_their_day(world: World, choir: Association) -> None:
-    local = associations.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
-    actions.set_filing_requirements(step=associations.FILED, terms=local, by=world.clerk, now=NOON)
+    local_requirements = associations.FilingRequirements(date(2026, 3, 2), 1, 0, (), "区里的办法")
+    actions.set_filing_requirements(step=associations.FILED, terms=local_requirements, by=world.clerk, now=NOON)
     with pytest.raises(Refusal, match="10 人"):
         filed(world, choir, on=date(2026, 3, 1))
+
     filed(world, choir, papers=())
+
     assert "区里的办法" in choir.thread.entries.get(verb="association_filed").payload
 
 
@@ -134,18 +160,20 @@ def test_local_terms_hold_from_their_day(world: World, choir: Association) -> No
     ],
 )
 def test_a_committee_or_a_shop_is_refused_with_the_rule(world: World, name: str, founders: str) -> None:
-    about = replace(CHOIR, name=name)
+    profile = replace(CHOIR, name=name)
     with pytest.raises(Refusal, match=r"不属于社团.*单位和组织"):
         actions.found_association(
-            about=about, founders=founders, place=world.street, leader=world.li, by=world.clerk, now=NOON
+            about=profile, founders=founders, place=world.street, leader=world.li, by=world.clerk, now=NOON
         )
 
 
 def test_a_group_entered_before_is_taken_over_once(world: World) -> None:
     group = create_group(key="GH:choir", kind="association", name=CHOIR.name, place=world.gh, by=SYSTEM, now=NOON)
-    row = actions.found_association(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
-    assert row.group == group
-    with pytest.raises(Refusal, match=row.number):
+    association = actions.found_association(about=CHOIR, place=world.gh, leader=world.li, by=world.worker, now=NOON)
+
+    assert association.group == group
+
+    with pytest.raises(Refusal, match=association.number):
         actions.found_association(about=CHOIR, place=world.gh, leader=world.wang, by=world.worker, now=NOON)
 
 
@@ -154,31 +182,45 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
     filed(world, choir)
     thread = Thread.objects.create(number="x", kind="activity", state="open", opened_at=NOON, changed_at=NOON)
     practice = Activity.objects.create(thread=thread, kind="practice", title="排练", place=world.gh, group=choir.group)
-    days: list[tuple[int, dict[str, Any]]] = [
+
+    occasion_specs: list[tuple[int, dict[str, Any]]] = [
         (1, {}),
         (8, {}),
         (15, {"cancelled": True}),
         (22, {"rolled_at": None}),
         (310, {}),
     ]
-    for order, (day, more) in enumerate(days):
+    for order, (day, overrides) in enumerate(occasion_specs):
         start = later(days=day)
-        said = {"starts_at": start, "ends_at": start + timedelta(minutes=90), "rolled_at": start, "came": 5} | more
-        one = Occasion.objects.create(activity=practice, order=order, changed_at=NOON, **said)
+        fields = {
+            "starts_at": start,
+            "ends_at": start + timedelta(minutes=90),
+            "rolled_at": start,
+            "came": 5,
+        } | overrides
+        occasion = Occasion.objects.create(activity=practice, order=order, changed_at=NOON, **fields)
         Presence.objects.bulk_create(
-            [Presence(occasion=one, person=world.wang), Presence(occasion=one, person=world.li, helped=day == 1)]
+            [
+                Presence(occasion=occasion, person=world.wang),
+                Presence(occasion=occasion, person=world.li, helped=day == 1),
+            ]
         )
-    how: dict[str, Any] = {"by": world.worker, "now": later(days=320)}
+
+    as_worker: dict[str, Any] = {"by": world.worker, "now": later(days=320)}
     day = date(2026, 12, 31)
-    spent = money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
-    _grant, wrong = money.record_money_lines(
-        choir.thread, [money.MoneyLineInput("grant", 500_00, day, incoming=True), spent], **how
+    expense = money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
+    _grant, duplicate_line = money.record_money_lines(
+        choir.thread, [money.MoneyLineInput("grant", 500_00, day, incoming=True), expense], **as_worker
     )
-    money.reverse_money_line(choir.thread, str(wrong.uuid), why="重了", **how)
-    money.record_money_lines(thread, [spent, replace(spent, planned=True), replace(spent, day=date(2027, 1, 1))], **how)
+    money.reverse_money_line(choir.thread, str(duplicate_line.uuid), why="重了", **as_worker)
+    money.record_money_lines(
+        thread, [expense, replace(expense, planned=True), replace(expense, day=date(2027, 1, 1))], **as_worker
+    )
+
     assert tasks(world.worker, 320)["culture.account"] == date(2027, 3, 31)
+
     for _twice in range(2):
-        actions.post_annual_account(number=choir.number, year=2026, **how)
+        actions.post_annual_account(number=choir.number, year=2026, **as_worker)
     assert choir.thread.entries.filter(verb="association_account").count() == 1
     assert queries.parse_posted_figures(YearAccount.objects.get()) == queries.AnnualFigures(
         10, 2, 180, 10, 2, 90, 0, 500_00, 70_00
@@ -186,27 +228,32 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
     assert queries.compute_annual_figures(choir, 2027, date(2027, 2, 1)).fen_before == 430_00
     assert "culture.account" not in tasks(world.worker, 320)
     assert Client().get(f"/associations/{choir.number}/2026.pdf").content.startswith(b"%PDF")
+
     with pytest.raises(Refusal, match="还有 4 场"):
         actions.suspend_or_close_association(number=choir.number, why="歇歇", for_good=False, by=world.worker, now=NOON)
 
 
 def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world: World, choir: Association) -> None:
-    keep = f"/associations/{choir.number}/keep/"
+    manage_url = f"/associations/{choir.number}/keep/"
     worker = signed_in("gh-worker", "worker", world.gh)
-    refused = worker.post(keep, {"do": "admit", "names": "王桂芳、张无名\n赵没有"})
-    assert refused.status_code == 422
-    assert min(refused.text.count(name) for name in ("张无名", "赵没有")) > 1
-    worker.post(keep, {"do": "admit", "names": "王桂芳，王桂芳"})
+    response = worker.post(manage_url, {"do": "admit", "names": "王桂芳、张无名\n赵没有"})
+
+    assert response.status_code == 422
+    assert min(response.text.count(name) for name in ("张无名", "赵没有")) > 1
+
+    worker.post(manage_url, {"do": "admit", "names": "王桂芳，王桂芳"})
     assert queries.list_current_memberships(choir).count() == 2
-    assert "请先更换负责人" in worker.post(keep, {"do": "release", "member": world.li.uuid}).text
+    assert "请先更换负责人" in worker.post(manage_url, {"do": "release", "member": world.li.uuid}).text
+
     worker.post(
-        keep, {"do": "pay", "kind": "grant", "fen": "八百元", "day": "2026-03-02", "what": "扶持金", "key": "k"}
+        manage_url, {"do": "pay", "kind": "grant", "fen": "八百元", "day": "2026-03-02", "what": "扶持金", "key": "k"}
     )
     assert queries.list_association_money(choir).values_list("fen", "what").get() == (800_00, "扶持金")
-    assert signed_in("yx-worker", "worker", world.yx).get(keep).status_code == 404
-    public = Client().get(f"/associations/{choir.number}/").text
-    assert "李志强" in public
-    assert "王桂芳" not in public
+    assert signed_in("yx-worker", "worker", world.yx).get(manage_url).status_code == 404
+
+    public_page = Client().get(f"/associations/{choir.number}/").text
+    assert "李志强" in public_page
+    assert "王桂芳" not in public_page
 
 
 def test_her_number_leaves_the_page_with_her(world: World, choir: Association) -> None:
@@ -214,7 +261,8 @@ def test_her_number_leaves_the_page_with_her(world: World, choir: Association) -
     actions.update_association(
         number=choir.number, about=replace(CHOIR, phone="138 0000 1234"), by=world.worker, now=NOON
     )
-    part = personal_data.find_personal_data_store("associations")
-    assert part
-    assert part.erase(world.li, world.clerk, NOON).gone == 1
+    store = personal_data.find_personal_data_store("associations")
+
+    assert store
+    assert store.erase(world.li, world.clerk, NOON).gone == 1
     assert not Association.objects.get().group.phone

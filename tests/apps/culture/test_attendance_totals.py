@@ -1,4 +1,4 @@
-"""What rolls add up to: outcomes, certificates, figures, calendars, and how long names stay."""
+"""Totals computed from attendance: outcomes, certificates, figures, calendars, and how long names are kept."""
 
 from __future__ import annotations
 
@@ -20,31 +20,38 @@ def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) 
     festival = announce(world, "2027-03-10 09:00", kind="festival", words=ActivityDescription("睦邻节", hoped=40))
     stall = announce(world, "2027-03-10 09:00", kind="stall", parent=festival)
     dates.cancel_activity_occasion(order=1, why="下雨", **on(stall))
-    for one, helpers in (
+    for occasion, helper_count in (
         (record(stall, "2027-03-11 09:00", 90, came=7), 2),
         (record(stall, "2027-03-12 09:00", 45, came=5), 1),
     ):
-        Presence.objects.bulk_create(Presence(occasion=one, name="某", helped=n < helpers) for n in range(3))
-    spent = money.MoneyLineInput("food", 35_50, day("2027-03-01"), incoming=False)
+        Presence.objects.bulk_create(
+            Presence(occasion=occasion, name="某", helped=index < helper_count) for index in range(3)
+        )
+
+    expense = money.MoneyLineInput("food", 35_50, day("2027-03-01"), incoming=False)
     for activity in (festival, stall):
-        planning.record_activity_money(sums=[spent], **on(activity))
-    file = activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 00:00"))
-    assert file.outcome == activities.AttendanceTotals(held=2, cancelled=1, came=12, shifts=3, minutes=225)
-    assert (len(file.past), len(file.coming), file.open) == (3, 1, True)
+        planning.record_activity_money(sums=[expense], **on(activity))
+
+    activity_file = activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 00:00"))
+
+    assert activity_file.outcome == activities.AttendanceTotals(held=2, cancelled=1, came=12, shifts=3, minutes=225)
+    assert (len(activity_file.past), len(activity_file.coming), activity_file.open) == (3, 1, True)
     assert not activities.get_activity_or_404(festival.number, SYSTEM, moment("2027-03-12 09:45")).open
-    span = news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
-    (piece,) = (one for one in news.collect_stories(span) if one.number == festival.number)
-    assert piece.title == "睦邻节：举办2场，到场12人次"
+
+    period = news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-12 09:00"))
+    (story,) = (candidate for candidate in news.collect_stories(period) if candidate.number == festival.number)
+    assert story.title == "睦邻节：举办2场，到场12人次"
     for words in ("原计划40人次", "志愿者参与3人次，共服务3小时45分钟", "共支出71元"):
-        assert words in "".join(piece.text)
+        assert words in "".join(story.text)
 
 
 def test_the_newspaper_invites_to_what_begins_within_45_days(world: World) -> None:
     for starts in ("2027-03-02 12:00", "2027-03-02 12:01", "2027-04-16 11:59", "2027-04-16 12:00"):
         announce(world, starts, kind="lecture", words=ActivityDescription(starts))
-    pieces = news.collect_stories(news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-02 12:00")))
-    invited = sorted(one.title for one in pieces if one.key.startswith("coming:"))
-    assert invited == ["邀您参加：2027-03-02 12:01", "邀您参加：2027-04-16 11:59"]
+    stories = news.collect_stories(news.NewsPeriod("BG/GH/", moment(NOW), moment("2027-03-02 12:00")))
+    invitation_titles = sorted(story.title for story in stories if story.key.startswith("coming:"))
+
+    assert invitation_titles == ["邀您参加：2027-03-02 12:01", "邀您参加：2027-04-16 11:59"]
 
 
 def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> None:
@@ -54,9 +61,16 @@ def test_a_certificate_sums_the_dates_she_came_to_as_a_learner(world: World) -> 
         attendance.record_attendance(
             order=order, came=[] if order == 3 else [world.wang], **on(course, "2027-04-01 09:00")
         )
+
     Presence.objects.filter(occasion__order=4).update(helped=True)
-    (proof,) = attendance.issue_course_certificates(**on(course, "2027-04-01 09:00"))
-    assert (proof.times, proof.minutes, proof.first_on, proof.last_on) == (2, 135, day("2027-03-10"), day("2027-03-17"))
+    (certificate,) = attendance.issue_course_certificates(**on(course, "2027-04-01 09:00"))
+
+    assert (certificate.times, certificate.minutes, certificate.first_on, certificate.last_on) == (
+        2,
+        135,
+        day("2027-03-10"),
+        day("2027-03-17"),
+    )
     assert list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 2, 135)]
 
 
@@ -64,14 +78,16 @@ def test_a_date_at_midnight_belongs_to_the_year_that_begins(world: World) -> Non
     course = announce(world, "2027-03-10 09:00")
     for starts, minutes in (("2027-01-01 00:00", 30), ("2028-01-01 00:00", 60)):
         Presence.objects.create(occasion=record(course, starts, minutes), person=world.wang)
+
     assert list_attended_activities(world.wang, moment("2027-01-01"), moment("2028-01-01")) == [(course, 1, 30)]
 
 
 def test_a_roll_expects_who_had_signed_up_by_its_end(world: World) -> None:
     course = announce(world, "2027-03-10 09:00")
-    for name, at in (("赵春兰", "2027-03-10 11:00"), ("钱春兰", "2027-03-10 11:01")):
-        SignUp.objects.create(activity=course, name=name, code="1000", state="in", signed_at=moment(at))
-    assert [row.name for row in list_expected_sign_ups(course.occasions.get())] == ["赵春兰"]
+    for name, signed_at in (("赵春兰", "2027-03-10 11:00"), ("钱春兰", "2027-03-10 11:01")):
+        SignUp.objects.create(activity=course, name=name, code="1000", state="in", signed_at=moment(signed_at))
+
+    assert [sign_up.name for sign_up in list_expected_sign_ups(course.occasions.get())] == ["赵春兰"]
 
 
 def test_figures_count_both_their_days_and_only_dates_to_which_somebody_came(world: World) -> None:
@@ -92,15 +108,16 @@ def test_figures_count_both_their_days_and_only_dates_to_which_somebody_came(wor
 
 def test_who_counts_as_having_got_a_place(world: World) -> None:
     course = announce(world, "2027-03-10 09:00", seats=PlaceSettings(5))
-    counted = {}
+    outcome_by_state = {}
     for state, lost in [*((state, False) for state in SignUp.State.values), ("gone", True)]:
         SignUp.objects.all().delete()
         SignUp.objects.create(activity=course, name="某", state=state, lost=lost, signed_at=moment(NOW))
-        (case,) = distances._list_seat_request_outcomes(
+        (outcome,) = distances._list_seat_request_outcomes(
             indicator_definitions.MonthRange(day("2027-03-01"), day("2027-03-31"))
         )
-        counted[f"{state} after losing" if lost else state] = case.good
-    assert counted == {
+        outcome_by_state[f"{state} after losing" if lost else state] = outcome.good
+
+    assert outcome_by_state == {
         "entered": None,
         "in": 1,
         "waiting": 0,
@@ -117,9 +134,10 @@ def test_who_counts_as_having_got_a_place(world: World) -> None:
 
 def test_the_calendar_runs_from_its_first_moment_up_to_its_last(world: World) -> None:
     starts = ("2027-03-09 23:00", "2027-03-10 00:00", "2027-03-19 23:00", "2027-03-20 00:00")
-    announce(world, *(when(at, 60) for at in starts), kind="lecture")
-    found = calendar.list_occasions_between(moment("2027-03-10"), moment("2027-03-20"), now=moment(NOW))
-    assert [one.starts for one in found] == [moment("2027-03-10 00:00"), moment("2027-03-19 23:00")]
+    announce(world, *(when(start, 60) for start in starts), kind="lecture")
+    occasions = calendar.list_occasions_between(moment("2027-03-10"), moment("2027-03-20"), now=moment(NOW))
+
+    assert [occasion.starts for occasion in occasions] == [moment("2027-03-10 00:00"), moment("2027-03-19 23:00")]
 
 
 def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: World) -> None:
@@ -128,8 +146,8 @@ def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: Wo
 
     def shown(now: str) -> list[tuple[object, int]]:
         return [
-            (one.starts, one.times)
-            for one in calendar.list_occasions_between(moment(NOW), moment("2027-05-01"), now=moment(now))
+            (occasion.starts, occasion.times)
+            for occasion in calendar.list_occasions_between(moment(NOW), moment("2027-05-01"), now=moment(now))
         ]
 
     assert shown("2027-03-03 07:59") == [(moment(starts[0]), 3), (moment(starts[4]), 1)]
@@ -138,21 +156,24 @@ def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: Wo
 
 
 def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
-    for title, starts, more in (
+    for title, starts, options in (
         ("甲", ("2027-03-12 09:00", "2027-03-13 09:00"), {}),
         ("乙", ("2027-03-10 09:00", "2027-03-14 09:00"), {}),
         ("丙", ("2027-03-20 09:00",), {"seats": PlaceSettings(5)}),
         ("丁", ("2027-03-11 09:00",), {"kind": "practice"}),
     ):
-        announce(world, *starts, words=ActivityDescription(title), **more)
+        announce(world, *starts, words=ActivityDescription(title), **options)
 
     def soon(now: str, until: str, most: int = 9) -> str:
         return "".join(
-            one.title for one in calendar.list_next_occasions(moment(now), moment(until), within="BG/GH/", most=most)
+            occasion.title
+            for occasion in calendar.list_next_occasions(moment(now), moment(until), within="BG/GH/", most=most)
         )
 
     def listed(now: str, *, over: bool = False) -> str:
-        return "".join(one.title for one in activities.list_visible_activities(world.worker, moment(now), over=over))
+        return "".join(
+            activity.title for activity in activities.list_visible_activities(world.worker, moment(now), over=over)
+        )
 
     assert [soon("2027-03-10 10:59", "2027-03-20 09:01"), soon("2027-03-10 11:00", "2027-03-20 09:00")] == [
         "乙甲丙",
@@ -165,9 +186,10 @@ def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
 
 def test_names_go_five_years_after_the_last_date_and_the_sums_stay(world: World) -> None:
     course = announce(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li)
-    kept = retention.find_retention_category("culture.names")
+    category = retention.find_retention_category("culture.names")
     attendance.record_attendance(order=1, came=[world.wang, "路过的人"], **on(course, "2027-03-10 12:00"))
     times = ("2033-03-10 11:00", "2033-03-10 11:01", "2033-03-10 11:02")
-    assert [retention.delete_expired_batch(kept, now=moment(now)) for now in times] == [0, 1, 0]
+
+    assert [retention.delete_expired_batch(category, now=moment(now)) for now in times] == [0, 1, 0]
     assert list(Presence.objects.values_list("person", "name")) == [(None, "")] * 2
     assert course.occasions.values_list("came", "activity__leader").get(order=1) == (2, None)

@@ -37,13 +37,13 @@ def worker(world):
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def scan(course, days=0, hour=9, **said) -> cardless.SignUpReceipt:
-    return cardless.sign_up_without_card(**STRANGER | said, **course.how(days, hour, ANONYMOUS))
+def scan(course, days=0, hour=9, **overrides) -> cardless.SignUpReceipt:
+    return cardless.sign_up_without_card(**STRANGER | overrides, **course.how(days, hour, ANONYMOUS))
 
 
-def flood(course, many, **more) -> None:
+def flood(course, many, **overrides) -> None:
     for name in NAMES[:many]:
-        scan(course, name=name, **more)
+        scan(course, name=name, **overrides)
 
 
 def states(course) -> list[str]:
@@ -51,9 +51,13 @@ def states(course) -> list[str]:
 
 
 def answer(course, world, *answers, days=0, hour=10) -> None:
-    rows = course.row.sign_ups.filter(unchecked=True).order_by("pk")
-    chosen = {row.uuid: one for row, one in zip(rows, answers, strict=False) if one}
-    cardless_review.confirm_or_decline_unverified_sign_ups(answers=chosen, **course.how(days, hour, world.worker))
+    unchecked_sign_ups = course.row.sign_ups.filter(unchecked=True).order_by("pk")
+    answers_by_uuid = {
+        sign_up.uuid: decision for sign_up, decision in zip(unchecked_sign_ups, answers, strict=False) if decision
+    }
+    cardless_review.confirm_or_decline_unverified_sign_ups(
+        answers=answers_by_uuid, **course.how(days, hour, world.worker)
+    )
 
 
 def tasks(world, now, *names) -> list[str]:
@@ -71,53 +75,63 @@ def read_form(response, action="") -> dict:
 
 
 def find_faults() -> list[Finding]:
-    return [one for one in checks._verify_activities() if isinstance(one, Finding)]
+    return [outcome for outcome in checks._verify_activities() if isinstance(outcome, Finding)]
 
 
 def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
     course = Class(world.gh, seats=20)
     phone = Client()
-    other = Client()
+    other_phone = Client()
     page = phone.get(f"/activities/{course.number}/")
+
     assert "未经核对的报名最多先计入 5 人" in page.text
+
     receipt = phone.post(f"/activities/{course.number}/join/", read_form(page, "join") | WANG, follow=True)
-    row = SignUp.objects.get()
+    sign_up = SignUp.objects.get()
     secret = re.search(r"查询码 (\w{4}-\w{4})", read_main(receipt))[1]
-    assert (row.state, row.person.guest, row.door, row.unchecked) == ("entered", True, "3幢201", True)
-    assert (row.code in receipt.text, "no-store" in receipt["Cache-Control"]) == (True, True)
+    assert (sign_up.state, sign_up.person.guest, sign_up.door, sign_up.unchecked) == ("entered", True, "3幢201", True)
+    assert (sign_up.code in receipt.text, "no-store" in receipt["Cache-Control"]) == (True, True)
+
     url = f"/activities/{course.number}/receipt/"
-    leave = {"do": "give_back", "code": row.code}
-    assert "王桂芳" not in other.get(f"/activities/{course.number}/?code={row.code}").text
-    assert other.post(url, leave).status_code == 404
-    assert "不正确" in other.post(url, {"code": row.code, "secret": "AAAA-AAAA"}).text
-    assert "王桂芳" in other.post(url, {"code": row.code, "secret": secret.lower().replace("-", " ")}, follow=True).text
-    assert "已退出" in other.post(url, leave, follow=True).text
+    cancel_form = {"do": "give_back", "code": sign_up.code}
+    assert "王桂芳" not in other_phone.get(f"/activities/{course.number}/?code={sign_up.code}").text
+    assert other_phone.post(url, cancel_form).status_code == 404
+    assert "不正确" in other_phone.post(url, {"code": sign_up.code, "secret": "AAAA-AAAA"}).text
+    assert (
+        "王桂芳"
+        in other_phone.post(url, {"code": sign_up.code, "secret": secret.lower().replace("-", " ")}, follow=True).text
+    )
+    assert "已退出" in other_phone.post(url, cancel_form, follow=True).text
     assert "王桂芳" not in phone.post(url, {"do": "forget"}, follow=True).text
 
 
 def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(world):
     course = Class(world.gh, seats=20)
-    seen = set()
+    distinct_pages = set()
     course.sign(world.wang)
-    for said in (WANG, WANG, WANG | {"door": "9幢909"}, STRANGER):
-        text = read_main(Client().post(f"/activities/{course.number}/join/", said, follow=True))
-        seen.add(re.sub(r"报名号 \d{4}|\w{4}-\w{4}", "", text).replace(said["name"], ""))
-    assert (len(seen), SignUp.objects.filter(person=world.wang).count(), SignUp.objects.count()) == (1, 1, 5)
+
+    for form_values in (WANG, WANG, WANG | {"door": "9幢909"}, STRANGER):
+        text = read_main(Client().post(f"/activities/{course.number}/join/", form_values, follow=True))
+        distinct_pages.add(re.sub(r"报名号 \d{4}|\w{4}-\w{4}", "", text).replace(form_values["name"], ""))
+
+    assert (len(distinct_pages), SignUp.objects.filter(person=world.wang).count(), SignUp.objects.count()) == (1, 1, 5)
 
 
 def test_a_typed_name_does_not_keep_the_resident_off_the_list_or_cost_her_the_place(world):
     course = Class(world.gh, seats=20)
     receipt = scan(course, **WANG)
-    (own,) = course.sign(world.wang)
+    (own_code,) = course.sign(world.wang)
     answer(course, world, world.wang)
     cardless.cancel_sign_up_by_receipt(receipt=receipt, **course.how(by=ANONYMOUS))
-    assert (states(course), own != receipt.code) == (["double", "entered"], True)
+
+    assert (states(course), own_code != receipt.code) == (["double", "entered"], True)
 
 
 def test_a_second_press_is_one_sign_up_and_the_same_form_with_another_name_is_two(world):
     course = Class(world.gh, seats=20)
-    first, again, husband = (scan(course, key="k", name=name) for name in ("马兰", "马兰", "马建国"))
-    assert (first == again, first.secret == husband.secret, SignUp.objects.count()) == (True, False, 2)
+    first, repeated, husband = (scan(course, key="k", name=name) for name in ("马兰", "马兰", "马建国"))
+
+    assert (first == repeated, first.secret == husband.secret, SignUp.objects.count()) == (True, False, 2)
 
 
 @pytest.mark.parametrize(
@@ -135,10 +149,12 @@ def test_guessing_secrets_and_signing_up_in_masses_are_stopped(world, monkeypatc
     phone = Client()
     url = f"/activities/{course.number}/"
     receipt = scan(course)
+
     assert [phone.post(f"{url}join/", STRANGER).status_code for _ in range(3)] == [302, 302, 422]
     for _ in range(10):
         assert "不正确" in phone.post(f"{url}receipt/", {"code": receipt.code, "secret": "0000"}).text
     assert "次数过多" in phone.post(f"{url}receipt/", receipt._asdict()).text
+
     monkeypatch.setattr(cardless, "MOST_UNCHECKED", 3)
     with pytest.raises(Refusal, match="报名较多"):
         scan(course)
@@ -149,6 +165,7 @@ def test_unchecked_sign_ups_have_a_quarter_of_the_places_in_the_draw(world):
     flood(course, 12)
     course.sign(world.wang, world.li)
     course.draw()
+
     assert states(course) == ["in"] * 2 + ["pending"] * 10 + ["in"] * 2
     assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (4, [])
 
@@ -158,7 +175,9 @@ def test_unchecked_sign_ups_cannot_fill_a_room(world):
     type(course.row).objects.update(places=None, stage="fits")  # as a room that got its seats later
     flood(course, 6)
     course.sign(world.wang, world.li)
+
     assert states(course) == ["in"] + ["pending"] * 5 + ["in"] * 2
+
     answer(course, world, None, "guest", "guest")
     assert states(course)[:4] == ["in", "in", "full", "pending"]
 
@@ -167,7 +186,9 @@ def test_the_next_pending_one_counts_when_an_unchecked_one_leaves(world):
     course = Class(world.gh, seats=4)
     first, second, _third = (scan(course, name=name) for name in NAMES[:3])
     cardless.cancel_sign_up_by_receipt(receipt=second, **course.how(by=ANONYMOUS))
+
     assert states(course) == ["entered", "gone", "pending"]
+
     cardless.cancel_sign_up_by_receipt(receipt=first, **course.how(by=ANONYMOUS))
     assert states(course) == ["gone", "gone", "entered"]
 
@@ -179,6 +200,7 @@ def test_who_is_confirmed_on_the_closing_day_joins_the_draw_and_a_latecomer_does
     scan(course, days=1, hour=18)
     answer(course, world, *["guest"] * 4, days=1, hour=20)
     course.draw()
+
     assert (sorted(states(course)[:3]), states(course)[3]) == (["in", "in", "waiting"], "waiting")
     assert (len(sign_up_lists.list_lottery_tickets(course.row)), find_faults()) == (3, [])
 
@@ -190,33 +212,45 @@ def test_the_receipt_accepts_an_offered_place(world):
     receipt = scan(course.close(), days=1, hour=18)
     url = f"/activities/{course.number}/receipt/"
     sign_ups.cancel_sign_up(code=codes[0], **course.how(2))
+
     with time_machine.travel(at(2, 10)):
         assert "确认参加" in phone.post(url, receipt._asdict(), follow=True).text
         phone.post(url, {"do": "accept", "code": receipt.code})
+
     assert states(course) == ["gone", "in", "in"]
 
 
 def test_one_press_confirms_only_where_name_door_and_telephone_agree(world, worker):
     course = Class(world.gh, seats=20)
-    (no_phone,) = neighbours(world.door, 1)
+    (resident_without_phone,) = neighbours(world.door, 1)
     scan(course, **WANG)
     scan(course, name="李志强", door="3幢202")
     scan(course, name="李志强", door="3幢201", phone=WANG["phone"])
-    scan(course, name=no_phone.name, door="3幢201")
+    scan(course, name=resident_without_phone.name, door="3幢201")
     scan(course)
+
     assert tasks(world, at(0, 10), "culture.check", "people.guest") == ["culture.check"]
+
     url = f"/desk/activities/{course.number}/sign-ups/check/"
     worker.post(url, read_form(worker.get(url)))
-    rows = course.row.sign_ups.order_by("pk")
-    assert [(row.is_resident, row.unchecked) for row in rows.all()] == [(True, False)] + [(False, True)] * 4
-    assert (rows[0].person, rows[0].door, Look.objects.filter(field="contact").exists()) == (world.wang, "", True)
+    course_sign_ups = course.row.sign_ups.order_by("pk")
+    assert [(sign_up.is_resident, sign_up.unchecked) for sign_up in course_sign_ups.all()] == [(True, False)] + [
+        (False, True)
+    ] * 4
+    assert (course_sign_ups[0].person, course_sign_ups[0].door, Look.objects.filter(field="contact").exists()) == (
+        world.wang,
+        "",
+        True,
+    )
+
     worker.post(url, read_form(worker.get(url)) | {"rest": "guest"})
-    assert [row.unchecked for row in rows.all()] == [False, True, True, True, False]
-    opened = read_form(worker.get(url))
+    assert [sign_up.unchecked for sign_up in course_sign_ups.all()] == [False, True, True, True, False]
+
+    stale_form = read_form(worker.get(url))
     scan(course, name="后来的")
-    worker.post(url, opened | {f"who{rows[1].code}": world.li.uuid, "rest": "decline"})
+    worker.post(url, stale_form | {f"who{course_sign_ups[1].code}": world.li.uuid, "rest": "decline"})
     assert states(course) == ["entered", "entered", "declined", "declined", "entered", "entered"]
-    assert rows[1].person == world.li
+    assert course_sign_ups[1].person == world.li
     assert signed_in("yx-worker", "worker", world.yx).get(url).status_code == 404
 
 
@@ -225,6 +259,7 @@ def test_a_wrong_confirmation_can_be_taken_apart(world):
     scan(course)
     answer(course, world, world.wang)
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(0, 11))
+
     assert (SignUp.objects.get().person.name, SignUp.objects.get().is_resident) == ("马兰", False)
 
 
@@ -232,6 +267,7 @@ def test_a_guest_who_signs_up_twice_is_listed_once(world):
     course = Class(world.gh, seats=20)
     scan(course), scan(course)
     answer(course, world, "guest", "guest")
+
     assert (states(course), Person.with_guests.filter(guest=True).count()) == (["entered", "double"], 1)
     assert tasks(world, at(0, 11), "culture.check") == []
 
@@ -240,11 +276,13 @@ def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
     festival = Class(world.gh, kind="festival")
     phone = Client()
     stall = Class(world.gh, kind="stall", helpers=2, parent=festival.row)
-    for said, shown in ((WANG, "已报名志愿者"), (STRANGER, "待社区核对")):
+    for form_values, expected_text in ((WANG, "已报名志愿者"), (STRANGER, "待社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
-        assert shown in phone.post(f"/activities/{festival.number}/help/", form | said, follow=True).text
+        assert expected_text in phone.post(f"/activities/{festival.number}/help/", form | form_values, follow=True).text
+
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stall.how())
     answer(stall, world, world.wang, "guest")
+
     assert states(stall) == ["in", "full", "in"]
 
 
@@ -254,9 +292,12 @@ def test_hours_wait_for_the_check_even_when_the_leader_has_signed(world):
     scan(course, order=1, **WANG)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     course.roll(list(SignUp.objects.all()), signed=True)
+
     assert tasks(world, at(3, 13), "culture.check", "culture.hours") == ["culture.check"]
+
     answer(course, world, world.wang, days=3, hour=13)
     assert tasks(world, at(3, 14), "culture.check", "culture.hours") == ["culture.hours"]
+
     attendance.confirm_helper_shifts(order=1, **course.how(3, 14, world.worker))
     assert Presence.objects.get(person=world.wang).confirmer
 
@@ -272,14 +313,16 @@ def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
         return [[cell.strip("=\"'\t") for cell in line.split(",")[-3:]] for line in lines]
 
     assert export("sign-ups")[0] == ["门牌", "电话", "核对情况"]
-    wang, guest = export("sign-ups")[1:]
-    assert (wang[0].endswith("201"), wang[1:], guest) == (
+
+    wang_row, guest_row = export("sign-ups")[1:]
+    assert (wang_row[0].endswith("201"), wang_row[1:], guest_row) == (
         True,
         ["00000001001", ""],
         ["河西村", "00000002002", "未核对"],
     )
-    assert export("helpers")[1:] == [guest]
+    assert export("helpers")[1:] == [guest_row]
     assert len(set(Look.objects.filter(field="contact").values_list("subject", flat=True))) == 3
+
     withdraw_consent(person=SignUp.objects.get(name="马兰").person, purpose="contact", by=SYSTEM, now=timezone.now())
     assert export("sign-ups")[2] == ["河西村", "", "未核对"]
 
@@ -289,8 +332,12 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
     receipt = scan(course)
     guest = SignUp.objects.get().person
     consent = Consent.objects.get()
+
     assert (consent.person, consent.subject, "门牌" in consent.wording) == (guest, course.number, True)
-    assert any("河西村" in str(row) for part in personal_data.list_personal_data_stores() for row in part.lines(guest))
+    assert any(
+        "河西村" in str(line) for store in personal_data.list_personal_data_stores() for line in store.lines(guest)
+    )
+
     erase_person(person=guest, by=SYSTEM, now=at(0, 10))
     assert list(SignUp.objects.values_list("name", "door", "state")) == [("", "", "gone")]
     assert (cardless.find_sign_up_by_receipt(course.number, receipt), Consent.objects.count()) == (None, 0)
@@ -298,7 +345,8 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
 
 def test_retention_takes_the_door_with_the_guest(world):
     scan(Class(world.gh))
-    kept = next(one for one in retention.list_data_categories() if one.name == "people.guests")
+    guest_category = next(category for category in retention.list_data_categories() if category.name == "people.guests")
     later = at(740)
-    kept.remove(list(kept.due(later, kept.days)), later)
+    guest_category.remove(list(guest_category.due(later, guest_category.days)), later)
+
     assert list(SignUp.objects.values_list("person", "name", "door", "secret_mac")) == [(None, "", "", "")]

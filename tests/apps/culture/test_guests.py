@@ -1,4 +1,4 @@
-"""Guests on lists and in front of classes, and residents whom a relative signed up."""
+"""Guests on sign-up lists and as teachers, and residents whom a relative signed up."""
 
 from __future__ import annotations
 
@@ -32,12 +32,12 @@ def course(world):
     return Class(world.gh)
 
 
-def come(client, course, **typed):
-    return client.post(f"/activities/{course.number}/", {"do": "come", **typed}, follow=True)
+def come(client, course, **form_values):
+    return client.post(f"/activities/{course.number}/", {"do": "come", **form_values}, follow=True)
 
 
 def listed(course):
-    return [(row.who, row.person.guest, row.person.phone) for row in course.standing("in")]
+    return [(sign_up.who, sign_up.person.guest, sign_up.person.phone) for sign_up in course.standing("in")]
 
 
 def asked(world):
@@ -57,87 +57,114 @@ def asked(world):
 def test_a_name_with_a_telephone_is_a_guest_who_is_known_the_next_time(world, desk, course, typed):
     assert come(desk, course, **typed).status_code == 200
     assert listed(course) == [("马兰", True, PHONE)]
-    second = Class(world.gh)
-    come(desk, second, who="马兰")
-    assert second.standing("in")[0].person == guests.list_guests().get()
+
+    second_course = Class(world.gh)
+    come(desk, second_course, who="马兰")
+    assert second_course.standing("in")[0].person == guests.list_guests().get()
     assert "已在名单中" in come(desk, course, **typed).text
 
 
 def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
     course = Class(world.gh, seats=1, dates=2)
-    (first,) = course.sign(world.wang)
+    (first_code,) = course.sign(world.wang)
     course.close()
     sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
-    sign_ups.cancel_sign_up(code=first, **course.how(1, 19))
+    sign_ups.cancel_sign_up(code=first_code, **course.how(1, 19))
     dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 20))
-    hers = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
-    assert ["轮到" in hers, "已取消" in hers] == [True, True]
+    guest_notices = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
+
+    assert ["轮到" in guest_notices, "已取消" in guest_notices] == [True, True]
 
 
 def test_a_teacher_from_outside_leads_a_course(world, desk):
     plan = {"kind": "course", "title": "学剪纸", "place": "BG/GH/", "day": str(at(9, 12).date()), "spot": "东门"}
     desk.post("/desk/activities/new/", plan | {"starts": "09:00", "ends": "10:00", "leader": f"方老师 {PHONE}"})
-    row = Activity.objects.get()
-    assert (row.leader.name, row.leader.guest) == ("方老师", True)
-    assert PHONE in desk.post(f"/desk/people/{row.leader.uuid}/call/").text
-    dates.cancel_activity_occasion(number=row.number, order=1, why="下雨", by=world.worker, now=at(1))
-    assert Notification.objects.get().person == row.leader
+    activity = Activity.objects.get()
+
+    assert (activity.leader.name, activity.leader.guest) == ("方老师", True)
+    assert PHONE in desk.post(f"/desk/people/{activity.leader.uuid}/call/").text
+
+    dates.cancel_activity_occasion(number=activity.number, order=1, why="下雨", by=world.worker, now=at(1))
+    assert Notification.objects.get().person == activity.leader
 
 
 def test_whoever_a_neighbour_names_is_that_resident_and_hears_of_it(world, desk, course):
-    (she,) = neighbours(world.gh, 1)
-    page = come(with_card(world.wang), course, others=f"{she.name}\n马兰，{PHONE}").text
-    assert [row.person for row in course.standing("in")] == [world.wang, she, guests.list_guests().get()]
-    assert [she.name in page, "马兰" in page, "（无居民档案）" in page] == [True, True, False]
-    assert "已为您报名" in Notification.objects.get(person=she).text
-    assert "已在名单中" in come(desk, course, who=she.name).text
+    (neighbour,) = neighbours(world.gh, 1)
+    page = come(with_card(world.wang), course, others=f"{neighbour.name}\n马兰，{PHONE}").text
+
+    assert [sign_up.person for sign_up in course.standing("in")] == [world.wang, neighbour, guests.list_guests().get()]
+    assert [neighbour.name in page, "马兰" in page, "（无居民档案）" in page] == [True, True, False]
+    assert "已为您报名" in Notification.objects.get(person=neighbour).text
+    assert "已在名单中" in come(desk, course, who=neighbour.name).text
 
 
 def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, desk, course):
-    here, _there = (add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh))
-    Person.objects.filter(pk=here.pk).update(household=None)  # her own household she finds anyway
-    other = Class(world.gh)
+    namesake_at_door, _other_namesake = (
+        add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh)
+    )
+    # Otherwise she would be found as a member of Wang's household.
+    Person.objects.filter(pk=namesake_at_door.pk).update(household=None)
+    other_course = Class(world.gh)
     phone = with_card(world.wang)
-    come(phone, other, others=f"陈秀英 {world.door.name}")
-    assert other.standing("in")[1].person == here
+    come(phone, other_course, others=f"陈秀英 {world.door.name}")
+
+    assert other_course.standing("in")[1].person == namesake_at_door
     assert come(phone, course, others="陈秀英").status_code == 200
+
     guest = guests.list_guests().get()
     assert asked(world) == [f"/desk/people/{guest.uuid}/"]
-    assert f"/desk/people/{here.uuid}/same/?other={guest.uuid}" in desk.get(asked(world)[0]).text
+    assert f"/desk/people/{namesake_at_door.uuid}/same/?other={guest.uuid}" in desk.get(asked(world)[0]).text
+
     assert (
-        desk.post(f"/desk/people/{guest.uuid}/same/", {"other": here.uuid})["Location"] == f"/desk/people/{here.uuid}/"
+        desk.post(f"/desk/people/{guest.uuid}/same/", {"other": namesake_at_door.uuid})["Location"]
+        == f"/desk/people/{namesake_at_door.uuid}/"
     )
-    assert (course.standing("in")[1].person, asked(world)) == (here, [])
+    assert (course.standing("in")[1].person, asked(world)) == (namesake_at_door, [])
 
 
 def test_a_namesake_at_the_counter_is_asked_whether_the_name_on_the_list_is_hers(world, desk, course):
-    here, _there = (add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh))
+    namesake_at_door, _other_namesake = (
+        add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh)
+    )
     course.sign([world.wang, "陈秀英"])
+
     assert "是同一人" in come(desk, course, who=f"陈秀英 {world.door.name}").text
+
     come(desk, course, who=f"陈秀英 {world.door.name}", same="on")
-    assert ([row.person for row in course.standing("in")], guests.list_guests().count()) == ([world.wang, here], 0)
+    assert ([sign_up.person for sign_up in course.standing("in")], guests.list_guests().count()) == (
+        [world.wang, namesake_at_door],
+        0,
+    )
 
 
 def test_a_bare_name_of_an_older_version_becomes_its_resident_or_a_guest(world, desk, course):
     (code,) = course.sign(world.wang)
-    old = {"activity": course.row, "code": code, "first": False, "state": "in", "signed_at": at(0)}
-    SignUp.objects.bulk_create(SignUp(name=name, **old) for name in ("李志强", "马兰"))
+    legacy_fields = {"activity": course.row, "code": code, "first": False, "state": "in", "signed_at": at(0)}
+    SignUp.objects.bulk_create(SignUp(name=name, **legacy_fields) for name in ("李志强", "马兰"))
     come(desk, course, who="李志强")
     for _twice in range(2):
         run_minute_tick(at(0, 12))
-    assert [row.person for row in course.standing("in")] == [world.wang, world.li, guests.list_guests().get()]
+
+    assert [sign_up.person for sign_up in course.standing("in")] == [world.wang, world.li, guests.list_guests().get()]
 
 
 def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, course):
     course.sign(GuestDetails("马兰", PHONE))
     guest = guests.list_guests().get()
     course.roll(course.standing("in"))
-    (proof,) = attendance.issue_course_certificates(**course.how(4))
+    (certificate,) = attendance.issue_course_certificates(**course.how(4))
     resident = add_person(name="马兰", place=world.door, by=world.worker, now=at(5))
-    kept = merge_people(keep=guest, other=resident, by=world.worker, now=at(5))
-    proof.refresh_from_db()
-    assert (kept, kept.place, kept.phone, proof.person) == (resident, world.door, PHONE, resident)
+    merged_person = merge_people(keep=guest, other=resident, by=world.worker, now=at(5))
+    certificate.refresh_from_db()
+
+    assert (merged_person, merged_person.place, merged_person.phone, certificate.person) == (
+        resident,
+        world.door,
+        PHONE,
+        resident,
+    )
     assert not list(checks.run_integrity_checks())
+
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(6))
     assert (guests.list_guests().get(), Presence.objects.get().person) == (guest, guest)
     assert not list(checks.run_integrity_checks())
@@ -146,6 +173,7 @@ def test_a_guest_who_moves_in_takes_her_place_and_her_certificate_along(world, c
 def test_a_guest_is_forgotten_two_years_after_her_last_activity(world):
     Class(world.gh).sign(GuestDetails("马兰", PHONE))
     Class(world.gh, day=100).sign(GuestDetails("马兰", PHONE))
+
     assert dict(retention.delete_all_expired(now=at(833)))["people.guests"] == 0
     assert dict(retention.delete_all_expired(now=at(836)))["people.guests"] == 1
     assert not Person.records.filter(name="马兰").exists()

@@ -24,8 +24,8 @@ def number(world: World) -> str:
 
 
 def begin_upload(world: World, number: str, size: int) -> str:
-    piece = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
-    return refusal_of(recording_uploads.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **piece)
+    chunk = {"size": size, "mark": "m", "offset": 0, "data": [b"ID3"]}
+    return refusal_of(recording_uploads.receive_upload_chunk, number=number, by=world.worker, now=moment(NOW), **chunk)
 
 
 def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
@@ -33,18 +33,20 @@ def test_an_upload_has_at_most_4_gb_and_needs_thrice_its_size_and_1_gb_free(
 ) -> None:
     disk = SimpleNamespace(free=13 * GB)
     monkeypatch.setattr(shutil, "disk_usage", lambda _path: disk)
+
     assert begin_upload(world, number, 0) == "文件为空。"
     assert begin_upload(world, number, 4 * GB + 1) == "文件不能超过 4 GB，请拆分为多个课时。"
     assert begin_upload(world, number, 4 * GB) == "磁盘空间不足，请联系系统管理员。"
+
     disk.free += 1
     assert begin_upload(world, number, 4 * GB) == ""
 
 
 def test_an_unfinished_upload_is_kept_for_seven_days(world: World, number: str) -> None:
     begin_upload(world, number, 9999)
-    for now, left in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
+    for now, expected_count in (("2027-03-08 07:00", 1), ("2027-03-08 07:01", 0)):
         recording_uploads.sweep_recordings(now=moment(now))
-        assert Upload.objects.count() == left
+        assert Upload.objects.count() == expected_count
 
 
 def test_a_lesson_is_reviewed_within_three_days(world: World, number: str) -> None:

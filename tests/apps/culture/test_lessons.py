@@ -1,4 +1,6 @@
-"""A lesson's recording from its first piece to the proxy's folder, with ffmpeg and without, and back out of it."""
+"""A lesson's recording: chunked upload, conversion with and without ffmpeg, publishing to the proxy, and
+withdrawal.
+"""
 
 from __future__ import annotations
 
@@ -31,12 +33,12 @@ MP3 = b"ID3" + bytes(range(256)) * 400
 WHERE = b"+31.2304+121.4737"
 
 
-def box(name: bytes, *inner: bytes) -> bytes:
-    return (8 + sum(map(len, inner))).to_bytes(4) + name + b"".join(inner)
+def box(name: bytes, *contents: bytes) -> bytes:
+    return (8 + sum(map(len, contents))).to_bytes(4) + name + b"".join(contents)
 
 
 def mp4(codec: bytes) -> bytes:
-    """The boxes of a phone's film, the index last."""
+    """Build a minimal MP4 file as a phone writes it, with the index (`moov`) last."""
     table = box(b"minf", box(b"hdlr", bytes(8), b"alis"), box(b"stbl", box(b"stsd", bytes(12), codec)))
     track = box(b"trak", box(b"mdia", box(b"hdlr", bytes(8), b"vide"), table))
     return box(b"ftyp", b"qt  ") + box(b"mdat", bytes(5000)) + box(b"moov", track, box(b"udta", WHERE))
@@ -59,11 +61,11 @@ def bare(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def work() -> int:
-    done = 0
+    job_count = 0
     while job := run_next_job(timezone.now):
         assert job.state == "done", job.failure
-        done += 1
-    return done
+        job_count += 1
+    return job_count
 
 
 def uploaded(world: World, number: str, data: bytes) -> Lesson:
@@ -85,13 +87,15 @@ def test_an_upload_goes_on_where_it_broke_off(world: World, number: str) -> None
 
     def send(offset: int, until: int, mark: str = "a") -> int:
         piece = {"piece": SimpleUploadedFile("piece", MP3[offset:until])} if until else {}
-        said = {"size": len(MP3), "mark": mark, "offset": offset, **piece}
-        return int(client.post(f"/desk/lessons/{number}/piece/", said).json()["have"])
+        form_values = {"size": len(MP3), "mark": mark, "offset": offset, **piece}
+        return int(client.post(f"/desk/lessons/{number}/piece/", form_values).json()["have"])
 
     assert [send(0, 0), send(0, 1000), send(0, 1000), send(5000, 6000), send(0, 0)] == [0, 1000, 1000, 1000, 1000]
     assert send(1000, 2000, mark="another") == 0
+
     with pytest.raises(Refusal, match="尚未上传或转换完成"):
         lessons.submit_lesson_for_review(number=number, by=world.worker, now=NOON)
+
     assert [send(1000, len(MP3)), send(1000, len(MP3))] == [len(MP3)] * 2
     assert work() == 1
     assert (recording_storage.get_recordings_folder() / Lesson.objects.get().sound).read_bytes() == MP3
@@ -102,67 +106,78 @@ def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: st
     assert "兼容性最佳" in uploaded(world, number, mp4(b"hvc1")).get_problem_display()
     assert "culture.mend" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
+
     with pytest.raises(Refusal, match="请选择录像或录音文件"):
         uploaded(world, number, photo())
-    row = uploaded(world, number, mp4(b"avc1"))
-    kept = (recording_storage.get_recordings_folder() / row.film).read_bytes()
-    assert (row.problem, len(kept), WHERE in kept) == ("", len(mp4(b"avc1")), False)
-    assert recordings.read_mp4_codecs(io.BytesIO(kept)).film == {b"avc1"}
+
+    lesson = uploaded(world, number, mp4(b"avc1"))
+    stored_film = (recording_storage.get_recordings_folder() / lesson.film).read_bytes()
+    assert (lesson.problem, len(stored_film), WHERE in stored_film) == ("", len(mp4(b"avc1")), False)
+    assert recordings.read_mp4_codecs(io.BytesIO(stored_film)).film == {b"avc1"}
 
 
 @pytest.mark.usefixtures("bare")
 def test_without_a_proxy_there_is_text_and_sound_in_slices(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    gc.collect()  # a download that a sweep over all addresses never read still has its turn
+    gc.collect()  # an unread download from the all-URLs test may still hold the semaphore
     monkeypatch.setattr("mulin.apps.culture.views.lessons._downloads", threading.BoundedSemaphore(1))
     uploaded(world, number, mp4(b"avc1"))
     uploaded(world, number, MP3)
     reader = Client()
-    page = f"/lessons/{number}/"
-    assert reader.get(f"{page}sound/").status_code == 404
+    url = f"/lessons/{number}/"
+
+    assert reader.get(f"{url}sound/").status_code == 404
+
     publish(world, number)
-    assert "<audio" in reader.get(page).text
-    assert "<video" not in reader.get(page).text
-    assert reader.get(f"{page}film/").status_code == 404
-    assert reader.get(f"{page}print/").content.startswith(b"%PDF")
-    first = reader.get(f"{page}sound/", headers={"Range": "bytes=5-"})
-    assert (first.content, first["Content-Range"]) == (
+    assert "<audio" in reader.get(url).text
+    assert "<video" not in reader.get(url).text
+    assert reader.get(f"{url}film/").status_code == 404
+    assert reader.get(f"{url}print/").content.startswith(b"%PDF")
+
+    partial_response = reader.get(f"{url}sound/", headers={"Range": "bytes=5-"})
+    assert (partial_response.content, partial_response["Content-Range"]) == (
         MP3[5 : 5 + RANGE_BYTES],
         f"bytes 5-{4 + RANGE_BYTES}/{len(MP3)}",
     )
-    assert reader.get(f"{page}sound/", headers={"Range": "bytes=999999-"}).status_code == 416
+    assert reader.get(f"{url}sound/", headers={"Range": "bytes=999999-"}).status_code == 416
+
     for _turn in range(2):
-        slow = reader.get(f"{page}sound/")
-        assert reader.get(f"{page}sound/").status_code == 503
-        assert b"".join(slow) == MP3
+        open_download = reader.get(f"{url}sound/")
+        assert reader.get(f"{url}sound/").status_code == 503
+        assert b"".join(open_download) == MP3
 
 
 @pytest.mark.usefixtures("bare")
 def test_the_proxy_has_only_what_is_published(
     world: World, number: str, settings: Any, tmp_path: Path, django_capture_on_commit_callbacks: Any
 ) -> None:
-    (public := tmp_path / "public").mkdir()
-    settings.MULIN_FILMS = str(public)
+    (public_folder := tmp_path / "public").mkdir()
+    settings.MULIN_FILMS = str(public_folder)
     film = uploaded(world, number, mp4(b"avc1")).film
     recording_uploads.sweep_recordings(now=NOON)
-    assert (work(), list(public.iterdir())) == (0, [])
+
+    assert (work(), list(public_folder.iterdir())) == (0, [])
+
     publish(world, number)
     work()
-    assert (public / film).stat().st_mode & 0o777 == 0o644
+    assert (public_folder / film).stat().st_mode & 0o777 == 0o644
     assert f'src="/films/{film}"' in Client().get(f"/lessons/{number}/").text
-    (public / film).unlink()  # as after a restore
+
+    (public_folder / film).unlink()  # as after a restore
     recording_uploads.sweep_recordings(now=NOON)
     work()
-    assert (public / film).exists()
+    assert (public_folder / film).exists()
+
     with django_capture_on_commit_callbacks(execute=True):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
-    assert not (public / film).exists()
+    assert not (public_folder / film).exists()
     assert not (recording_storage.get_recordings_folder() / film).exists()
     assert "两脚放平" in Client().get(f"/lessons/{number}/").text
     assert not list(checks.run_integrity_checks())
+
     Lesson.objects.update(text="别的话")
-    assert [one.where for one in checks.run_integrity_checks()] == [number]
+    assert [finding.where for finding in checks.run_integrity_checks()] == [number]
 
 
 def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, number: str) -> None:
@@ -170,9 +185,12 @@ def test_nobody_publishes_her_own_and_what_nobody_finishes_goes(world: World, nu
         number=number, size=9999, mark="m", offset=0, data=[b"ID3"], by=world.clerk, now=NOON
     )
     recording_uploads.sweep_recordings(now=later(days=6))
+
     assert Upload.objects.exists()
+
     recording_uploads.sweep_recordings(now=later(days=40_000))
     assert not list(recording_storage.get_recordings_folder().iterdir())
+
     with pytest.raises(Refusal, match="您参与过"):
         publish(world, number)
 
@@ -185,29 +203,39 @@ def test_ffmpeg_makes_a_film_and_an_mp3_step_by_step(
 ) -> None:
     monkeypatch.setattr(ffmpeg, "SEGMENT_SECONDS", 1)
     source = tmp_path / "phone.mov"
-    made = f"-f lavfi -i color=s=540x960:r=5:d=1.6 -f lavfi -i sine=d=2 -c:v mpeg4 -metadata location={WHERE.decode()}"
-    subprocess.run(["ffmpeg", "-v", "error", *made.split(), source], check=True)
-    row = uploaded(world, number, source.read_bytes())
-    film = recording_storage.get_recordings_folder() / row.film
-    said = subprocess.check_output(["ffprobe", "-v", "error", "-show_streams", "-of", "json", film])
-    picture, sound = json.loads(said)["streams"]
+    source_options = (
+        f"-f lavfi -i color=s=540x960:r=5:d=1.6 -f lavfi -i sine=d=2 -c:v mpeg4 -metadata location={WHERE.decode()}"
+    )
+    subprocess.run(["ffmpeg", "-v", "error", *source_options.split(), source], check=True)
+    lesson = uploaded(world, number, source.read_bytes())
+    film = recording_storage.get_recordings_folder() / lesson.film
+    probe_output = subprocess.check_output(["ffprobe", "-v", "error", "-show_streams", "-of", "json", film])
+    picture, sound = json.loads(probe_output)["streams"]
+
     assert (picture["codec_name"], picture["width"], sound["codec_name"]) == ("h264", 480, "aac")
     assert float(picture["duration"]) == pytest.approx(1.6, abs=0.1)
-    data = film.read_bytes()
-    assert data.index(b"moov") < data.index(b"mdat")
-    assert WHERE not in data
+
+    film_bytes = film.read_bytes()
+    assert film_bytes.index(b"moov") < film_bytes.index(b"mdat")
+    assert WHERE not in film_bytes
+
     assert (
-        recordings.detect_container_format((recording_storage.get_recordings_folder() / row.sound).read_bytes())
+        recordings.detect_container_format((recording_storage.get_recordings_folder() / lesson.sound).read_bytes())
         == recordings.MP3
     )
+
     assert uploaded(world, number, mp4(b"avc1")[:3000]).problem == "broken"
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])
 def test_captions_are_read_as_editors_save_them(encoding: str) -> None:
-    typed = "1\r\n00:00:01,000 --> 00:00:02,500\r\n高压 <140\r\n2\r\n01:05.000 --> 01:06.000 line:0\r\n<b>再见</b>\r\n"
-    assert captions.convert_to_webvtt(typed.encode(encoding)) == (
+    subtitles = (
+        "1\r\n00:00:01,000 --> 00:00:02,500\r\n高压 <140\r\n2\r\n01:05.000 --> 01:06.000 line:0\r\n<b>再见</b>\r\n"
+    )
+
+    assert captions.convert_to_webvtt(subtitles.encode(encoding)) == (
         "WEBVTT\n\n00:00:01.000 --> 00:00:02.500\n高压 &lt;140\n\n00:01:05.000 --> 00:01:06.000\n再见\n"
     )
+
     with pytest.raises(Refusal, match="第 2 行"):
-        captions.convert_to_webvtt(typed.replace("02,500", "00,500").encode(encoding))
+        captions.convert_to_webvtt(subtitles.replace("02,500", "00,500").encode(encoding))

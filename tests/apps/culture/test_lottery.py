@@ -32,7 +32,7 @@ def people(world):
 
 
 def found():
-    return [one.what for one in checks.run_integrity_checks()]
+    return [finding.what for finding in checks.run_integrity_checks()]
 
 
 def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
@@ -40,13 +40,17 @@ def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     course.sign(*people[:26])
     sign_ups.sign_up_party(party=[people[26]], **course.how(by=card(people[26])))
     run_minute_tick(at(1, 17))
+
     assert (course.row.stage, len(course.standing("entered"))) == ("closed", 27)
-    late = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
+
+    late_code = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
     run_minute_tick(at(2, 0.1))
     assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
-    assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
+    assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late_code)[0].head.state == "waiting"
     assert [Notification.objects.filter(text__contains=word).count() for word in ("已中签", "未中签")] == [20, 7]
-    assert not [one for one in people if Entry.objects.filter(payload__regex=f"{one.name}|{one.uuid}").exists()]
+    assert not [
+        person for person in people if Entry.objects.filter(payload__regex=f"{person.name}|{person.uuid}").exists()
+    ]
     assert not found()
 
 
@@ -55,52 +59,64 @@ def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people)
     course.sign(*people[:2])
     for person in people[2:4]:  # the tick has not come yet
         sign_ups.sign_up_party(party=[person], **course.how(1, 18))
-    assert [one.person for one in course.standing("in")] == people[:3]
-    assert [(one.person, one.lost) for one in course.standing("waiting")] == [(people[3], False)]
+
+    assert [sign_up.person for sign_up in course.standing("in")] == people[:3]
+    assert [(sign_up.person, sign_up.lost) for sign_up in course.standing("waiting")] == [(people[3], False)]
     assert not found()
 
 
 def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, people):
     losses = dict.fromkeys(people[:3], 0)
-    ground = people[:3]
+    entrants = people[:3]
     for day in (0, 10, 20):
         course = Class(world.gh, day=day, seats=1)
-        course.sign(*ground)
+        course.sign(*entrants)
         course.draw()
-        assert {one.person: one.slips - 1 for one in course.row.sign_ups.all()} == losses
-        for one in course.standing("waiting"):
-            losses[one.person] += 1
+        assert {sign_up.person: sign_up.slips - 1 for sign_up in course.row.sign_ups.all()} == losses
+        for sign_up in course.standing("waiting"):
+            losses[sign_up.person] += 1
         course.roll(course.standing("in"))
-    first, second = sorted(ground, key=losses.get)[1:]
+
+    first, second = sorted(entrants, key=losses.get)[1:]
     course = Class(world.gh, day=30, seats=5)
     course.sign(first, second)
     course.draw().roll([world.li], excused=[course.row.sign_ups.get(person=first)])
+
     assert losses[second] > 1
-    assert [sign_up_lists.count_lost_seat_lotteries([one.pk])[one.pk] for one in (first, second)] == [losses[first], 0]
+    assert [sign_up_lists.count_lost_seat_lotteries([person.pk])[person.pk] for person in (first, second)] == [
+        losses[first],
+        0,
+    ]
 
 
 def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, people):
     course = Class(world.gh, seats=2, dates=4)
-    gone, _stays = course.sign(people[0], people[1])
+    cancelled_code, _remaining_code = course.sign(people[0], people[1])
     course.draw()
-    party, slow, quick = (
-        sign_ups.sign_up_party(party=some, **course.how(2)) for some in (people[2:4], [people[4]], [people[5]])
+    party_code, slow_code, quick_code = (
+        sign_ups.sign_up_party(party=members, **course.how(2)) for members in (people[2:4], [people[4]], [people[5]])
     )
     with pytest.raises(Http404):
-        sign_ups.cancel_sign_up(code=gone, **course.how(2, by=card(people[5])))
-    sign_ups.cancel_sign_up(code=gone, **course.how(2, 10, card(people[0])))
-    assert [one.code for one in course.standing("offered")] == [slow]
+        sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, by=card(people[5])))
+
+    sign_ups.cancel_sign_up(code=cancelled_code, **course.how(2, 10, card(people[0])))
+
+    assert [sign_up.code for sign_up in course.standing("offered")] == [slow_code]
+
     with pytest.raises(Refusal, match="尚未获得递补名额"):
-        sign_ups.accept_offered_seat(code=party, **course.how(2, 11))
-    Notification.objects.update(way="sms")  # written news counts weekends too
+        sign_ups.accept_offered_seat(code=party_code, **course.how(2, 11))
+
+    Notification.objects.update(way="sms")  # for a written notice the deadline also runs at weekends
     ring_everybody(at(2, 10))
     lottery.advance_due_lotteries(now=at(3, 9.9))
-    assert [one.code for one in course.standing("offered")] == [slow]
+    assert [sign_up.code for sign_up in course.standing("offered")] == [slow_code]
+
     lottery.advance_due_lotteries(now=at(3, 10))
     with pytest.raises(Refusal, match="已超过确认时间"):
-        sign_ups.accept_offered_seat(code=slow, **course.how(3, 11))
-    sign_ups.accept_offered_seat(code=quick, **course.how(3, 11, card(people[5])))
-    assert [one.person for one in course.standing("in")] == [people[1], people[5]]
+        sign_ups.accept_offered_seat(code=slow_code, **course.how(3, 11))
+
+    sign_ups.accept_offered_seat(code=quick_code, **course.how(3, 11, card(people[5])))
+    assert [sign_up.person for sign_up in course.standing("in")] == [people[1], people[5]]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
     assert not found()
 
@@ -110,13 +126,18 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
     course.sign(*people[:5])
     with pytest.raises(Http404):
         sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how(by=card(world.wang)))
+
     sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
+
     assert len(course.draw().standing("in")) == 3
+
     with pytest.raises(Refusal, match="只能增加，不能减少"):
         lottery.change_activity_seat_counts(places=4, kept=3, **course.how(2))
-    turn = course.standing("waiting")[0]
+
+    next_in_line = course.standing("waiting")[0]
     lottery.change_activity_seat_counts(places=4, kept=1, **course.how(2))
-    assert course.standing("offered") == [turn]
+    assert course.standing("offered") == [next_in_line]
+
     with pytest.raises(Refusal, match="仅剩 0 个"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))
     assert not found()
@@ -125,7 +146,7 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
 def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
     course = Class(world.gh, by=world.worker, seats=3, room=room("小间", 3))
     course.sign([world.wang, "小宝"])
-    for party, why in (
+    for party, message in (
         ([world.wang], "王桂芳已在名单中"),
         ([world.li, world.wang], "王桂芳已在名单中"),
         ([world.li, world.li], "李志强已在名单中"),
@@ -134,19 +155,21 @@ def test_twice_on_a_list_and_a_party_too_large_are_refused(world, people):
         ([world.li, GuestDetails("王桂芳")], "名单中已有王桂芳"),
         (people[:4], "共 4 人，但只有 3 个名额"),
     ):
-        with pytest.raises(Refusal, match=why):
+        with pytest.raises(Refusal, match=message):
             course.sign(party)
+
     sign_ups.sign_up_party(party=[world.li, "小宝"], namesake=True, **course.how())
     for stranger in (world.stranger, card(people[1])):
         with pytest.raises(Http404):
             sign_ups.sign_up_party(party=[people[0]], **course.how(by=stranger))
+
     assert SignUp.objects.count() == 4
 
 
 @pytest.mark.parametrize(
     ("change", "finding"),
     [
-        (lambda rows: rows.filter(rank=3).update(slips=2), "名单在截止后被修改"),
+        (lambda queryset: queryset.filter(rank=3).update(slips=2), "名单在截止后被修改"),
         (lambda rows: rows.filter(rank=3).delete(), "名单在截止后被修改"),
         (
             lambda rows: (rows.filter(rank=1).update(state="gone"), rows.filter(rank=3).update(state="in")),
@@ -159,27 +182,31 @@ def test_verify_sees_what_was_changed_after_closing(world, people, change, findi
     course = Class(world.gh, seats=1)
     course.sign(*people[:3])
     change(course.draw().row.sign_ups)
+
     assert finding in " ".join(found())
 
 
 def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(world, people):
     course = Class(world.gh, seats=3, dates=3)
     course.sign(*people[:6])
-    first, second, third = (one.person for one in course.draw().standing("in"))
-    waiting = course.standing("waiting")
+    first, second, third = (sign_up.person for sign_up in course.draw().standing("in"))
+    waiting_sign_ups = course.standing("waiting")
     personal_data.find_personal_data_store("activities").erase(first, SYSTEM, at(2, 9))
     merging.apply_merge_rules(merging.MergeContext(second, third, SYSTEM, at(2, 10)))
     lottery.advance_due_lotteries(now=at(2, 10))
-    assert course.standing("offered") == waiting[:2]
+
+    assert course.standing("offered") == waiting_sign_ups[:2]
     assert not SignUp.objects.filter(person__in=[first, third]).exists()
     assert not found()
 
 
 def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world):
     course = Class(world.gh, seats=4, kept=2, leader=world.li)
-    teacher = course.how(by=card(world.li))
+    as_teacher = course.how(by=card(world.li))
     (code,) = course.sign(world.wang)
     with pytest.raises(Refusal, match="不能将预留名额给本人"):
-        sign_ups.sign_up_party(party=[world.li], kept=True, **teacher)
-    sign_ups.cancel_sign_up(code=code, **teacher)
+        sign_ups.sign_up_party(party=[world.li], kept=True, **as_teacher)
+
+    sign_ups.cancel_sign_up(code=code, **as_teacher)
+
     assert f"报名号{code}已取消" in Notification.objects.get(person=world.wang).text

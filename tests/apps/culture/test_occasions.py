@@ -39,22 +39,30 @@ def tasks(viewer, now):
 def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):
     teacher, pupil, stranger = neighbours(world.door, 3)
     course = Class(world.gh, by=world.worker, helpers=1, leader=teacher)
+
     assert tasks(world.worker, at(1)) == ["culture.helpers"]
+
     course.sign(pupil)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(by=card(world.li)))
     assert tasks(world.worker, at(3, 12)) == ["culture.roll"]
+
     assert course.roll([pupil, world.li, stranger, stranger, "路过的人"], guests=2, signed=True).came == 6
+
     assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at(4)).state == "credited"
     assert list(Help.objects.values_list("helper", "served", "service", "minutes")) == [
         (world.li.pk, None, "activity", 120)
     ]
     assert not tasks(world.colleague, at(4))
     assert figures.find_quotable_figure("came").ask("BG/", to_local_date(at(0)), to_local_date(at(3))) == 6
-    (piece,) = (
-        one for one in news.collect_stories(news.NewsPeriod("BG/GH/", at(0), at(5))) if one.number == course.number
+
+    (story,) = (
+        candidate
+        for candidate in news.collect_stories(news.NewsPeriod("BG/GH/", at(0), at(5)))
+        if candidate.number == course.number
     )
-    assert piece.title == "手机课：到场6人"
-    course.roll([pupil])  # the tea was made by somebody else after all
+    assert story.title == "手机课：到场6人"
+
+    course.roll([pupil])  # corrected attendance: the helper was not there after all
     assert Help.objects.get().objected_at
 
 
@@ -65,11 +73,13 @@ def test_nobody_vouches_for_her_own_hours_or_her_own_roll(world):
     for by in (world.worker, card(world.li)):
         with pytest.raises(Refusal, match="以外的人"):
             attendance.confirm_helper_shifts(order=1, **course.how(4, by=by))
+
     assert (Help.objects.count(), tasks(world.worker, at(4)), tasks(world.colleague, at(4))) == (
         0,
         [],
         ["culture.hours"],
     )
+
     for _press in range(2):
         attendance.confirm_helper_shifts(order=1, **course.how(4, by=world.colleague))
     assert Help.objects.count() == 1
@@ -79,9 +89,12 @@ def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(w
     course = Class(world.gh, dates=2, helpers=1)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
     dates.cancel_activity_occasion(order=1, why="停电", **course.how(1))
+
     assert "已取消" in Notification.objects.get(person=world.li).text
+
     with pytest.raises(Refusal, match="不能点名或登记服务时长"):
         course.roll([world.li])
+
     course.roll([world.wang], order=2)
     with pytest.raises(Refusal, match="不能取消"):
         dates.cancel_activity_occasion(order=2, why="停电", **course.how(5))
@@ -89,34 +102,41 @@ def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(w
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
     course = Class(world.gh, dates=2, helpers=1)
-    other = Class(world.gh, day=5, kind="shift", helpers=1)
+    shift = Class(world.gh, day=5, kind="shift", helpers=1)
     course.sign(world.wang)
-    for one in (course, other):
-        sign_ups.sign_up_helpers(order=1, people=[world.li], **one.how())
-    second = list(Occasion.objects.filter(activity=course.row, order=2).values())
+    for activity in (course, shift):
+        sign_ups.sign_up_helpers(order=1, people=[world.li], **activity.how())
+
+    second_before = list(Occasion.objects.filter(activity=course.row, order=2).values())
     dates.reschedule_activity_occasion(
         order=1, to=OccasionPlan(at(8, 10), at(8, 12), spot="三楼", helpers=1), why="老师有事", **course.how(1)
     )
-    assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second
+
+    assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second_before
     assert "上午10点到中午12点，三楼。老师有事" in Notification.objects.get(person=world.wang).text
     assert "另有安排" in Notification.objects.get(person=world.li).text
+
     with pytest.raises(Refusal, match=r"李志强.*已有服务安排"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how(1))
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
     hall = room("礼堂", 50)
-    other = room("棋牌室", 60)
+    games_room = room("棋牌室", 60)
     Class(world.gh, room=hall, words=ActivityDescription("书法课"))
     with pytest.raises(Refusal, match=r"礼堂.*已有安排：书法课.*空闲的场地：棋牌室"):
         Class(world.gh, room=hall)
+
     with pytest.raises(Refusal, match="只能容纳 50 人"):
         Class(world.gh, day=1, room=hall, seats=51)
+
     number = meetings.create_meeting(kind="talk", title="停车", place=world.gh, by=world.clerk, now=at(0)).thread.number
     meetings.call_meeting(number=number, starts_at=at(5, 10), room="棋牌室", by=world.clerk, now=at(0))
     with pytest.raises(Refusal, match=r"已有安排：会议“停车”.*空闲的场地：礼堂"):
-        Class(world.gh, day=2, room=other, seats=20)
+        Class(world.gh, day=2, room=games_room, seats=20)
+
     Class(world.gh, kind="shift", room=hall)
+
     assert len(bookings.group_bookings_by_room([hall.pk], at(0), at(9))[hall.pk]) == 1
 
 
@@ -128,14 +148,19 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
     with pytest.raises(Refusal, match="已有服务安排"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
+
     dates.move_or_cancel_activity_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
     dates.move_or_cancel_activity_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
+
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
     }
     assert "礼堂" in Notification.objects.get(person=world.li).text
-    assert [one.cancelled for one in calendar.list_occasions_between(at(0), at(9), now=at(0))] == [False, True]
+    assert [occasion.cancelled for occasion in calendar.list_occasions_between(at(0), at(9), now=at(0))] == [
+        False,
+        True,
+    ]
 
 
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
@@ -150,9 +175,14 @@ def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_
     dates.move_or_cancel_activity_day(
         day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5)
     )
-    assert [one.row.occasions.get(cancelled=False).starts_at for one in (morning, film)] == [at(3, 9), at(4, 15)]
+
+    assert [activity.row.occasions.get(cancelled=False).starts_at for activity in (morning, film)] == [
+        at(3, 9),
+        at(4, 15),
+    ]
+
     dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.how(4))
-    assert [one.row.thread.state for one in (festival, film)] == ["planned", "cancelled"]
+    assert [activity.row.thread.state for activity in (festival, film)] == ["planned", "cancelled"]
 
 
 def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
@@ -160,19 +190,25 @@ def test_an_office_holder_runs_what_her_group_runs_and_nothing_else(world):
     Office.objects.create(group=world.property, **office)
     practice = Class(world.gh, kind="practice", by=card(world.wang), group=world.property, dates=40)
     practice.roll([world.li])
-    theirs = Class(world.gh, group=world.committee)
-    for refused in (
+    committee_course = Class(world.gh, group=world.committee)
+    for attempt in (
         lambda: Class(world.gh, by=card(world.wang), group=world.committee),
         lambda: Class(world.yx, by=card(world.wang), group=world.property),
-        lambda: theirs.roll([], by=card(world.wang)),
+        lambda: committee_course.roll([], by=card(world.wang)),
         lambda: practice.roll([], by=card(world.li)),
         lambda: practice.roll([], by=world.stranger),
     ):
         with pytest.raises(Http404):
-            refused()
-    shown = [one for one in calendar.list_occasions_between(at(0), at(60), now=at(0)) if one.number == practice.number]
-    assert sum(one.times for one in shown) == 40
-    assert len(shown) == len({to_local_date(one.starts).month for one in shown})
+            attempt()
+
+    practice_occasions = [
+        occasion
+        for occasion in calendar.list_occasions_between(at(0), at(60), now=at(0))
+        if occasion.number == practice.number
+    ]
+
+    assert sum(occasion.times for occasion in practice_occasions) == 40
+    assert len(practice_occasions) == len({to_local_date(occasion.starts).month for occasion in practice_occasions})
 
 
 def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
@@ -180,12 +216,20 @@ def test_a_certificate_is_counted_from_presence_and_follows_a_correction(world):
     course.roll([world.wang, world.li])
     with pytest.raises(Refusal, match="还有课程未结束"):
         attendance.issue_course_certificates(**course.how(4))
+
     course.roll([world.wang], order=2)
-    hers, his = attendance.issue_course_certificates(**course.how(5))
-    assert [(one.times, one.minutes) for one in (hers, his)] == [(2, 240), (1, 120)]
-    assert attendance.issue_course_certificates(person=world.wang, **course.how(6, by=card(world.wang))) == [hers]
+    wang_certificate, li_certificate = attendance.issue_course_certificates(**course.how(5))
+
+    assert [(certificate.times, certificate.minutes) for certificate in (wang_certificate, li_certificate)] == [
+        (2, 240),
+        (1, 120),
+    ]
+    assert attendance.issue_course_certificates(person=world.wang, **course.how(6, by=card(world.wang))) == [
+        wang_certificate
+    ]
+
     course.roll([world.li], order=2)
-    assert certificates.recount_certificate_minutes(hers) == 120
+    assert certificates.recount_certificate_minutes(wang_certificate) == 120
 
 
 def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
@@ -194,8 +238,10 @@ def test_hopes_stay_once_people_were_counted_and_verify_sees_a_roll_changed(db):
     course.roll([world.wang, world.li])
     with pytest.raises(Refusal, match="不能再修改活动目标"):
         planning.update_activity(words=ActivityDescription("手机课", hoped=2), leader=None, **course.how(4, by=SYSTEM))
+
     Presence.objects.filter(person=world.li).delete()
-    assert [one.what for one in checks.run_integrity_checks()] == ["第 1 场的点名册和台账里的人数不一致"]
+
+    assert [finding.what for finding in checks.run_integrity_checks()] == ["第 1 场的点名册和台账里的人数不一致"]
 
 
 def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reach_the_leader(world):
@@ -207,5 +253,7 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
         dates.reschedule_activity_occasion(
             order=1, to=OccasionPlan(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how()
         )
+
     dates.cancel_activity_occasion(order=1, why="摊主病了", **stall.how())
+
     assert "摊主病了" in Notification.objects.get(person=world.li).text

@@ -1,4 +1,4 @@
-"""Announcing and changing dates, on both sides of each figure."""
+"""Announcing and changing dates, tested on both sides of each limit."""
 
 from __future__ import annotations
 
@@ -16,12 +16,13 @@ from tests.world import World
 
 
 def test_which_dates_can_be_announced(world: World) -> None:
-    past = "已过。已举办的活动请在“工作台账”中补记。"
-    far = "日期不能晚于一年半以后，请核对年份。"
-    helpers = "每场最多招募 200 名志愿者。"
-    closed = "礼堂当天不可用，请更换场地。"
+    past_refusal = "已过。已举办的活动请在“工作台账”中补记。"
+    too_far_refusal = "日期不能晚于一年半以后，请核对年份。"
+    helpers_refusal = "每场最多招募 200 名志愿者。"
+    closed_room_refusal = "礼堂当天不可用，请更换场地。"
     hall = add_room("礼堂", starts_on="2027-04-01", ends_on="2027-04-30")
-    for one in (
+
+    for plan in (
         when("2027-03-01 00:00"),
         when("2027-03-02 09:00", 1),
         when("2027-03-02 22:00", 120),
@@ -30,55 +31,70 @@ def test_which_dates_can_be_announced(world: World) -> None:
         when("2027-04-01 00:00", room=hall),
         when("2027-04-30 22:00", room=hall),
     ):
-        assert refusal_of(announce, world, one) == "", one
-    for one, refusal in (
-        (when("2027-02-28 22:00"), past),
+        assert refusal_of(announce, world, plan) == "", plan
+
+    for plan, refusal in (
+        (when("2027-02-28 22:00"), past_refusal),
         (when("2027-03-02 09:00", 0), "结束时间不能早于开始时间。"),
         (when("2027-03-02 22:00", 121), "每个场次须在当天结束，跨天的请分成多场。"),
-        (when("2028-09-01 07:01"), far),
-        (when("2027-03-02 09:00", helpers=201), helpers),
-        (when("2027-03-02 09:00", helpers=-1), helpers),
-        (when("2027-03-31 22:00", room=hall), closed),
-        (when("2027-05-01 00:00", room=hall), closed),
+        (when("2028-09-01 07:01"), too_far_refusal),
+        (when("2027-03-02 09:00", helpers=201), helpers_refusal),
+        (when("2027-03-02 09:00", helpers=-1), helpers_refusal),
+        (when("2027-03-31 22:00", room=hall), closed_room_refusal),
+        (when("2027-05-01 00:00", room=hall), closed_room_refusal),
     ):
-        assert refusal_of(announce, world, one).endswith(refusal), one
+        assert refusal_of(announce, world, plan).endswith(refusal), plan
 
 
 def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: World) -> None:
-    first = when("2027-03-02 09:00")
-    days = [
-        OccasionPlan(first.starts + timedelta(days=n), first.ends + timedelta(days=n), spot="二楼") for n in range(401)
+    first_plan = when("2027-03-02 09:00")
+    plans = [
+        OccasionPlan(first_plan.starts + timedelta(days=offset), first_plan.ends + timedelta(days=offset), spot="二楼")
+        for offset in range(401)
     ]
-    practice = announce(world, *days[398::-1], kind="practice")
+    practice = announce(world, *plans[398::-1], kind="practice")
+
     assert (
-        refusal_of(dates.add_occasions_to_activity, when=days[399:], **on(practice))
+        refusal_of(dates.add_occasions_to_activity, when=plans[399:], **on(practice))
         == "每个活动最多安排 400 场，请另开一期。"
     )
-    dates.add_occasions_to_activity(when=days[399:400], **on(practice))
+
+    dates.add_occasions_to_activity(when=plans[399:400], **on(practice))
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
 
 
 def test_weekly_dates_are_seven_days_apart() -> None:
     form = AddOccasionsForm.__new__(AddOccasionsForm)  # only the step from cleaned data to dates is tested
-    typed = {"day": day("2027-03-02"), "starts": time(9), "ends": time(11), "room": "", "spot": "二楼", "helpers": None}
+    cleaned_data = {
+        "day": day("2027-03-02"),
+        "starts": time(9),
+        "ends": time(11),
+        "room": "",
+        "spot": "二楼",
+        "helpers": None,
+    }
     form.rooms = {}
-    form.cleaned_data = typed | {"weeks": 3}
+    form.cleaned_data = cleaned_data | {"weeks": 3}
+
     assert form.list_planned_occasions() == [
         when("2027-03-02 09:00"),
         when("2027-03-09 09:00"),
         when("2027-03-16 09:00"),
     ]
-    form.cleaned_data = typed | {"weeks": None}
+
+    form.cleaned_data = cleaned_data | {"weeks": None}
     assert form.list_planned_occasions() == [when("2027-03-02 09:00")]
 
 
 def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
     course = announce(world, "2027-03-10 09:00")
     starts = ("07:01", "10:59", "07:00", "11:00")
-    refused = [
-        refusal_of(dates.add_occasions_to_activity, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts
+    refusals = [
+        refusal_of(dates.add_occasions_to_activity, when=[when(f"2027-03-10 {start}")], **on(course))
+        for start in starts
     ]
-    assert [text[-8:] for text in refused] == ["该时段已有场次。", "该时段已有场次。", "", ""]
+
+    assert [text[-8:] for text in refusals] == ["该时段已有场次。", "该时段已有场次。", "", ""]
 
 
 def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World) -> None:
@@ -105,19 +121,21 @@ def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World)
 
 
 def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_date(world: World) -> None:
-    big = add_room("礼堂", 50)
-    small = add_room("小间", 12)
-    course = announce(world, when("2027-03-17 09:00", room=small), when("2027-03-10 09:00", room=big))
+    big_room = add_room("礼堂", 50)
+    small_room = add_room("小间", 12)
+    course = announce(world, when("2027-03-17 09:00", room=small_room), when("2027-03-10 09:00", room=big_room))
+
     assert (course.places, course.kept, course.closes_at, course.stage) == (12, 0, moment("2027-03-07 17:00"), "open")
-    tomorrow = announce(world, when("2027-03-02 09:00", room=small), now="2027-03-01 11:01")
-    assert (tomorrow.places, tomorrow.closes_at, tomorrow.stage) == (None, None, "fits")
+
+    course_tomorrow = announce(world, when("2027-03-02 09:00", room=small_room), now="2027-03-01 11:01")
+    assert (course_tomorrow.places, course_tomorrow.closes_at, course_tomorrow.stage) == (None, None, "fits")
 
 
 def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
-    one = when("2027-03-10 09:00", room=add_room("小间", 12))
+    plan = when("2027-03-10 09:00", room=add_room("小间", 12))
 
     def refusal(places: int = 12, kept: int = 0, closes: str = "2027-03-07 17:00") -> str:
-        text = refusal_of(announce, world, one, seats=PlaceSettings(places, kept, moment(closes)))
+        text = refusal_of(announce, world, plan, seats=PlaceSettings(places, kept, moment(closes)))
         Occasion.objects.update(cancelled=True)
         return text
 
@@ -132,10 +150,14 @@ def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: 
     starts = ("2027-03-09 22:00", "2027-03-10 00:00", "2027-03-10 22:00", "2027-03-11 00:00")
     fair = announce(world, *starts, kind="stall")
     dates.move_or_cancel_activity_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
-    moved = [when(at) for at in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")]
-    assert list(fair.occasions.order_by("order").values_list("starts_at", "ends_at")) == [
-        (one.starts, one.ends) for one in moved
+    expected_plans = [
+        when(start) for start in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")
     ]
+
+    assert list(fair.occasions.order_by("order").values_list("starts_at", "ends_at")) == [
+        (plan.starts, plan.ends) for plan in expected_plans
+    ]
+
     dates.move_or_cancel_activity_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
     assert list(fair.occasions.order_by("order").values_list("cancelled", flat=True)) == [False, True, True, False]
 
@@ -143,9 +165,10 @@ def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: 
 def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> None:
     course = announce(world, "2027-03-10 09:00", "2027-03-17 09:00")
     dates.cancel_activity_occasion(order=2, why="停电", **on(course))
-    early, in_time = (
+    early_refusal, timely_refusal = (
         refusal_of(planning.report_activity_outcome, outcome="很好", **on(course, now))
         for now in ("2027-03-10 10:59", "2027-03-10 11:00")
     )
-    assert (early, in_time) == ("还有场次未结束，请在全部结束后填写。", "")
+
+    assert (early_refusal, timely_refusal) == ("还有场次未结束，请在全部结束后填写。", "")
     assert activities.get_activity_or_404(course.number, SYSTEM, moment(NOW)).row.thread.state == "reported"

@@ -35,23 +35,23 @@ NAMES = """
     """
 
 
-def make_announced(town, **given):
-    return town.make(Activity, thread=town.make(Thread, public=True), **given)
+def make_announced(town, **fields):
+    return town.make(Activity, thread=town.make(Thread, public=True), **fields)
 
 
 def make_activities(town):
-    clubs = make_announced(town, group=town.club)
-    neighbours = make_announced(town, leader=town.people["neighbour"])
-    leavers = make_announced(town, leader=town.people["moved_away"])
+    club_activity = make_announced(town, group=town.club)
+    neighbour_activity = make_announced(town, leader=town.people["neighbour"])
+    leaver_activity = make_announced(town, leader=town.people["moved_away"])
     return {
         "the community's": make_announced(town),
-        "the club's": clubs,
-        "part of the club's": make_announced(town, parent=clubs),
+        "the club's": club_activity,
+        "part of the club's": make_announced(town, parent=club_activity),
         "the unit's": make_announced(town, group=town.unit),
-        "led by the neighbour": neighbours,
-        "part of the neighbour's": make_announced(town, parent=neighbours),
-        "led by somebody who left": leavers,
-        "part of the leaver's": make_announced(town, parent=leavers),
+        "led by the neighbour": neighbour_activity,
+        "part of the neighbour's": make_announced(town, parent=neighbour_activity),
+        "led by somebody who left": leaver_activity,
+        "part of the leaver's": make_announced(town, parent=leaver_activity),
         "there, led by the worker": make_announced(town, place=town.there, leader=town.people["worker"]),
         "recorded afterwards": town.make(Activity, thread=town.make(Thread, public=False)),
     }
@@ -62,13 +62,13 @@ def make_occasion(town, activity):
 
 
 def make_names(town, enter):
-    clubs = town.make(Activity, group=town.club)
-    there = town.make(Activity, place=town.there)
+    club_activity = town.make(Activity, group=town.club)
+    activity_elsewhere = town.make(Activity, place=town.there)
     return {
-        "the resident, with the club": enter(clubs, town.resident),
-        "the resident, there": enter(there, town.resident),
-        "a guest, with the club": enter(clubs, None),
-        "a guest, there": enter(there, None),
+        "the resident, with the club": enter(club_activity, town.resident),
+        "the resident, there": enter(activity_elsewhere, town.resident),
+        "a guest, with the club": enter(club_activity, None),
+        "a guest, there": enter(activity_elsewhere, None),
     }
 
 

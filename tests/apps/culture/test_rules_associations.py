@@ -28,6 +28,7 @@ def test_which_step_may_follow_which_state() -> None:
         state: {step: fold(f"{way} {step}") for step in steps if not refusal_of(fold, f"{way} {step}")}
         for state, way in WAYS.items()
     }
+
     assert allowed == {
         "nothing": {"begun": "idea"},
         "idea": {
@@ -50,10 +51,10 @@ def test_it_wakes_as_what_it_was_and_other_entries_change_nothing() -> None:
 
 
 def test_the_usual_terms() -> None:
-    usual = {
+    defaults = {
         step: (terms.members, terms.fen, len(terms.papers)) for step, terms in associations.DEFAULT_REQUIREMENTS.items()
     }
-    assert usual == {"filed": (10, 0, 5), "registered": (50, 3_000_000, 6)}
+    assert defaults == {"filed": (10, 0, 5), "registered": (50, 3_000_000, 6)}
 
 
 def test_terms_are_met_at_their_figures_and_all_that_lacks_is_named() -> None:
@@ -76,8 +77,10 @@ def test_committees_and_businesses_are_no_associations() -> None:
 
 
 def test_the_check_sign_of_a_credit_code() -> None:
-    signs = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
-    assert {first: associations.compute_credit_check_character(first) for first in signs} == signs
+    check_characters = {"91350100M000100Y4": "3", "0" * 17: "0", "1" + "0" * 16: "Y", "50000000000000000": "T"}
+    assert {
+        prefix: associations.compute_credit_check_character(prefix) for prefix in check_characters
+    } == check_characters
 
 
 def test_a_credit_code_has_18_signs_a_right_check_sign_and_begins_with_five() -> None:

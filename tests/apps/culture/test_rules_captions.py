@@ -15,6 +15,7 @@ def test_times_are_written_in_full() -> None:
         "59:59.99-->1:00:00.0 align:start": "00:59:59.990 --> 01:00:00.000",
         "9:02:03,004 --> 10:05:06,007": "09:02:03.004 --> 10:05:06.007",
     }
+
     assert {line: convert_to_webvtt(f"{line}\n好".encode()).split("\n")[2] for line in times} == times
 
 
@@ -25,11 +26,12 @@ def test_a_cue_that_does_not_end_after_it_begins_is_refused_with_its_line() -> N
 
 
 def test_numbers_notes_and_markup_are_dropped_and_words_stay_text() -> None:
-    typed = (
+    subtitles = (
         'WEBVTT\n1\n0:01.0 --> 0:02.0\n<i>甲</i> &amp; "乙" < 丙\n{\\an8}\n2\n0:03.0 --> 0:04.0\n一共\n120\n\n'
         "NOTE 不要\n\n0:05.0 --> 0:06.0\n丁\n0:07.0 --> 0:08.0\n戊\n己\n5\n0:09.0 --> 0:10.0\n庚"
     )
-    assert convert_to_webvtt(typed.encode()).split("\n\n") == [
+
+    assert convert_to_webvtt(subtitles.encode()).split("\n\n") == [
         "WEBVTT",
         '00:00:01.000 --> 00:00:02.000\n甲 &amp; "乙" &lt; 丙',
         "00:00:03.000 --> 00:00:04.000\n一共\n120",
@@ -40,11 +42,12 @@ def test_numbers_notes_and_markup_are_dropped_and_words_stay_text() -> None:
 
 
 def test_the_usual_encodings_are_read() -> None:
-    files = [CUE.encode(name) for name in ("utf-8", "utf-8-sig", "gb18030", "utf-16")]
+    files = [CUE.encode(encoding) for encoding in ("utf-8", "utf-8-sig", "gb18030", "utf-16")]
     files += [b"\xfe\xff" + CUE.encode("utf-16-be"), CUE.replace("家", "\x00家").encode()]
-    assert {convert_to_webvtt(data) for data in files} == {READ}
-    for data in (b"", "只有字".encode(), b"\x80\xff"):
-        assert refusal_of(convert_to_webvtt, data) == "文件中没有字幕，请选择 SRT 或 VTT 文件。"
+
+    assert {convert_to_webvtt(content) for content in files} == {READ}
+    for content in (b"", "只有字".encode(), b"\x80\xff"):
+        assert refusal_of(convert_to_webvtt, content) == "文件中没有字幕，请选择 SRT 或 VTT 文件。"
 
 
 def test_a_file_has_at_most_one_megabyte() -> None:

@@ -1,4 +1,4 @@
-"""Times and lengths as pages and papers say them."""
+"""How times and durations are worded on pages and on paper."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from tests import boundary_values
 def test_times_are_those_of_shanghai(time_machine) -> None:
     starts = boundary_values.moment("2027-03-02 07:05")
     ends = boundary_values.moment("2027-03-02 13:30")
-    time_machine.move_to(starts)  # days of another year than today's are said with their year
+    time_machine.move_to(starts)  # dates outside the current year are formatted with their year
+
     assert formatting.format_time_range(starts, ends) == "07:05–13:30"
     assert formatting.format_weekday_and_time(starts) == "3月2日 星期二 07:05"
     assert formatting.format_day_and_hours(starts, ends) == "3月2日 星期二 07:05–13:30"
@@ -24,8 +25,8 @@ def test_a_day_that_is_kept_has_its_year() -> None:
 
 
 def test_minutes_are_said_as_hours_and_minutes() -> None:
-    said = {0: "0 小时", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
-    assert {minutes: formatting.format_duration(minutes) for minutes in said} == said
+    expected = {0: "0 小时", 59: "59 分钟", 60: "1 小时", 61: "1 小时 1 分钟", 119: "1 小时 59 分钟", 1500: "25 小时"}
+    assert {minutes: formatting.format_duration(minutes) for minutes in expected} == expected
 
 
 def test_the_announced_rules_name_the_figures_that_hold() -> None:

@@ -14,6 +14,7 @@ def test_the_traits_of_the_kinds() -> None:
         "regular": "practice shift",
         "takes_room": "course lecture outing festival campaign show stall practice",
     }
+
     assert {trait: " ".join(kinds.list_kinds_with_trait(trait)) for trait in traits} == traits
     assert kinds.list_activity_kind_choices()[:2] == [("course", "科普大学课程"), ("lecture", "讲座")]
 

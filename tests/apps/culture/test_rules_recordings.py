@@ -1,4 +1,4 @@
-"""What a recording is by its bytes, and which bytes a player asks for."""
+"""Detecting a recording's format from its bytes, blanking its metadata, and parsing Range headers."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ NO_TRACKS = Mp4Codecs(frozenset(), frozenset())
 HUGE = (1).to_bytes(4) + b"moov" + (2**56 + 16).to_bytes(8)
 
 
-def box(name: bytes, *inner: bytes) -> bytes:
-    return (8 + sum(map(len, inner))).to_bytes(4) + name + b"".join(inner)
+def box(name: bytes, *contents: bytes) -> bytes:
+    return (8 + sum(map(len, contents))).to_bytes(4) + name + b"".join(contents)
 
 
 def wide_box(name: bytes, inner: bytes) -> bytes:
@@ -46,6 +46,7 @@ def test_the_container_is_read_from_the_first_bytes() -> None:
             *(b"", b"\xff", b"\xff\xd8\xff", b"\xfe\xfb", b"%PDF-1.7", b"RIFF1234WEBP", b"12345678WAVE"),
         ],
     }
+
     assert {
         kind: [head for head in some if detect_container_format(head) == kind] for kind, some in heads.items()
     } == heads
@@ -53,19 +54,19 @@ def test_the_container_is_read_from_the_first_bytes() -> None:
 
 def test_the_codecs_of_film_and_sound_are_told_apart() -> None:
     index = box(b"moov", track(b"vide", b"avc1"), track(b"soun", b"mp4a"), track(b"text", b"tx3g"))
-    found = read_mp4_codecs(BytesIO(box(b"ftyp") + index + box(b"mdat", bytes(100))))
-    assert found == Mp4Codecs(frozenset({b"avc1"}), frozenset({b"mp4a"}))
+    codecs = read_mp4_codecs(BytesIO(box(b"ftyp") + index + box(b"mdat", bytes(100))))
+    assert codecs == Mp4Codecs(frozenset({b"avc1"}), frozenset({b"mp4a"}))
 
 
 def test_a_box_may_have_a_wide_size_or_run_to_the_end() -> None:
-    inner = track(b"vide", b"hvc1")
-    for data in (wide_box(b"mdat", bytes(9)) + wide_box(b"moov", inner), bytes(4) + b"moov" + inner):
-        assert read_mp4_codecs(BytesIO(data)).film == {b"hvc1"}
+    contents = track(b"vide", b"hvc1")
+    for mp4_bytes in (wide_box(b"mdat", bytes(9)) + wide_box(b"moov", contents), bytes(4) + b"moov" + contents):
+        assert read_mp4_codecs(BytesIO(mp4_bytes)).film == {b"hvc1"}
 
 
 def test_an_empty_index_spare_bytes_and_seven_levels_are_whole() -> None:
-    for data in (box(b"moov"), box(b"moov") + b"1234567", nested(7)):
-        assert read_mp4_codecs(BytesIO(data)) == NO_TRACKS
+    for mp4_bytes in (box(b"moov"), box(b"moov") + b"1234567", nested(7)):
+        assert read_mp4_codecs(BytesIO(mp4_bytes)) == NO_TRACKS
 
 
 @pytest.mark.parametrize(
@@ -79,12 +80,17 @@ def test_boxes_that_do_not_add_up_are_broken(data: bytes) -> None:
 
 
 def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
-    long = 2 * 2**20 + 5
+    long_size = 2 * 2**20 + 5
     film = box(b"mdat", b"film")
-    file = BytesIO(box(b"uuid", b"x" * long) + box(b"moov", box(b"udta", b"here")) + wide_box(b"meta", b"me") + film)
+    file = BytesIO(
+        box(b"uuid", b"x" * long_size) + box(b"moov", box(b"udta", b"here")) + wide_box(b"meta", b"me") + film
+    )
     blank_mp4_metadata(file)
-    blank = box(b"free", bytes(long)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film
-    assert (file.getvalue() == blank) is True  # a failure shall not print two megabytes
+    expected = (
+        box(b"free", bytes(long_size)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film
+    )
+
+    assert (file.getvalue() == expected) is True  # a failure shall not print two megabytes
 
 
 def test_metadata_that_runs_to_the_end_keeps_its_length() -> None:
@@ -94,7 +100,7 @@ def test_metadata_that_runs_to_the_end_keeps_its_length() -> None:
 
 
 def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
-    asked = {
+    expected = {
         " bytes=10-19 ": range(10, 20),
         "bytes=0-0": range(1),
         "bytes=90-": range(90, 100),
@@ -110,4 +116,5 @@ def test_a_range_includes_its_last_byte_and_ends_with_the_file() -> None:
         "bytes=0-1,5-6": None,
         "lines=1-2": None,
     }
-    assert {header: parse_range_header(100, header) for header in asked} == asked
+
+    assert {header: parse_range_header(100, header) for header in expected} == expected

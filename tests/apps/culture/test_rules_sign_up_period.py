@@ -1,4 +1,4 @@
-"""When signing up usually ends, and the sentence of the draw."""
+"""The default sign-up deadline, and the seed phrase of the draw."""
 
 from __future__ import annotations
 
@@ -25,7 +25,12 @@ def test_signing_up_ends_at_five_three_days_before_and_lasts_at_least_six_hours(
 
 
 def test_the_sentence_keeps_only_letters_and_digits() -> None:
-    read = {"活到老， 学到老！２０２６": "活到老学到老2026", " ": "远亲不如近邻", "Ａ-b": "Ab", "好，" * 40: "好" * 40}
-    assert {text: sign_up_period.normalize_lottery_seed_phrase(text) for text in read} == read
+    expected = {
+        "活到老， 学到老！２０２６": "活到老学到老2026",
+        " ": "远亲不如近邻",
+        "Ａ-b": "Ab",
+        "好，" * 40: "好" * 40,
+    }
+    assert {text: sign_up_period.normalize_lottery_seed_phrase(text) for text in expected} == expected
     assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "好" * 41) == "最多 40 字，当前 41 字。"
     assert refusal_of(sign_up_period.normalize_lottery_seed_phrase, "……") == "抽签用语须包含文字或数字。"

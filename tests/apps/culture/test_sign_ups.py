@@ -1,4 +1,4 @@
-"""Places and shifts, on both sides of each figure."""
+"""Places and shifts, tested on both sides of each limit."""
 
 from __future__ import annotations
 
@@ -22,14 +22,18 @@ from tests.world import World
 CLOSES = "2027-03-02 07:30"
 
 
-def limited(world: World, seats: int, kept: int = 0, **more: object) -> Activity:
-    return announce(world, when("2027-03-10 09:00", **more), seats=PlaceSettings(seats, kept, moment(CLOSES)))
+def limited(world: World, seats: int, kept: int = 0, **occasion_options: object) -> Activity:
+    return announce(
+        world, when("2027-03-10 09:00", **occasion_options), seats=PlaceSettings(seats, kept, moment(CLOSES))
+    )
 
 
-def sign(activity: Activity, size: int = 1, now: str = NOW, **more: bool) -> str:
-    """Sign up a party of new names; gives its state, or the refusal."""
-    first = activity.sign_ups.count()
-    refusal = refusal_of(sign_ups.sign_up_party, party=NAMES[first : first + size], **on(activity, now), **more)
+def sign(activity: Activity, size: int = 1, now: str = NOW, **options: bool) -> str:
+    """Sign up a party of new names and return its state, or the refusal."""
+    name_offset = activity.sign_ups.count()
+    refusal = refusal_of(
+        sign_ups.sign_up_party, party=NAMES[name_offset : name_offset + size], **on(activity, now), **options
+    )
     return refusal or activity.sign_ups.latest("pk").state
 
 
@@ -44,23 +48,28 @@ def states(activity: Activity) -> list[str]:
 
 
 def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world: World) -> None:
-    large = limited(world, 20)
-    small = limited(world, 5, kept=2)
-    assert [sign(large, 9), sign(large, 8)] == ["每次最多 8 人一起报名，请分开报名。", "entered"]
-    assert [sign(small, 4), sign(small, 3)] == ["本次报名共 4 人，但只有 3 个名额。", "entered"]
-    assert [sign(small, size, kept=True) for size in (3, 1, 2, 1)] == [
+    large_course = limited(world, 20)
+    small_course = limited(world, 5, kept=2)
+
+    assert [sign(large_course, 9), sign(large_course, 8)] == ["每次最多 8 人一起报名，请分开报名。", "entered"]
+    assert [sign(small_course, 4), sign(small_course, 3)] == ["本次报名共 4 人，但只有 3 个名额。", "entered"]
+    assert [sign(small_course, size, kept=True) for size in (3, 1, 2, 1)] == [
         "预留名额仅剩 2 个。",
         "in",
         "预留名额仅剩 1 个。",
         "in",
     ]
-    assert sign_up_lists.compute_sign_up_totals(small) == sign_up_lists.SignUpTotals(all=5, placed=2, waiting=0, kept=2)
+    assert sign_up_lists.compute_sign_up_totals(small_course) == sign_up_lists.SignUpTotals(
+        all=5, placed=2, waiting=0, kept=2
+    )
 
 
 def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
     outing = announce(world, when("2027-03-01 14:00", room=add_room("小间", 4)))
-    full = "场地最多容纳 4 人，报名已满。"
-    assert [sign(outing, size) for size in (3, 2, 1, 1)] == ["in", full, "in", full]
+    full_refusal = "场地最多容纳 4 人，报名已满。"
+
+    assert [sign(outing, size) for size in (3, 2, 1, 1)] == ["in", full_refusal, "in", full_refusal]
+
     sign_ups.cancel_sign_up(code=outing.sign_ups.latest("pk").code, **on(outing))
     assert [sign(outing, now=now) for now in ("2027-03-01 16:00", "2027-03-01 15:59")] == [
         "该活动已结束或已取消。",
@@ -70,10 +79,12 @@ def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
 
 def test_the_list_closes_on_the_minute_and_needs_no_draw_if_all_just_fit(world: World) -> None:
     course = limited(world, 4, kept=1)
+
     assert [sign(course, 2), sign(course, now="2027-03-02 07:29")] == ["entered", "entered"]
     assert advance(course, "2027-03-02 07:29").stage == "open"
-    closed = advance(course, CLOSES)
-    assert (closed.stage, closed.closed_on, closed.drawn_for) == ("fits", day("2027-03-02"), 3)
+
+    closed_course = advance(course, CLOSES)
+    assert (closed_course.stage, closed_course.closed_on, closed_course.drawn_for) == ("fits", day("2027-03-02"), 3)
     assert sign(course, now=CLOSES) == "waiting"
     assert states(course) == ["in", "in", "in", "waiting"]
     assert sign_up_lists.compute_sign_up_totals(course) == sign_up_lists.SignUpTotals(
@@ -85,8 +96,10 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
     course = limited(world, 4, kept=1)
     for _person in range(4):
         sign(course)
-    closed = advance(course, "2027-03-02 23:59")
-    assert (closed.stage, closed.look_at) == ("closed", moment("2027-03-03 00:00"))
+
+    closed_course = advance(course, "2027-03-02 23:59")
+
+    assert (closed_course.stage, closed_course.look_at) == ("closed", moment("2027-03-03 00:00"))
     assert sign(course, now="2027-03-02 23:59") == "waiting"
     assert advance(course, "2027-03-03 00:00").stage == "drawn"
     assert list(course.sign_ups.exclude(rank=None).order_by("rank").values_list("rank", "state", "slips", "lost")) == [
@@ -96,11 +109,14 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
         (4, "waiting", 1, True),
     ]
     assert due_days(world, "culture.post", "2027-03-03 08:00") == ["2027-03-03"]
+
     lottery.record_lottery_result_posted(**on(course, "2027-03-04 07:00"))
     assert Activity.objects.get().posted_on == day("2027-03-04")
     assert due_days(world, "culture.post", "2027-03-04 08:00") == []
+
     lottery.change_activity_seat_counts(places=5, kept=1, **on(course, "2027-03-04 09:00"))
     assert course.sign_ups.get(state="offered").rank == 4, "who lost the draw goes before the latecomer"
+
     sign_ups.accept_offered_seat(code=course.sign_ups.get(rank=4).code, **on(course, "2027-03-04 09:00"))
     assert not course.sign_ups.filter(lost=True).exists()
 
@@ -112,7 +128,9 @@ def tell_offered(course: Activity, now: str) -> None:
 
 def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(world: World) -> None:
     course = limited(world, 3)
+
     assert [sign(course, size, CLOSES) for size in (3, 2, 2, 1)] == ["in", "waiting", "waiting", "waiting"]
+
     sign_ups.cancel_sign_up(code=course.sign_ups.earliest("pk").code, **on(course, "2027-03-04 10:00"))
     tell_offered(course, "2027-03-04 10:00")
     advance(course, "2027-03-05 16:59")
@@ -121,6 +139,7 @@ def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(wor
         0,
         sign_up_lists.SignUpTotals(all=5, placed=3, waiting=2, kept=0),
     )
+
     advance(course, "2027-03-05 17:00")
     tell_offered(course, "2027-03-05 17:00")
     assert advance(course, "2027-03-05 17:00").look_at == moment("2027-03-08 17:00")
@@ -165,19 +184,25 @@ def help_at(activity: Activity, *people: object, now: str = NOW) -> str:
 
 def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World) -> None:
     stall = announce(world, when("2027-03-10 09:00", helpers=3), kind="stall")
+
     assert help_at(stall, "赵春兰") == ""
     assert "志愿者已招满" in help_at(stall, "钱春兰", "孙春兰", "周春兰")
     assert activities.get_activity_or_404(stall.number, SYSTEM, moment(NOW)).slots[0].gap == 2
     assert "该场次已结束" in help_at(stall, "钱春兰", now="2027-03-10 11:00")
     assert help_at(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()
-    fewer = [
+
+    refusals = [
         refusal_of(
-            dates.reschedule_activity_occasion, order=1, to=when("2027-03-10 09:00", helpers=n), why="", **on(stall)
+            dates.reschedule_activity_occasion,
+            order=1,
+            to=when("2027-03-10 09:00", helpers=helper_count),
+            why="",
+            **on(stall),
         )
-        for n in (2, 3)
+        for helper_count in (2, 3)
     ]
-    assert ("已有 3 名志愿者报名" in fewer[0], fewer[1]) == (True, "")
+    assert ("已有 3 名志愿者报名" in refusals[0], refusals[1]) == (True, "")
 
 
 def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
@@ -185,6 +210,7 @@ def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
     help_at(stall, world.wang)
     code = stall.sign_ups.get().code
     times = ("2027-03-10 11:00", "2027-03-10 10:59")
+
     assert [sign_up_lists.list_own_upcoming_sign_ups(card(world.wang), moment(now)).count() for now in times] == [0, 1]
     assert [refusal_of(sign_ups.cancel_sign_up, code=code, **on(stall, now)) for now in times] == [
         "活动已结束，无需取消报名。",
@@ -195,9 +221,11 @@ def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
 
 def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> None:
     first, second, third = (
-        announce(world, when(f"2027-03-10 {at}", helpers=1), kind="stall") for at in ("09:00", "10:59", "11:00")
+        announce(world, when(f"2027-03-10 {start}", helpers=1), kind="stall") for start in ("09:00", "10:59", "11:00")
     )
+
     assert [bool(help_at(stall, world.wang)) for stall in (first, second, third)] == [False, True, False]
+
     for starts, state in (("2027-03-10 07:00", "in"), ("2027-03-10 07:01", "gone")):
         dates.reschedule_activity_occasion(order=1, to=when(starts, helpers=1), why="提早", **on(third))
         assert states(third) == [state]
@@ -222,9 +250,11 @@ def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(worl
         ["2027-03-13"],
     ]
     assert [take("2027-03-10 04:59"), take("2027-03-10 05:00")] == ["该场次尚未开始，请在开始后点名。", ""]
-    wrong = "请核对未留名的人数。"
-    assert [take("2027-03-10 07:00", guests) for guests in (-1, 50_001, 50_000)] == [wrong, wrong, ""]
+
+    guests_refusal = "请核对未留名的人数。"
+    assert [take("2027-03-10 07:00", guests) for guests in (-1, 50_001, 50_000)] == [guests_refusal, guests_refusal, ""]
     assert Occasion.objects.values_list("came", "guests").get() == (50_002, 50_000)
+
     Presence.objects.filter(person=world.wang).update(person=None)  # as erasure leaves it
     assert attendance.record_attendance(order=1, came=[world.li], guests=3, **on(course, "2027-03-11 07:00")).came == 5
 
@@ -235,12 +265,14 @@ def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_u
     attendance.record_attendance(order=1, came=[world.wang], signed=True, **on(stall, "2027-03-10 10:59"))
     early = "2027-03-10 10:59"
     ended = "2027-03-10 11:00"
+
     assert [due_days(world, "culture.hours", now) for now in (early, ended)] == [[], ["2027-03-17"]]
-    refused = [
+
+    refusals = [
         refusal_of(attendance.confirm_helper_shifts, order=1, **on(stall, now) | {"by": world.worker})
         for now in (early, ended)
     ]
-    assert refused == ["服务尚未结束，请在结束后登记。", ""]
+    assert refusals == ["服务尚未结束，请在结束后登记。", ""]
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:30"), moment(ended))
 
 
@@ -248,21 +280,26 @@ def test_a_shift_that_was_signed_for_on_paper_is_typed_after_it_ended_and_counts
     world: World, time_machine
 ) -> None:
     stall = announce(world, when("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
-    after = on(stall, "2027-03-12 09:00") | {"by": world.worker}
+    afterwards = on(stall, "2027-03-12 09:00") | {"by": world.worker}
 
-    def type_paper(day: str, **more: object) -> str:
+    def type_paper(day: str, **overrides: object) -> str:
         signed_on = moment(f"{day} 09:00").date()
-        return refusal_of(sign_ups.sign_up_helpers, order=1, people=[world.wang], signed_on=signed_on, **after | more)
+        return refusal_of(
+            sign_ups.sign_up_helpers, order=1, people=[world.wang], signed_on=signed_on, **afterwards | overrides
+        )
 
     assert ["报名日期须在" in type_paper(day) for day in ("2026-01-01", "2027-03-11")] == [True, True]
     assert "须由同事补录" in type_paper("2027-03-10", by=replace(world.worker, name=world.wang.name))
-    herself = Viewer(ref="card:wang", person=str(world.wang.uuid))
-    assert "须由社区工作人员补录" in type_paper("2027-03-10", by=herself)
-    time_machine.move_to(after["now"])
+
+    own_card = Viewer(ref="card:wang", person=str(world.wang.uuid))
+    assert "须由社区工作人员补录" in type_paper("2027-03-10", by=own_card)
+
+    time_machine.move_to(afterwards["now"])
     client = signed_in("gh-worker", "worker", world.gh)
-    page = reverse("culture:occasion", args=[stall.number, 1])
-    typed = {"do": "help", "who": world.wang.name}
-    assert client.post(page, typed).status_code == 422
-    assert client.post(page, typed | {"signed_on": "2027-03-10"}).status_code == 302
-    attendance.record_attendance(order=1, came=[world.wang], signed=True, **after)
+    url = reverse("culture:occasion", args=[stall.number, 1])
+    form_values = {"do": "help", "who": world.wang.name}
+    assert client.post(url, form_values).status_code == 422
+    assert client.post(url, form_values | {"signed_on": "2027-03-10"}).status_code == 302
+
+    attendance.record_attendance(order=1, came=[world.wang], signed=True, **afterwards)
     assert Help.objects.values_list("began", "ended").get() == (moment("2027-03-10 09:00"), moment("2027-03-10 11:00"))

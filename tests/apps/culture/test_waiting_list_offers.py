@@ -18,7 +18,7 @@ from tests.pending_notifications import ring, waiting_for
 
 
 class Outing:
-    """One place. Signing up ended on Monday 1 March 2027; the first has the place, and two wait."""
+    """An outing with one place. Sign-up ended on Monday 1 March 2027; the first person has the place and two wait."""
 
     def __init__(self, world, *days: str, kept: int = 0) -> None:
         self.world = world
@@ -33,7 +33,9 @@ class Outing:
             now=moment("2027-02-25 09:00"),
         ).number
         self.codes = [sign_ups.sign_up_party(party=self.people[:1], **self.at("2027-02-26 09:00"))]
-        self.codes += [sign_ups.sign_up_party(party=[one], **self.at("2027-03-02 09:00")) for one in self.people[1:3]]
+        self.codes += [
+            sign_ups.sign_up_party(party=[person], **self.at("2027-03-02 09:00")) for person in self.people[1:3]
+        ]
 
     @staticmethod
     def when(day: str) -> OccasionPlan:
@@ -56,25 +58,29 @@ class Outing:
 
 def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
     outing = Outing(world, "2027-03-25").free("2027-03-05 17:30")
-    her, following = outing.people[1:3]
+    first_in_line, second_in_line = outing.people[1:3]
+
     assert outing.states("2027-03-12 08:00") == ["offered", "waiting"]
     assert outing.tasks("2027-03-12 08:00") == ["看梅花"]
-    assert Notification.objects.filter(person=her).count() == 1
-    assert ring(her, moment("2027-03-12 09:20")) == [
+    assert Notification.objects.filter(person=first_in_line).count() == 1
+    assert ring(first_in_line, moment("2027-03-12 09:20")) == [
         "“看梅花”：有名额空出，已轮到您。如参加，请在3月15日（星期一）下午5点前致电社区或到窗口确认。"
     ]
     assert outing.tasks("2027-03-12 09:30") == []
     assert outing.states("2027-03-15 16:59") == ["offered", "waiting"]
+
     with pytest.raises(Refusal, match="已超过确认时间"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
     assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
-    assert "3月16日（星期二）下午5点" in waiting_for(following, moment("2027-03-15 17:00"))[0]
+    assert "3月16日（星期二）下午5点" in waiting_for(second_in_line, moment("2027-03-15 17:00"))[0]
 
 
 def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(world):
     outing = Outing(world, "2027-03-10").free("2027-03-09 18:00")
+
     assert "3月10日（星期三）上午8点前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
     assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
+
     with pytest.raises(Refusal, match="已开始、结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
     assert outing.states("2027-03-10 08:00") == ["waiting", "waiting"]
@@ -93,6 +99,7 @@ def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_agai
     with pytest.raises(Refusal, match="结束或取消"):
         sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
     assert outing.states("2027-03-08 10:01") == ["waiting", "waiting"]
+
     dates.reschedule_activity_occasion(
         order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.at("2027-03-15 10:00")
     )
@@ -106,21 +113,25 @@ def test_she_hears_of_a_shorter_time_when_the_outing_is_brought_forward(world):
         order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00")
     )
     outing.states("2027-03-05 10:01")
+
     assert "3月6日（星期六）上午8点前致电社区或到窗口确认" in ring(outing.people[1], moment("2027-03-05 11:00"))[-1]
 
 
 def test_an_offer_whose_message_was_lost_is_put_down_again(world):
     outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
     Notification.objects.all().delete()
+
     assert outing.states("2027-03-09 00:00") == ["offered", "waiting"]
     assert "已轮到您" in waiting_for(outing.people[1], moment("2027-03-09 09:00"))[0]
 
 
 def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
     outing = Outing(world, "2027-03-15", kept=3)
+
     assert outing.states("2027-03-12 11:59") == ["waiting", "waiting"]
     assert outing.states("2027-03-12 12:00") == ["offered", "offered"]
     assert Activity.objects.get().kept == 1
+
     sign_ups.sign_up_party(party=[world.wang], kept=True, **outing.at("2027-03-12 13:00"))
     assert not list(checks.run_integrity_checks())
 
@@ -128,13 +139,14 @@ def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
 def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
     outing = Outing(world, "2027-03-15")
     lottery.change_activity_seat_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
+
     assert outing.states("2027-03-13 10:59") == ["waiting", "waiting"]
     assert outing.states("2027-03-13 11:00") == ["offered", "waiting"]
 
 
 @pytest.fixture
 def course(world):
-    made = planning.announce_activity(
+    activity = planning.announce_activity(
         kind="course",
         words=ActivityDescription("剪纸"),
         place=world.gh,
@@ -143,9 +155,9 @@ def course(world):
         by=SYSTEM,
         now=moment("2027-03-01 09:00"),
     )
-    how = {"number": made.number, "by": world.worker, "now": moment("2027-03-01 14:00")}
-    sign_ups.sign_up_party(party=[world.wang], **how)
-    return how
+    arguments = {"number": activity.number, "by": world.worker, "now": moment("2027-03-01 14:00")}
+    sign_ups.sign_up_party(party=[world.wang], **arguments)
+    return arguments
 
 
 @pytest.mark.parametrize(
@@ -155,19 +167,23 @@ def course(world):
 def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, day, closes):
     dates.reschedule_activity_occasion(order=1, to=Outing.when(day), why="月份写错了", **course)
     assert Activity.objects.get().closes_at == moment(closes)
+
     run_minute_tick(moment(closes))
     assert SignUp.objects.get().state == "in"
     assert not list(checks.run_integrity_checks())
 
 
 def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, course):
-    for typed, why in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "至少在一小时以后")):
-        with pytest.raises(Refusal, match=why):
-            sign_up_deadline.change_sign_up_deadline(closes_at=moment(typed), **course)
+    for closes_at, message in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "至少在一小时以后")):
+        with pytest.raises(Refusal, match=message):
+            sign_up_deadline.change_sign_up_deadline(closes_at=moment(closes_at), **course)
+
     sign_up_deadline.change_sign_up_deadline(closes_at=moment("2027-03-10 12:00"), **course)
+
     assert waiting_for(world.wang, course["now"]) == [
         "“剪纸”：报名改到3月10日（星期三）下午12点截止，次日早上公布结果。"
     ]
+
     with pytest.raises(Refusal, match="报名已截止"):
         sign_up_deadline.change_sign_up_deadline(
             closes_at=moment("2027-03-20 12:00"), **course | {"now": moment("2027-03-10 12:00")}

@@ -1,4 +1,4 @@
-"""One story told once for all tests of a file; each test runs in a savepoint of it."""
+"""The parking story, built once for each test module; every test runs in a savepoint on top of it."""
 
 from __future__ import annotations
 
@@ -18,17 +18,19 @@ from tests.apps.deliberation.parking_story import Story
 
 @pytest.fixture(scope="module")
 def story(django_db_setup: object, django_db_blocker: DjangoDbBlocker) -> Iterator[Story]:
-    """The parking from the talk to what is owed; the council was twenty days ago."""
+    """The parking story from the talk to the duties of its resolution; the council met twenty days ago."""
     connection = connections["default"]
     with django_db_blocker.unblock(), pytest.MonkeyPatch.context() as patch, transaction.atomic():
         patch.setattr(connection, "close", lambda: None)  # Django's test case would close it after each test
         cache.clear()
+
         town = world.build()
         start = timezone.now().replace(hour=11, minute=0) - timedelta(days=20)
-        told = telling.begin(place=town.gh, committee=town.committee, unit=town.property, start=start)
-        telling.talk(told, town.wang)
-        telling.council(told)
-        telling.debate(told)
-        telling.owe(told, (start + timedelta(days=17)).date())
-        yield told
+        parking = telling.begin(place=town.gh, committee=town.committee, unit=town.property, start=start)
+        telling.talk(parking, town.wang)
+        telling.council(parking)
+        telling.debate(parking)
+        telling.owe(parking, (start + timedelta(days=17)).date())
+
+        yield parking
         transaction.set_rollback(True)

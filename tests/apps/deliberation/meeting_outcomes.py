@@ -1,4 +1,4 @@
-"""Reading what came of a meeting: who was told, what waits, whether the register agrees."""
+"""Helpers that read a meeting's outcomes: notifications, open tasks and integrity findings."""
 
 from __future__ import annotations
 

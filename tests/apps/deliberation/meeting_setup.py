@@ -1,4 +1,4 @@
-"""An evening in a hall: a council that has begun, its members listed, and whoever keeps it at the page of the room."""
+"""A council meeting that is due to begin, with its members listed and a browser on the meeting room page."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ NAMES = ("陆春梅", "沈国强", "顾秀英", "范建平", "汤玉兰", "邵�
 
 @dataclass
 class Evening:
-    """`keeper` is the browser of who keeps the meeting."""
+    """A meeting under test. `keeper` is the browser of the secretary who runs it."""
 
     town: street.World
     number: str
@@ -36,46 +36,57 @@ class Evening:
         return f"/desk/meetings/{self.number}/room/"
 
     def page(self, query: str = "") -> str:
-        answer = self.keeper.get(self.address + query)
-        assert answer.status_code == 200
-        return answer.content.decode()
+        response = self.keeper.get(self.address + query)
+        assert response.status_code == 200
+        return response.content.decode()
 
-    def does(self, what: str, **sent: Any) -> Any:
-        """Press a button without JavaScript: where it leads, or the page that says why not."""
-        answer = self.keeper.post(f"{self.address}{what}/", sent)
-        assert answer.status_code in {302, 422}, answer.status_code
-        return answer["Location"] if answer.status_code == 302 else answer.content.decode()
+    def does(self, what: str, **form_values: Any) -> Any:
+        """Submit a form without JavaScript and return the redirect's target, or the page with the refusal."""
+        response = self.keeper.post(f"{self.address}{what}/", form_values)
+        assert response.status_code in {302, 422}, response.status_code
+        return response["Location"] if response.status_code == 302 else response.content.decode()
 
-    def sends(self, what: str, client: Client | None = None, **sent: Any) -> Any:
-        """Send an act as a device does: what it is told."""
-        who = client or self.keeper
-        answer = who.post(f"{self.address}{what}/", {"act": uuid4(), **sent}, headers={"accept": "application/json"})
-        assert answer.status_code in {200, 422}, answer.status_code
-        return answer.json()
+    def sends(self, what: str, client: Client | None = None, **form_values: Any) -> Any:
+        """Post an act as the room page's script does and return the JSON response."""
+        sender = client or self.keeper
+        response = sender.post(
+            f"{self.address}{what}/", {"act": uuid4(), **form_values}, headers={"accept": "application/json"}
+        )
+
+        assert response.status_code in {200, 422}, response.status_code
+
+        return response.json()
 
     def seat(self, name: str) -> UUID:
         return Attendance.objects.get(meeting__thread__number=self.number, name=name).uuid
 
 
 def begin(procedure: str = "council", *, items: int = 2, members: int = 6) -> Evening:
-    """Called eight days ago for an hour ago, with everything the procedure wants."""
+    """Create a meeting, called eight days ago for an hour ago, with everything its procedure requires."""
     town = street.build()
     now = timezone.now()
-    then = now - timedelta(days=8)
+    called_at = now - timedelta(days=8)
     start = now - timedelta(hours=1)
-    how: dict[str, Any] = {"by": SYSTEM, "now": then}
-    people = [add_person(name=name, place=town.gh, **how) for name in NAMES[:members]]
+    as_system: dict[str, Any] = {"by": SYSTEM, "now": called_at}
+    people = [add_person(name=name, place=town.gh, **as_system) for name in NAMES[:members]]
+
     kind = "" if procedure else "talk"
-    named = {"procedure": procedure, "kind": kind, "title": "停车怎么停"}
-    row = actions.create_meeting(place=town.gh, convenor=town.committee, **named, **how)
-    number = row.thread.number
+    meeting_fields = {"procedure": procedure, "kind": kind, "title": "停车怎么停"}
+    meeting = actions.create_meeting(place=town.gh, convenor=town.committee, **meeting_fields, **as_system)
+    number = meeting.thread.number
+
     for order in range(1, items + 1):
-        actions.add_agenda_item(number=number, title=f"第{order}件事", **how)
-        actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **how)
+        actions.add_agenda_item(number=number, title=f"第{order}件事", **as_system)
+        actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **as_system)
+
     if procedure == "mediation":
-        actions.record_mediation_consent(number=number, given=True, **how)
-    actions.call_meeting(number=number, starts_at=start, room="二楼", **how)
+        actions.record_mediation_consent(number=number, given=True, **as_system)
+
+    actions.call_meeting(number=number, starts_at=start, room="二楼", **as_system)
     if procedure == "council":
-        actions.add_to_meeting_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
-    actions.record_notice_posted(number=number, posted_at=then, where="东门", **how)
+        actions.add_to_meeting_roll(
+            number=number, lines=[actions.NewRollLine("member", person) for person in people], **as_system
+        )
+
+    actions.record_notice_posted(number=number, posted_at=called_at, where="东门", **as_system)
     return Evening(town, number, start, people, signed_in("gh-colleague", "secretary", town.gh))

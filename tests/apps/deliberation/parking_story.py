@@ -1,4 +1,4 @@
-"""The parking of a small estate, from the talk to the appraisal, made through the real actions in a few seconds."""
+"""An estate's parking problem, from the talk to the appraisal, built through the real actions."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ PEOPLE = 12
 
 @dataclass
 class Story:
-    """What was made; numbers of its meetings by name."""
+    """The story's setting, and the numbers of the matter, meetings and resolutions created so far."""
 
     keeper: Viewer
     place: Place
@@ -35,14 +35,14 @@ class Story:
     start: datetime  # of the council
     matter: str = ""
     resolution: str = ""
-    waiting: str = ""  # a resolution of which nobody has written yet who does it
+    waiting: str = ""  # a resolution that has no duties yet
     talk: str = ""
     council: str = ""
     seats: list[UUID] = field(default_factory=list)
 
 
 def begin(*, place: Place, committee: Group, unit: Group, start: datetime) -> Story:
-    """A street to tell it in; the council begins at `start`."""
+    """Start a story whose council begins at `start`."""
     return Story(
         Viewer(ref="login:keeper", name="书记", grants=(Grant("meeting.call", place.path),)),
         place,
@@ -52,11 +52,11 @@ def begin(*, place: Place, committee: Group, unit: Group, start: datetime) -> St
     )
 
 
-def _call(story: Story, kind: str, title: str, start: datetime, **more: object) -> str:
+def _call(story: Story, kind: str, title: str, start: datetime, **options: object) -> str:
     by = story.keeper
-    early = start - timedelta(days=9)
+    called_at = start - timedelta(days=9)
     number = meetings.create_meeting(
-        procedure=kind, title=title, place=story.place, convenor=story.committee, by=by, now=early
+        procedure=kind, title=title, place=story.place, convenor=story.committee, by=by, now=called_at
     ).thread.number
     meetings.call_meeting(
         number=number,
@@ -64,14 +64,14 @@ def _call(story: Story, kind: str, title: str, start: datetime, **more: object) 
         room="二楼会议室",
         notice="小区里车越来越多，消防通道常常堵住。\n请大家坐下来，一起想办法。",
         by=by,
-        now=early,
-        **more,  # type: ignore[arg-type]
+        now=called_at,
+        **options,  # type: ignore[arg-type]
     )
     return number
 
 
 def talk(story: Story, speaker: Person) -> str:
-    """Somebody says it at a talk; it becomes a matter."""
+    """Hold a talk at which `speaker` raises the problem, and open a matter for it."""
     by = story.keeper
     start = story.start - timedelta(days=20)
     story.talk = number = _call(story, "talk", "停车恳谈会", start)
@@ -79,20 +79,23 @@ def talk(story: Story, speaker: Person) -> str:
     meetings.record_notice_posted(
         number=number, posted_at=start - timedelta(days=8), where="公开栏", by=by, now=start - timedelta(days=8)
     )
+
     seat = meetings.sign_in_attendee(number=number, person=speaker, by=by, now=start).uuid
     meetings.open_meeting_sitting(number=number, by=by, now=start)
-    said = actions.record_meeting_remark(
+    remark = actions.record_meeting_remark(
         number=number, words="救护车开不进来", item=1, seat=seat, by=by, now=start + timedelta(minutes=4)
     )
+
     end = start + timedelta(hours=1)
     meetings.record_agenda_item_result(number=number, order=1, text="请议事会定。", by=by, now=end)
     meetings.close_meeting(number=number, summary="", by=by, now=end)
-    story.matter = said.number
+
+    story.matter = remark.number
     worker = Viewer(
         ref="login:worker", grants=tuple(Grant(verb, story.place.path) for verb in ("matter.open", "voice.read"))
     )
     matters.open_matter(
-        number=said.number,
+        number=remark.number,
         title="消防通道上停满了车",
         description="夜里救护车进不来。",
         category="shared",
@@ -104,10 +107,10 @@ def talk(story: Story, speaker: Person) -> str:
 
 
 def council(story: Story) -> str:
-    """Twelve members, one absent head, both sides, a vote."""
+    """Call and open the council: twelve members, of whom ten attend, with the head in the chair."""
     by = story.keeper
     start = story.start
-    before = start - timedelta(days=8)
+    prepared_at = start - timedelta(days=8)
     story.council = number = _call(story, "council", "桂花新村的车怎么停", start)
     head = appoint_to_office(
         group=story.committee,
@@ -115,35 +118,44 @@ def council(story: Story) -> str:
         holder_name="沈主任",
         starts_on=to_local_date(start) - timedelta(days=300),
         by=SYSTEM,
-        now=before,
+        now=prepared_at,
     )
+
     meetings.add_agenda_item(
-        number=number, title="消防通道上的车", about=story.matter, purpose="decide", by=by, now=before
+        number=number, title="消防通道上的车", about=story.matter, purpose="decide", by=by, now=prepared_at
     )
-    meetings.add_agenda_item(number=number, title="晚上外来的车", purpose="hear", by=by, now=before)
-    meetings.add_agenda_item(number=number, title="指路的牌子", purpose="decide", by=by, now=before)
+    meetings.add_agenda_item(number=number, title="晚上外来的车", purpose="hear", by=by, now=prepared_at)
+    meetings.add_agenda_item(number=number, title="指路的牌子", purpose="decide", by=by, now=prepared_at)
     text = "十月里数了七个晚上，通道上每晚停着十一到十九辆车。"
-    meetings.publish_agenda_item_material(number=number, order=1, text=text, by=by, now=before)
-    meetings.publish_agenda_item_material(number=number, order=3, text="现在没有牌子。", by=by, now=before)
-    lines = [NewRollLine("member", name=f"邻居{n:02}") for n in range(1, PEOPLE + 1)]
-    listed = meetings.add_to_meeting_roll(number=number, lines=lines, by=by, now=before)
-    meetings.invite_to_meeting(number=number, office=head, by=by, now=before)
-    asked = meetings.invite_to_meeting(number=number, unit=story.unit, by=by, now=before)
+    meetings.publish_agenda_item_material(number=number, order=1, text=text, by=by, now=prepared_at)
+    meetings.publish_agenda_item_material(number=number, order=3, text="现在没有牌子。", by=by, now=prepared_at)
+
+    lines = [NewRollLine("member", name=f"邻居{index:02}") for index in range(1, PEOPLE + 1)]
+    roll_lines = meetings.add_to_meeting_roll(number=number, lines=lines, by=by, now=prepared_at)
+    meetings.invite_to_meeting(number=number, office=head, by=by, now=prepared_at)
+    invitation = meetings.invite_to_meeting(number=number, unit=story.unit, by=by, now=prepared_at)
     meetings.answer_invitation(
-        number=number, invited=asked.uuid, answer="declines", words="那天要值班，意见写在材料里。", by=by, now=before
+        number=number,
+        invited=invitation.uuid,
+        answer="declines",
+        words="那天要值班，意见写在材料里。",
+        by=by,
+        now=prepared_at,
     )
-    meetings.record_notice_posted(number=number, posted_at=before, where="公开栏", by=by, now=before)
-    early = start - timedelta(minutes=5)
-    for line in listed[:-2]:
-        story.seats.append(meetings.sign_in_attendee(number=number, listed=line.uuid, by=by, now=early).uuid)
-    chair = meetings.sign_in_attendee(number=number, office=head, by=by, now=early).uuid
-    meetings.record_meeting_chair(number=number, seat=chair, by=by, now=early)
+    meetings.record_notice_posted(number=number, posted_at=prepared_at, where="公开栏", by=by, now=prepared_at)
+
+    arrived_at = start - timedelta(minutes=5)
+    for line in roll_lines[:-2]:
+        story.seats.append(meetings.sign_in_attendee(number=number, listed=line.uuid, by=by, now=arrived_at).uuid)
+
+    chair = meetings.sign_in_attendee(number=number, office=head, by=by, now=arrived_at).uuid
+    meetings.record_meeting_chair(number=number, seat=chair, by=by, now=arrived_at)
     meetings.open_meeting_sitting(number=number, by=by, now=start)
     return number
 
 
 def debate(story: Story) -> None:
-    """Both sides speak, and it is voted."""
+    """Let both sides speak, pass two resolutions and close the council."""
     by = story.keeper
     number = story.council
     seats = story.seats
@@ -151,10 +163,11 @@ def debate(story: Story) -> None:
     def at(minutes: int) -> datetime:
         return story.start + timedelta(minutes=minutes)
 
-    for n, (side, gist) in enumerate((("for", FOR), ("against", AGAINST), ("ask", "划了线，晚上回来晚的停哪里？"))):
+    for index, (side, gist) in enumerate((("for", FOR), ("against", AGAINST), ("ask", "划了线，晚上回来晚的停哪里？"))):
         actions.record_speech(
-            number=number, item=1, seat=seats[n], side=side, gist=gist, seconds=90, by=by, now=at(2 + n)
+            number=number, item=1, seat=seats[index], side=side, gist=gist, seconds=90, by=by, now=at(2 + index)
         )
+
     story.resolution = _vote(story, 1, MOTION, at(10), "照动议办。")
     story.waiting = _vote(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
     meetings.record_agenda_item_result(
@@ -163,31 +176,33 @@ def debate(story: Story) -> None:
     meetings.close_meeting(number=number, summary="", by=by, now=at(60))
 
 
-def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
-    """Moved, seconded, voted with hands, resolved."""
+def _vote(story: Story, item: int, text: str, at: datetime, result_text: str) -> str:
+    """Move, second and pass a motion by show of hands, and return the number of its resolution."""
     by = story.keeper
     number = story.council
-    (first, second, *_others) = story.seats
-    motion = actions.propose_motion(number=number, item=item, text=text, mover=first, by=by, now=at).uuid
-    actions.second_motion(number=number, motion=motion, seat=second, by=by, now=at)
+    (mover, seconder, *_others) = story.seats
+    motion = actions.propose_motion(number=number, item=item, text=text, mover=mover, by=by, now=at).uuid
+    actions.second_motion(number=number, motion=motion, seat=seconder, by=by, now=at)
     actions.close_debate(number=number, motion=motion, by=by, now=at + timedelta(minutes=8))
     actions.record_vote_count(
         number=number, motion=motion, counts=[ChannelCount("hand", 7, 2, 1)], by=by, now=at + timedelta(minutes=9)
     )
-    meetings.record_agenda_item_result(number=number, order=item, text=said, by=by, now=at + timedelta(minutes=10))
+    meetings.record_agenda_item_result(
+        number=number, order=item, text=result_text, by=by, now=at + timedelta(minutes=10)
+    )
     return actions.create_resolution(
         number=number, motion=motion, matters=[story.matter], by=by, now=at + timedelta(minutes=10)
     ).thread.number
 
 
 def owe(story: Story, due: date) -> None:
-    """Two duties, one for the matter; it hangs, and after its days it is in force."""
+    """Give the resolution two duties (one for the matter), post it, and put it in force fifteen days later."""
     by = story.keeper
     number = story.resolution
     day = story.start + timedelta(days=1)
-    first = {"what": "划车位线", "matter": story.matter, "budget": 860_000}
-    for facts in (first, {"what": "每月数一次夜里停了多少车"}):
-        actions.add_resolution_duty(number=number, owner=story.unit, due=due, by=by, now=day, **facts)  # type: ignore[arg-type]
+    matter_duty = {"what": "划车位线", "matter": story.matter, "budget": 860_000}
+    for duty_fields in (matter_duty, {"what": "每月数一次夜里停了多少车"}):
+        actions.add_resolution_duty(number=number, owner=story.unit, due=due, by=by, now=day, **duty_fields)  # type: ignore[arg-type]
     actions.post_resolution(number=number, where="公开栏", by=by, now=day)
     actions.put_resolution_in_force(number=number, by=by, now=day + timedelta(days=15))
 

@@ -1,4 +1,4 @@
-"""A room for tests of the rules: a meeting that is open, with so many seats, and acts said one after another."""
+"""A meeting room for tests of the rules: an open meeting with seats, to which entries are applied in order."""
 
 from __future__ import annotations
 
@@ -39,10 +39,15 @@ def hand(yes: int, no: int = 0, abstain: int = 0) -> ChannelCount:
 
 
 class Rules:
-    """Says acts and keeps the room; `at` counts minutes after the opening."""
+    """Applies entries to a meeting room's state; `at` is in minutes after the opening."""
 
-    def __init__(self, members: int = 6, entitled: int = 6, procedure: Procedure | None = COUNCIL, **more: Any) -> None:
-        seats = {seat(n): Seat("member", "", OPENED - timedelta(minutes=5)) for n in range(1, members + 1)}
+    def __init__(
+        self, members: int = 6, entitled: int = 6, procedure: Procedure | None = COUNCIL, **meeting_fields: Any
+    ) -> None:
+        seats = {
+            seat(seat_number): Seat("member", "", OPENED - timedelta(minutes=5))
+            for seat_number in range(1, members + 1)
+        }
         self.meeting = MeetingState(
             MeetingPhase.OPEN,
             "council",
@@ -54,19 +59,19 @@ class Rules:
             seats=seats,
             procedure=procedure,
             entitled=entitled,
-            **more,
+            **meeting_fields,
         )
         self.room = Room()
         self.said = 0
 
-    def say(self, verb: str, at: float, act: str = "", late: float = 0, **fact: Any) -> str:
+    def say(self, verb: str, at: float, act: str = "", late: float = 0, **facts: Any) -> str:
         self.said += 1
-        name = act or f"act-{self.said}"
+        act_id = act or f"act-{self.said}"
         moment = OPENED + timedelta(minutes=at)
-        payload = {"act": name, "at": moment.isoformat(), **fact}
-        line = EntryData(verb, "login:x", "", moment + timedelta(minutes=late), payload)
-        self.room = room.apply_meeting_room_entry(self.room, self.meeting, line)
-        return name
+        payload = {"act": act_id, "at": moment.isoformat(), **facts}
+        entry = EntryData(verb, "login:x", "", moment + timedelta(minutes=late), payload)
+        self.room = room.apply_meeting_room_entry(self.room, self.meeting, entry)
+        return act_id
 
     def seats(self, n: int, **changes: Any) -> None:
         seats = dict(self.meeting.seats)
@@ -86,20 +91,20 @@ class Rules:
         return self.say("motion_moved", at, item=item, text=text, mover=seat(n) if n else "", amends=amends)
 
     def ready(self, at: float = 1, amends: str = "") -> str:
-        """A motion that only has to be counted."""
+        """Move and second a motion and close its debate, so that only the count is missing."""
         motion = self.move(1, "北门装刷卡道闸", at, amends=amends)
         self.say("motion_seconded", at, motion=motion, seat=seat(2))
         self.say("debate_closed", at, motion=motion)
         return motion
 
-    def count(self, motion: str, *counts: ChannelCount, at: float = 10, **wrong: Any) -> Motion:
+    def count(self, motion: str, *counts: ChannelCount, at: float = 10, **overrides: Any) -> Motion:
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
         fact = (
             vote_counts.serialize_vote_figures(
                 vote_counts.compute_motion_vote_result(self.meeting, item, moment, counts)
             )
-            | wrong
+            | overrides
         )
         self.say("counted", at, motion=motion, counts=[vote_counts.serialize_vote_count(one) for one in counts], **fact)
         return self.room.motions[motion]

@@ -24,30 +24,32 @@ NOT_THE_MOVER = "meeting.call but not mover"
 
 
 def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[UUID]]:
-    """A meeting nine days later that has begun, and its three seats."""
-    row = meetings.create_meeting(
+    """Call a meeting, wait nine days and open it; return its number and its three seats."""
+    meeting = meetings.create_meeting(
         procedure=procedure, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system
     )
-    how = {"number": row.thread.number, **s.system}
+    arguments = {"number": meeting.thread.number, **s.system}
     people = (s.world.wang, s.world.li, s.person(f"代表{procedure}"))
-    meetings.add_agenda_item(title="北门装道闸", about=about, **how)
-    meetings.call_meeting(starts_at=s.now + timedelta(days=9), room="二楼", **how)
-    meetings.publish_agenda_item_material(order=1, text="两种报价", **how)
+
+    meetings.add_agenda_item(title="北门装道闸", about=about, **arguments)
+    meetings.call_meeting(starts_at=s.now + timedelta(days=9), room="二楼", **arguments)
+    meetings.publish_agenda_item_material(order=1, text="两种报价", **arguments)
     if procedure == "council":
-        meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("member", one) for one in people], **how)
-    meetings.record_notice_posted(posted_at=s.now, where="东门", **how)
-    how["now"] = s.wait(days=9)
-    seats = [meetings.sign_in_attendee(person=one, **how).uuid for one in people]
-    meetings.open_meeting_sitting(**how)
+        meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("member", person) for person in people], **arguments)
+
+    meetings.record_notice_posted(posted_at=s.now, where="东门", **arguments)
+    arguments["now"] = s.wait(days=9)
+    seats = [meetings.sign_in_attendee(person=person, **arguments).uuid for person in people]
+    meetings.open_meeting_sitting(**arguments)
     s.party("attendee", s.world.li)
-    return row.thread.number, seats
+    return meeting.thread.number, seats
 
 
 def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
-    how = {"number": number, **s.system}
-    motion = actions.propose_motion(item=1, text="装刷卡道闸", mover=seats[0], **how).uuid
-    actions.second_motion(motion=motion, seat=seats[1], **how)
-    actions.close_debate(motion=motion, **how)
+    arguments = {"number": number, **s.system}
+    motion = actions.propose_motion(item=1, text="装刷卡道闸", mover=seats[0], **arguments).uuid
+    actions.second_motion(motion=motion, seat=seats[1], **arguments)
+    actions.close_debate(motion=motion, **arguments)
     return motion
 
 
@@ -78,6 +80,7 @@ def test_in_the_room(s: Scene) -> None:
     about = intake.record_voice(words="车没处停", channel="counter", place=s.world.gh, **s.system).voice.thread.number
     number, seats = open_session(s, "council", about)
     do = partial(s.do, number=number, by=s.secretary)
+
     do(actions.withdraw_floor_request, speech=do(actions.request_floor, item=1, seat=seats[0], side="for").uuid)
     do(actions.record_speech, item=1, seat=seats[0], side="for", seconds=60)
     do(actions.record_meeting_remark, words="路灯也坏了", item=1, seat=seats[1])
@@ -94,10 +97,12 @@ def test_in_the_room(s: Scene) -> None:
     do(actions.close_debate, motion=motion)
     do(actions.reopen_motion, motion=motion)
     actions.close_debate(number=number, motion=motion, **s.system)
+
     s.party("mover", Viewer(ref=f"login:{get_or_create_resident_login(s.world.wang, now=s.now).uuid}"))
     s.party("named", s.colleague)
     do(actions.record_vote_count, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)])
     do(actions.correct_vote_count, motion=motion, counts=[ChannelCount("hand", 2, 1, 0)], reason="数错了")
+
     meetings.record_attendee_recusal(number=number, seat=seats[0], order=1, **s.system)
     do(
         actions.set_spending_options,

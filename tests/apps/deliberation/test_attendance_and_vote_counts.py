@@ -1,4 +1,4 @@
-"""One person is one seat; a count is compared with who is there, corrected, or taken again."""
+"""Each person has one seat; a vote count is checked against attendance, corrected, or taken again."""
 
 from __future__ import annotations
 
@@ -41,13 +41,15 @@ def to_the_vote(evening: Evening, text: str = "装道闸") -> Motion:
     evening.sends("open")
     evening.sends("move", item=1, who="1", text=text)
     evening.sends("second", item=1, who="2")
+
     assert "said" in evening.sends("vote", item=1)
+
     return Motion.objects.get()
 
 
 def three_had_gone(evening: Evening) -> None:
-    for who in "456":
-        assert "said" in evening.sends("went", who=who, at=(evening.began + timedelta(minutes=1)).isoformat())
+    for seat_number in "456":
+        assert "said" in evening.sends("went", who=seat_number, at=(evening.began + timedelta(minutes=1)).isoformat())
 
 
 def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
@@ -55,60 +57,70 @@ def test_a_pasted_line_is_that_resident_once(evening: Evening) -> None:
         return evening.keeper.post(f"/desk/meetings/{evening.number}/roll/", {"names": names, "capacity": "member"})
 
     town = evening.town
-    other = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
-    for unclear in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
-        assert "请核对门牌" in paste(unclear).content.decode()
+    namesake = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
+    for ambiguous_line in ("王桂芳", "李志强 3-201", "楼长 李志强 3-201"):
+        assert "请核对门牌" in paste(ambiguous_line).content.decode()
+
     assert (
         paste("序号\t姓名\t门牌\n1\t王桂芳\t3-202\t13800001234\n王桂芳，3幢202\n陆春梅\n外来客\n外来客").status_code
         == 302
     )
     assert list(Listed.objects.order_by("pk").values_list("name", "person")[6:]) == [
-        ("王桂芳", other.pk),
+        ("王桂芳", namesake.pk),
         ("外来客", None),
     ]
+
     assert "均已在名单中" in paste("外来客\n王桂芳 3-202\n楼长,王桂芳,68岁,3-202,党员").content.decode()
     assert "请核对门牌" in evening.sends("sheet", sheet="王桂芳 3-202\n李志强 3-201")["error"]
-    assert list(Attendance.objects.values_list("person", "capacity")) == [(other.pk, "member")]
+    assert list(Attendance.objects.values_list("person", "capacity")) == [(namesake.pk, "member")]
 
 
 def test_one_person_is_one_seat_however_she_came(evening: Evening) -> None:
     seat = evening.sends("come", who="陆春梅")["seat"]
+
     assert evening.sends("come", who="陆春梅", pick="name")["seat"] == seat
-    sent = {"who": "陆春梅", "unit": evening.town.property.uuid}
-    (choice,) = evening.sends("unit", **sent)["choices"]
+
+    form_values = {"who": "陆春梅", "unit": evening.town.property.uuid}
+    (choice,) = evening.sends("unit", **form_values)["choices"]
     assert Attendance.objects.count() == 1
-    assert evening.sends("unit", pick=choice["key"], **sent)["seat"] != seat
+    assert evening.sends("unit", pick=choice["key"], **form_values)["seat"] != seat
 
 
 def test_missing_hands_are_asked_about(evening: Evening) -> None:
     to_the_vote(evening)
-    asked = evening.sends("count", item=1, hand_yes=4)
-    assert "相差 2 票" in asked["error"]
-    assert "相差 3 票" in evening.sends("count", item=1, hand_yes=3, pick=asked["choices"][0]["key"])["error"]
+    question = evening.sends("count", item=1, hand_yes=4)
+
+    assert "相差 2 票" in question["error"]
+    assert "相差 3 票" in evening.sends("count", item=1, hand_yes=3, pick=question["choices"][0]["key"])["error"]
     assert "还有动议未表决" in evening.sends("result", item=1, text="装")["error"]
-    evening.sends("count", item=1, hand_yes=4, pick=asked["choices"][0]["key"])
+
+    evening.sends("count", item=1, hand_yes=4, pick=question["choices"][0]["key"])
     assert "另有 2 人在场未表决" in evening.page()
     assert not findings()
 
 
 def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening) -> None:
     motion = to_the_vote(evening)
-    second = signed_in("gh-worker", "secretary", evening.town.gh)
+    second_keeper = signed_in("gh-worker", "secretary", evening.town.gh)
     evening.sends("count", item=1, hand_yes=1, hand_no=5)
-    assert "已登记票数" in evening.sends("count", second, motion=motion.uuid, hand_yes=6)["error"]
+
+    assert "已登记票数" in evening.sends("count", second_keeper, motion=motion.uuid, hand_yes=6)["error"]
+
     evening.sends("result", item=1, text="不装")
     evening.sends("end")
     url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
-    sent = {"reason": "填反了", "based_on": 0}
-    assert "多于在场" in second.post(url, {**sent, "hand_yes": 51}).content.decode()
-    assert evening.keeper.post(url, {**sent, "hand_yes": 5, "hand_no": 1}).status_code == 302
-    assert "票数已被他人修改" in second.post(url, {**sent, "hand_yes": 6}).content.decode()
+    form_values = {"reason": "填反了", "based_on": 0}
+    assert "多于在场" in second_keeper.post(url, {**form_values, "hand_yes": 51}).content.decode()
+    assert evening.keeper.post(url, {**form_values, "hand_yes": 5, "hand_no": 1}).status_code == 302
+    assert "票数已被他人修改" in second_keeper.post(url, {**form_values, "hand_yes": 6}).content.decode()
+
     page = Client().get(f"/meetings/{evening.number}/").content.decode()
     assert all(words in page for words in ("赞成 5 票，反对 1 票", "原登记为赞成 1 票、反对 5 票", "填反了"))
     assert told(evening.people[0], "票数更正后，动议通过")
     assert "meetings.resolve" in tasks(evening.town.clerk)
+
     actions.create_resolution(number=evening.number, motion=motion.uuid, by=SYSTEM, now=timezone.now())
-    assert "先撤销决议" in second.post(url, {"reason": "又错了", "hand_no": 6}).content.decode()
+    assert "先撤销决议" in second_keeper.post(url, {"reason": "又错了", "hand_no": 6}).content.decode()
     assert not findings()
 
 
@@ -136,16 +148,21 @@ def test_who_moved_or_stands_aside_does_not_count(evening: Evening) -> None:
     for person, refused in ((0, True), (2, True), (4, False)):
         Login.objects.filter(username="gh-colleague").update(person=evening.people[person])
         assert ("其他工作人员" in evening.sends("count", item=1, hand_yes=5).get("error", "")) == refused
+
     assert Motion.objects.get().state == "passed"
 
 
 def test_a_candidate_does_not_count(evening: Evening) -> None:
     motion = to_the_vote(evening, "推选何小兰当楼长").uuid
     Login.objects.filter(username="gh-colleague").update(display_name="何小兰")
+
     assert "您是本次表决的人选" in evening.sends("count", item=1, hand_yes=6)["error"]
     assert "said" in evening.sends("count", signed_in("gh-worker", "secretary", evening.town.gh), item=1, hand_no=6)
-    again = evening.keeper.post(f"/desk/meetings/{evening.number}/count/{motion}/", {"hand_yes": 6, "reason": "反了"})
-    assert "您是本次表决的人选" in again.content.decode()
+
+    correction_response = evening.keeper.post(
+        f"/desk/meetings/{evening.number}/count/{motion}/", {"hand_yes": 6, "reason": "反了"}
+    )
+    assert "您是本次表决的人选" in correction_response.content.decode()
 
 
 @pytest.mark.parametrize("counted", [False, True])
@@ -153,18 +170,24 @@ def test_a_motion_of_a_sitting_that_broke_off_is_open_again(evening: Evening, *,
     motion = to_the_vote(evening).uuid
     if counted:
         evening.sends("count", item=1, hand_yes=6)
+
     evening.sends("say", item=1, who="3+")
     three_had_gone(evening)
     evening.sends("break")
+
     assert (Motion.objects.get().state, Speech.objects.get().state) == ("moved", "waived")
-    how: dict[str, Any] = {"number": evening.number, "by": SYSTEM, "now": timezone.now() + timedelta(days=10)}
-    meetings.call_meeting(starts_at=how["now"], room="二楼", **how)
-    meetings.record_notice_posted(posted_at=timezone.now(), where="东门", **how)
+
+    arguments: dict[str, Any] = {"number": evening.number, "by": SYSTEM, "now": timezone.now() + timedelta(days=10)}
+    meetings.call_meeting(starts_at=arguments["now"], room="二楼", **arguments)
+    meetings.record_notice_posted(posted_at=timezone.now(), where="东门", **arguments)
     for person in evening.people:
-        meetings.sign_in_attendee(person=person, **how)
-    meetings.open_meeting_sitting(**how)
-    actions.close_debate(motion=motion, **how)
-    assert actions.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **how).state == "failed"
+        meetings.sign_in_attendee(person=person, **arguments)
+
+    meetings.open_meeting_sitting(**arguments)
+    actions.close_debate(motion=motion, **arguments)
+    assert (
+        actions.record_vote_count(motion=motion, counts=[ChannelCount("hand", 2, 4, 0)], **arguments).state == "failed"
+    )
     assert not findings()
 
 
@@ -175,7 +198,9 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
     evening.sends("end")
     actions.create_resolution(number=evening.number, motion=motion, by=SYSTEM, now=timezone.now())
     url = f"/desk/meetings/{evening.number}/count/{motion}/"
+
     assert "本次表决有效" in evening.keeper.post(url, {"reopen": 1}).content.decode()
+
     three_had_gone(evening)
     assert "本次表决须重新进行" in evening.keeper.get(f"/meetings/{evening.number}/").text
     assert evening.keeper.post(url, {"reopen": 1}).status_code == 302
@@ -190,11 +215,13 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
         return re.findall(r"王桂芳 ?<small>(.*?)</small></button>", compact_markup(page))
 
     town = evening.town
-    other = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
-    lines = [NewRollLine("member", one) for one in (town.wang, other)]
+    namesake = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
+    lines = [NewRollLine("member", person) for person in (town.wang, namesake)]
     meetings.add_to_meeting_roll(number=evening.number, lines=lines, by=SYSTEM, now=timezone.now())
     doors = [town.wang.place.title, town.li.place.title]
+
     assert buttons() == doors
-    assert [one["note"].partition(" ")[2] for one in evening.sends("come", who="王桂芳")["choices"]] == doors
-    record_departure(person=other, by=SYSTEM, now=timezone.now())
+    assert [choice["note"].partition(" ")[2] for choice in evening.sends("come", who="王桂芳")["choices"]] == doors
+
+    record_departure(person=namesake, by=SYSTEM, now=timezone.now())
     assert buttons() == [doors[0], "居民档案显示已不在此居住"]

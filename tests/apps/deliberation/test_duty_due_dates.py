@@ -30,17 +30,21 @@ def how(story: Story) -> dict[str, Any]:
 
 
 def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, Any]) -> None:
-    passed = to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at)
+    passed_on = to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at)
     today = to_local_date(how["now"])
     with pytest.raises(Refusal, match="公示最早于"):
-        actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed + timedelta(days=1), **how)
+        actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed_on + timedelta(days=1), **how)
+
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
     keeper = signed_in("gh-worker", "secretary", story.place)
-    wrong = Duty.objects.get(what="立牌子")
-    assert keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": wrong.uuid}).status_code == 302
+    mistaken_duty = Duty.objects.get(what="立牌子")
+
+    assert keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": mistaken_duty.uuid}).status_code == 302
+
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **how)
-    until = actions.post_resolution(where="北门", **how).posted_until
-    assert Duty.objects.get(what="立牌子").due_on == until
+    posted_until = actions.post_resolution(where="北门", **how).posted_until
+    assert Duty.objects.get(what="立牌子").due_on == posted_until
+
     with pytest.raises(Refusal, match="决议张贴后"):
         actions.delete_resolution_duty(duty=Duty.objects.get(what="立牌子").uuid, **how)
     assert not findings()
@@ -48,15 +52,18 @@ def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, 
 
 def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: Story, how: dict[str, Any]) -> None:
     today = to_local_date(how["now"])
-    for what, days in (("补漆", 20), ("立牌子", 90)):
+    for duty_text, days in (("补漆", 20), ("立牌子", 90)):
         actions.add_resolution_duty(
-            owner=story.unit, what=what, matter=story.matter, due=today + timedelta(days=days), **how
+            owner=story.unit, what=duty_text, matter=story.matter, due=today + timedelta(days=days), **how
         )
-    until = actions.post_resolution(where="北门", **how).posted_until
-    assert until is not None
+
+    posted_until = actions.post_resolution(where="北门", **how).posted_until
+
+    assert posted_until is not None
+
     actions.put_resolution_in_force(**how | {"now": how["now"] + timedelta(days=30)})
     days = dict(Commitment.objects.values_list("what", "due_on"))
-    assert days["补漆"] - (today + timedelta(days=30)) == today + timedelta(days=20) - until
+    assert days["补漆"] - (today + timedelta(days=30)) == today + timedelta(days=20) - posted_until
     assert days["立牌子"] == today + timedelta(days=90)
     assert Client().get(f"/resolutions/{story.waiting}/").text.count("顺延至") == 1
     assert not findings()
@@ -67,9 +74,11 @@ def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
     unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     unit_actions.explain_why_matter_unsolvable(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
     evaluations.close_evaluation_windows(now=now + timedelta(days=9))
+
     assert Duty.objects.get(number=story.matter).done_at is None
     assert "无法办理，已说明原因" in Client().get(f"/resolutions/{story.resolution}/").text
     assert told(story.unit, "无法办理")
+
     notifying.send_due_duty_reminders(now=now + timedelta(days=400))
     assert Duty.objects.get(number=story.matter).reminded_at is None
     assert not findings()

@@ -18,27 +18,34 @@ def refused(what: str):
 def test_a_motion_from_its_mover_to_its_count() -> None:
     rules = Rules()
     motion = rules.ready()
+
     assert rules.count(motion, hand(4, 1, 1)).state == "passed"
-    other = rules.ready(at=11)
-    assert rules.count(other, hand(3, 3), at=12).state == "failed"  # half is not more than half
+
+    other_motion = rules.ready(at=11)
+    assert rules.count(other_motion, hand(3, 3), at=12).state == "failed"  # half is not more than half
 
 
 def test_a_motion_wants_a_mover_who_votes_and_another_who_seconds() -> None:
     rules = Rules()
     with refused("请选择动议人"):
         rules.move(0, "装道闸", at=1)
+
     with refused("请填写动议"):
         rules.move(1, "", at=1)
+
     rules.seats(5, capacity="guest")
     rules.seats(6, conflicts=frozenset({1}))
-    for n in (5, 6):
+    for seat_number in (5, 6):
         with refused("列席"):
-            rules.move(n, "装道闸", at=1)
+            rules.move(seat_number, "装道闸", at=1)
+
     motion = rules.move(1, "装道闸", at=1)
     with refused("为自己的动议附议"):
         rules.say("motion_seconded", 2, motion=motion, seat=seat(1))
+
     with refused("附议"):
         rules.say("debate_closed", 2, motion=motion)
+
     rules.say("motion_seconded", 2, motion=motion, seat=seat(2))
     with refused("无需附议"):
         rules.say("motion_seconded", 3, motion=motion, seat=seat(3))
@@ -46,44 +53,51 @@ def test_a_motion_wants_a_mover_who_votes_and_another_who_seconds() -> None:
 
 def test_one_motion_at_a_time_on_each_item() -> None:
     rules = Rules()
-    first = rules.move(1, "装道闸", at=1)
+    first_motion = rules.move(1, "装道闸", at=1)
     with refused("一次只能审议一个"):
         rules.move(2, "画车位", at=2)
+
     rules.move(2, "换灯", at=2, item=2)
-    rules.say("motion_withdrawn", 3, motion=first)
+    rules.say("motion_withdrawn", 3, motion=first_motion)
     rules.move(2, "画车位", at=4)
     with refused("不能撤回"):
-        rules.say("motion_withdrawn", 5, motion=first)
+        rules.say("motion_withdrawn", 5, motion=first_motion)
 
 
 def test_an_amendment_is_voted_first_and_changes_the_text() -> None:
     rules = Rules()
-    main = rules.move(1, "装道闸", at=1)
-    rules.say("motion_seconded", 1, motion=main, seat=seat(2))
-    change = rules.move(3, "装道闸，三轮车免费", at=2, amends=main)
+    main_motion = rules.move(1, "装道闸", at=1)
+    rules.say("motion_seconded", 1, motion=main_motion, seat=seat(2))
+    amendment = rules.move(3, "装道闸，三轮车免费", at=2, amends=main_motion)
     with refused("还有修正"):
-        rules.say("debate_closed", 3, motion=main)
+        rules.say("debate_closed", 3, motion=main_motion)
+
     with refused("前一个"):
-        rules.move(4, "装道闸，都免费", at=3, amends=main)
+        rules.move(4, "装道闸，都免费", at=3, amends=main_motion)
+
     with refused("正在审议的"):
-        rules.move(4, "再改", at=3, amends=change)
-    rules.say("motion_seconded", 3, motion=change, seat=seat(4))
-    rules.say("debate_closed", 4, motion=change)
-    rules.count(change, hand(5), at=5)
-    assert rules.room.motions[main].text == "装道闸，三轮车免费"
-    rules.say("motion_amended", 6, motion=main, text="装道闸，三轮车和来客免费")
-    rules.say("debate_closed", 7, motion=main)
+        rules.move(4, "再改", at=3, amends=amendment)
+
+    rules.say("motion_seconded", 3, motion=amendment, seat=seat(4))
+    rules.say("debate_closed", 4, motion=amendment)
+    rules.count(amendment, hand(5), at=5)
+
+    assert rules.room.motions[main_motion].text == "装道闸，三轮车免费"
+
+    rules.say("motion_amended", 6, motion=main_motion, text="装道闸，三轮车和来客免费")
+    rules.say("debate_closed", 7, motion=main_motion)
     with refused("正在审议"):
-        rules.say("motion_amended", 8, motion=main, text="别的")
-    assert rules.count(main, hand(6), at=9).text == "装道闸，三轮车和来客免费"
+        rules.say("motion_amended", 8, motion=main_motion, text="别的")
+    assert rules.count(main_motion, hand(6), at=9).text == "装道闸，三轮车和来客免费"
 
 
 def test_withdrawing_takes_the_amendment_along() -> None:
     rules = Rules()
-    main = rules.move(1, "装道闸", at=1)
-    change = rules.move(3, "装道闸，三轮车免费", at=2, amends=main)
-    rules.say("motion_withdrawn", 3, motion=main)
-    assert rules.room.motions[change].state == "withdrawn"
+    main_motion = rules.move(1, "装道闸", at=1)
+    amendment = rules.move(3, "装道闸，三轮车免费", at=2, amends=main_motion)
+    rules.say("motion_withdrawn", 3, motion=main_motion)
+
+    assert rules.room.motions[amendment].state == "withdrawn"
     assert rules.room.undecided == []
 
 
@@ -91,21 +105,22 @@ def test_everybody_who_waits_is_heard_before_the_vote() -> None:
     rules = Rules()
     motion = rules.move(1, "装道闸", at=1)
     rules.say("motion_seconded", 1, motion=motion, seat=seat(2))
-    waits = rules.ask(3, "against", at=2)
+    floor_request = rules.ask(3, "against", at=2)
     with refused("还有 1 人"):
         rules.say("debate_closed", 3, motion=motion)
-    rules.say("speech_waived", 4, speech=waits)
+
+    rules.say("speech_waived", 4, speech=floor_request)
     rules.say("debate_closed", 5, motion=motion)
     with refused("先结束讨论"):
-        other = rules.move(1, "换灯", at=6, item=2)
-        rules.count(other, hand(5))
+        other_motion = rules.move(1, "换灯", at=6, item=2)
+        rules.count(other_motion, hand(5))
 
 
 def test_the_quorum_is_counted_anew_at_the_moment_of_the_vote() -> None:
     rules = Rules(members=6, entitled=6)
     motion = rules.ready()
-    for n in (4, 5, 6):
-        rules.leaves(n, at=42)
+    for seat_number in (4, 5, 6):
+        rules.leaves(seat_number, at=42)
     with refused("19:42 起不足法定人数：应到 6 人，在场 3 人"):
         rules.count(motion, hand(3), at=45)
     assert rules.count(motion, hand(5, 1), at=41).state == "passed"  # counted before they went, written down after
@@ -114,18 +129,22 @@ def test_the_quorum_is_counted_anew_at_the_moment_of_the_vote() -> None:
 def test_who_stands_aside_is_not_counted_on_that_item_only() -> None:
     rules = Rules(members=5, entitled=6)
     rules.seats(5, conflicts=frozenset({2}))
-    first = rules.ready()
+    first_motion = rules.ready()
     with refused("多于在场"):
-        rules.count(first, hand(6))
-    vote = rules.count(first, hand(3, 2)).vote
+        rules.count(first_motion, hand(6))
+
+    vote = rules.count(first_motion, hand(3, 2)).vote
+
     assert vote is not None
     assert (vote.entitled, vote.present, vote.conflicted, vote.needed, vote.of) == (6, 5, 0, 3, 5)
-    other = rules.move(1, "换灯", at=11, item=2)
-    rules.say("motion_seconded", 11, motion=other, seat=seat(2))
-    rules.say("debate_closed", 11, motion=other)
+
+    other_motion = rules.move(1, "换灯", at=11, item=2)
+    rules.say("motion_seconded", 11, motion=other_motion, seat=seat(2))
+    rules.say("debate_closed", 11, motion=other_motion)
     with refused("多于在场"):
-        rules.count(other, hand(5), at=12)
-    vote = rules.count(other, hand(4), at=12).vote
+        rules.count(other_motion, hand(5), at=12)
+
+    vote = rules.count(other_motion, hand(4), at=12).vote
     assert vote is not None
     assert (vote.present, vote.conflicted, vote.counted) == (5, 1, 4)
 
@@ -144,16 +163,21 @@ def test_a_late_leaving_makes_a_vote_questioned_until_it_is_taken_again() -> Non
     rules = Rules(members=5, entitled=6)
     motion = rules.ready()
     rules.count(motion, hand(5), at=10)
+
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
+
     rules.leaves(5, at=9)
     rules.leaves(4, at=9)
     assert "19:09 起不足法定人数" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
+
     rules.seats(4, left_at=None)
     assert "多于在场" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
+
     with refused("多于在场"):
         rules.count(motion, hand(5), at=20)
     assert rules.count(motion, hand(2, 2), at=20).state == "failed"
     assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
+
     with refused("已登记票数"):
         rules.count(motion, hand(4), at=21)
 
@@ -177,9 +201,11 @@ def test_an_item_that_may_not_be_voted_takes_no_motion() -> None:
         rules.meeting = replace(rules.meeting, items=items | {1: replace(items[1], **changes)})
         with refused(words):
             rules.move(1, "装道闸", at=1)
+
     rules.meeting = replace(rules.meeting, items=items, procedure=replace(COUNCIL, majority=None))
     with refused("不进行表决"):
         rules.move(1, "装道闸", at=1)
+
     rules.meeting = replace(rules.meeting, procedure=None)
     with refused("未选择议事规程"):
         rules.move(1, "装道闸", at=1)
@@ -192,8 +218,10 @@ def test_after_the_end_only_notes_of_before_it_come_in() -> None:
     rules.say("remark_noted", 59, late=10, item=1, seat=seat(1), voice="GH-2026-000001-0", text="")
     with refused("未在进行中"):
         rules.say("remark_noted", 61, late=10, item=1, seat=seat(1), voice="GH-2026-000002-0", text="")
+
     with refused("未在进行中"):
         rules.move(1, "装道闸", at=59)
+
     rules.meeting = replace(rules.meeting, phase=MeetingPhase.MINUTES)
     with refused("未在进行中"):
         rules.say("remark_noted", 59, late=10, item=1, seat=seat(1), voice="GH-2026-000003-0", text="")
@@ -224,21 +252,24 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
     unreturned: int,
 ) -> None:
     rules = Rules(present, present + absent, replace(COUNCIL, quorum=quorum, majority=majority, base=base))
-    for n in range(1, min(aside, present) + 1):
-        rules.seats(n, conflicts=frozenset({1}))
-    counted = present - min(aside, present)
+    for seat_number in range(1, min(aside, present) + 1):
+        rules.seats(seat_number, conflicts=frozenset({1}))
+
+    voter_count = present - min(aside, present)
     hands = ChannelCount("hand", *votes[:3])
     secret = ChannelCount("secret", *votes[3:], issued=sum(votes[3:]) + unreturned)
-    people = sum(votes) + unreturned
-    enough = counted * quorum.out_of >= quorum.of * (present + absent) + (1 if quorum.strictly else 0)
+    participant_count = sum(votes) + unreturned
+    has_quorum = voter_count * quorum.out_of >= quorum.of * (present + absent) + (1 if quorum.strictly else 0)
     try:
         vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=1), (hands, secret))
     except Refusal:
-        assert people > counted or not enough
+        assert participant_count > voter_count or not has_quorum
         return
-    assert enough
-    assert people <= counted
-    yes = votes[0] + votes[3]
-    of = {"present": counted, "entitled": present + absent, "cast": sum(votes)}[base]
-    more = yes * majority.out_of - majority.of * of
-    assert vote.passed == (of > 0 and (more > 0 if majority.strictly else more >= 0))
+
+    assert has_quorum
+    assert participant_count <= voter_count
+
+    yes_votes = votes[0] + votes[3]
+    base_count = {"present": voter_count, "entitled": present + absent, "cast": sum(votes)}[base]
+    margin = yes_votes * majority.out_of - majority.of * base_count
+    assert vote.passed == (base_count > 0 and (margin > 0 if majority.strictly else margin >= 0))

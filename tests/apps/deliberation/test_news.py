@@ -1,4 +1,4 @@
-"""What meetings tell in the newspaper: who came, the vote, who owes what; nobody's name."""
+"""Newspaper stories about meetings give attendance, the vote and the duties, but no names."""
 
 from __future__ import annotations
 
@@ -13,22 +13,25 @@ from tests.apps.deliberation.parking_story import Story
 
 def test_a_meeting_is_told_with_what_came_of_it(story: Story) -> None:
     now = timezone.now()
-    pieces = [
-        piece
-        for piece in news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=60), now))
-        if piece.key != "coming"
+    news_stories = [
+        news_story
+        for news_story in news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=60), now))
+        if news_story.key != "coming"
     ]
-    assert len(pieces) == 2
-    council = max(pieces, key=lambda piece: piece.weight)
-    text = "".join(council.text)
+
+    assert len(news_stories) == 2
+
+    council_story = max(news_stories, key=lambda news_story: news_story.weight)
+    text = "".join(council_story.text)
     assert "通过。" in text
-    assert set(council.about) - {council.number}, "its matters, by which the paper tells a story once"
+    assert set(council_story.about) - {council_story.number}, "its matters, by which the paper tells a story once"
     assert "会议明确了分工和时限" in text
-    assert not any(name in "".join(piece.text) for piece in pieces for name in ("王桂芳", "李建国"))
+    assert not any(name in "".join(news_story.text) for news_story in news_stories for name in ("王桂芳", "李建国"))
 
 
 def test_only_what_lies_in_the_span_is_told(story: Story) -> None:
     now = timezone.now()
+
     assert not [
         piece
         for piece in news.list_deliberation_stories(NewsPeriod("BG/", now - timedelta(days=1), now))

@@ -1,4 +1,4 @@
-"""Those concerned hear of each step, and the next step stands on a page with its day."""
+"""Those concerned are notified of each step, and the next step appears as a task with a due date."""
 
 from __future__ import annotations
 
@@ -36,6 +36,7 @@ pytestmark = pytest.mark.django_db
 
 def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
     wang = Person.objects.get(name="王桂芳")
+
     for word in ("开会通知", "公示至", "已生效"):
         assert (len(told(wang, word)), len(told(story.unit, word))) == (1, 1), word
     assert len(told(wang, "照动议办")) == 1
@@ -44,19 +45,21 @@ def test_who_spoke_and_who_is_invited_hear_each_step_once(story: Story) -> None:
 
 
 def test_the_due_day_is_told_once(story: Story) -> None:
-    for days, times in ((16, 0), (17, 1), (18, 1)):
+    for days, expected_count in ((16, 0), (17, 1), (18, 1)):
         notifying.send_due_duty_reminders(now=story.start + timedelta(days=days))
-        assert len(told(story.unit, "已到办理时限")) == times
+        assert len(told(story.unit, "已到办理时限")) == expected_count
 
 
 def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: Story) -> None:
     unit = signed_in("unit-gh-property", None, story.place)
     url = tasks(story.keeper)["resolutions.duty"].url
+
     assert url in unit.get("/unit/").content.decode()
     assert signed_in("unit-water", None, story.place).post(url, {"text": "数了"}).status_code == 404
     assert unit.post(url, {"text": "数了，十二辆"}).status_code == 302
     assert url not in unit.get("/unit/").content.decode()
     assert told(Person.objects.get(name="王桂芳"), "十二辆")
+
     hang(story, timezone.now())
     assert "立牌子" in unit.get("/unit/").content.decode()
 
@@ -64,20 +67,24 @@ def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: St
 def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: Story) -> None:
     now = timezone.now()
     unit = signed_in("unit-gh-property", None, story.place)
-    how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": story.keeper, "now": now}
-    assert AgendaItem.objects.get(meeting__thread__number=how["number"]).title == "晚上外来的车"
-    meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **how)
-    meetings.invite_to_meeting(unit=story.unit, **how)
+    arguments: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": story.keeper, "now": now}
+
+    assert AgendaItem.objects.get(meeting__thread__number=arguments["number"]).title == "晚上外来的车"
+
+    meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **arguments)
+    meetings.invite_to_meeting(unit=story.unit, **arguments)
     url = tasks(story.keeper)["meetings.invitation"].url
     assert unit.post(url, {"answer": "comes"}).status_code == 302
     assert "参加会议" in unit.get("/unit/").content.decode()
     assert "meetings.invitation" not in tasks(story.keeper)
-    meetings.call_meeting(starts_at=now + timedelta(days=10), room="三楼", **how)
+
+    meetings.call_meeting(starts_at=now + timedelta(days=10), room="三楼", **arguments)
     assert "答复会议邀请" in unit.get("/unit/").content.decode()
-    assert "重新回复是否参加" in Notification.objects.get(about=how["number"], done_at=None).text
+    assert "重新回复是否参加" in Notification.objects.get(about=arguments["number"], done_at=None).text
     assert tasks(story.keeper)["meetings.hold"].due == to_local_date(now) + timedelta(days=10)
-    meetings.cancel_meeting(reason="台风", **how)
-    assert "台风" in Notification.objects.get(about=how["number"], done_at=None).text
+
+    meetings.cancel_meeting(reason="台风", **arguments)
+    assert "台风" in Notification.objects.get(about=arguments["number"], done_at=None).text
     assert AgendaItem.objects.get(meeting__state="wanted").title == "晚上外来的车"
     assert not findings()
 
@@ -105,12 +112,14 @@ def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
 
 def test_an_opinion_waits_for_its_answer_and_she_hears_it(story: Story) -> None:
     li = Person.objects.get(name="李志强")
-    how: dict[str, Any] = {"number": story.council, "by": story.keeper, "now": timezone.now()}
-    seat = meetings.sign_in_attendee(person=li, at=story.start, **how).uuid
-    given = actions.record_opinion(item=3, seat=seat, side="against", text="字太小", at=story.start, **how)
+    arguments: dict[str, Any] = {"number": story.council, "by": story.keeper, "now": timezone.now()}
+    seat = meetings.sign_in_attendee(person=li, at=story.start, **arguments).uuid
+    opinion = actions.record_opinion(item=3, seat=seat, side="against", text="字太小", at=story.start, **arguments)
+
     assert "meetings.opinions" in tasks(story.keeper)
-    actions.answer_opinion(opinion=given.uuid, answer="adopted", reason="字放大一倍", **how)
-    hang(story, how["now"])
+
+    actions.answer_opinion(opinion=opinion.uuid, answer="adopted", reason="字放大一倍", **arguments)
+    hang(story, arguments["now"])
     assert "meetings.opinions" not in tasks(story.keeper)
     assert told(li, "采纳：字放大一倍")
     assert told(li, "公示至")
@@ -141,6 +150,7 @@ def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
         now=now,
     )
     actions.put_resolution_in_force(number=story.waiting, by=story.keeper, now=now + timedelta(days=20))
+
     assert any("补漆" in task.text for task in records_tasks.list_open_tasks(unit, now=now))
     assert not findings()
 
@@ -153,15 +163,23 @@ def test_her_slip_shows_the_call_and_the_posting(story: Story, client: Client) -
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [story.matter]
     session.save()
-    how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": SYSTEM, "now": timezone.now()}
-    meetings.call_meeting(starts_at=how["now"] + timedelta(days=9), room="三楼东厅", **how)
+
+    arguments: dict[str, Any] = {
+        "number": tasks(story.keeper)["meetings.call"].key,
+        "by": SYSTEM,
+        "now": timezone.now(),
+    }
+    meetings.call_meeting(starts_at=arguments["now"] + timedelta(days=9), room="三楼东厅", **arguments)
     assert shown() == []
-    meetings.add_agenda_item(title="车位", about=story.matter, **how)
+
+    meetings.add_agenda_item(title="车位", about=story.matter, **arguments)
     assert shown() == ["三楼东厅"]
-    meetings.call_meeting(starts_at=how["now"] - timedelta(days=1), room="三楼东厅", **how)
+
+    meetings.call_meeting(starts_at=arguments["now"] - timedelta(days=1), room="三楼东厅", **arguments)
     assert shown() == []
-    meetings.cancel_meeting(reason="台风", **how)
-    hang(story, how["now"])
+
+    meetings.cancel_meeting(reason="台风", **arguments)
+    hang(story, arguments["now"])
     assert shown() == ["正在公示"]
 
 
@@ -170,31 +188,38 @@ def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -
         task = tasks(story.keeper).get("meetings.prepare")
         return (to_local_date(start) - task.due).days if task else None
 
-    how: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
-    start = how["now"] + timedelta(days=12)
-    how["number"] = meetings.create_meeting(title="晾衣架", place=story.place, procedure="council", **how).thread.number
-    meetings.add_agenda_item(title="装在哪里", **how)
-    meetings.call_meeting(starts_at=start, room="三楼", **how)
+    arguments: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
+    start = arguments["now"] + timedelta(days=12)
+    arguments["number"] = meetings.create_meeting(
+        title="晾衣架", place=story.place, procedure="council", **arguments
+    ).thread.number
+    meetings.add_agenda_item(title="装在哪里", **arguments)
+    meetings.call_meeting(starts_at=start, room="三楼", **arguments)
     assert days_before() == 3
-    meetings.record_notice_posted(where="公开栏", posted_at=how["now"], **how)
+
+    meetings.record_notice_posted(where="公开栏", posted_at=arguments["now"], **arguments)
     assert days_before() == 2
-    meetings.publish_agenda_item_material(order=1, text="两种报价", **how)
+
+    meetings.publish_agenda_item_material(order=1, text="两种报价", **arguments)
     assert days_before() is None
+
     start += timedelta(days=7)
-    meetings.call_meeting(starts_at=start, room="三楼", **how)
+    meetings.call_meeting(starts_at=start, room="三楼", **arguments)
     assert days_before() == 3
     assert not findings()
 
 
 def list_waiting(word: str) -> list[str]:
-    rows = Notification.objects.filter(person__name="王桂芳", done_at=None, text__contains=word)
-    return list(rows.values_list("text", flat=True))
+    notifications = Notification.objects.filter(person__name="王桂芳", done_at=None, text__contains=word)
+    return list(notifications.values_list("text", flat=True))
 
 
 def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_overtaken(story: Story) -> None:
     assert not list_waiting("如有异议")
+
     notifying.send_due_duty_reminders(now=story.start + timedelta(days=17))
     assert len(list_waiting("已到办理时限")) == 1
+
     actions.revoke_resolution(number=story.resolution, reason="改建车库", by=story.keeper, now=timezone.now())
     assert not list_waiting("已到办理时限")
 
@@ -202,11 +227,20 @@ def test_a_reminder_and_the_call_for_objections_leave_the_list_when_they_are_ove
 def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given(story: Story) -> None:
     now = timezone.now()
     hang(story, now)
-    row = Resolution.objects.get(state="posted")
-    first = set(Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at"))
-    assert {stale_at for _number, stale_at in first} == {end_of_day(row.posted_until)}
-    correct_record_dates(row=row, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now)
-    last = row.posted_until - timedelta(days=1)
-    waiting = Notification.objects.filter(about=story.waiting, done_at=None)
-    assert sorted(one.number for one in waiting) == sorted(number for number, _stale_at in first)
-    assert all(f"张贴日期已更正：张贴在北门，公示至{last.month}月{last.day}日" in one.text for one in waiting)
+    resolution = Resolution.objects.get(state="posted")
+    notices_before = set(
+        Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at")
+    )
+
+    assert {stale_at for _number, stale_at in notices_before} == {end_of_day(resolution.posted_until)}
+
+    correct_record_dates(
+        row=resolution, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now
+    )
+    corrected_last_day = resolution.posted_until - timedelta(days=1)
+    pending_notices = Notification.objects.filter(about=story.waiting, done_at=None)
+    assert sorted(notice.number for notice in pending_notices) == sorted(number for number, _stale_at in notices_before)
+    assert all(
+        f"张贴日期已更正：张贴在北门，公示至{corrected_last_day.month}月{corrected_last_day.day}日" in notice.text
+        for notice in pending_notices
+    )

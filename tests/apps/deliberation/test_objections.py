@@ -39,26 +39,31 @@ def how(story: Story) -> dict[str, Any]:
 
 
 def test_it_is_not_in_force_until_each_is_answered(story: Story, how: dict[str, Any]) -> None:
-    page = f"/resolutions/{story.waiting}/"
+    url = f"/resolutions/{story.waiting}/"
     worker = signed_in("gh-worker", "worker", story.place)
-    assert f"{page}object/" in worker.get("/desk/").content.decode()
+
+    assert f"{url}object/" in worker.get("/desk/").content.decode()
+
     for _twice in range(2):
-        sent = {"text": "挡我家窗", "name": "老周", "phone": "00000001009", "key": "once"}
-        assert Client().post(f"{page}object/", sent).status_code == 302
+        objection = {"text": "挡我家窗", "name": "老周", "phone": "00000001009", "key": "once"}
+        assert Client().post(f"{url}object/", objection).status_code == 302
     for channel in ("paper", "counter"):
-        assert worker.post(f"{page}object/", {"text": "太贵", "who": "李志强", "channel": channel}).status_code == 302
+        assert worker.post(f"{url}object/", {"text": "太贵", "who": "李志强", "channel": channel}).status_code == 302
     assert tasks(story.keeper)["resolutions.objections"].due == ResolutionObjection.objects.get(order=1).due_on
+
     actions.answer_objections(orders=[1, 2], upheld=False, reason="立在墙边", **how)
     with pytest.raises(Refusal, match="还有 1 条异议"):
         actions.put_resolution_in_force(**how)
+
     actions.answer_objections(orders=[3], upheld=False, reason="比过三家", **how)
     actions.put_resolution_in_force(**how)
-    public = Client().get(page).content.decode()
-    assert [word for word in ("立在墙边", "挡我家窗", "老周", "李志强") if word in public] == ["立在墙边"]
+    public_page = Client().get(url).content.decode()
+    assert [word for word in ("立在墙边", "挡我家窗", "老周", "李志强") if word in public_page] == ["立在墙边"]
     assert told(Person.objects.get(name="李志强"), "比过三家")
     assert "老周" in worker.get("/desk/told/").content.decode()
-    late = Client().post(f"{page}object/", {"text": "来晚了"})
-    assert (late.status_code, "来晚了" in late.content.decode()) == (422, True)
+
+    late_response = Client().post(f"{url}object/", {"text": "来晚了"})
+    assert (late_response.status_code, "来晚了" in late_response.content.decode()) == (422, True)
     assert not findings()
 
 
@@ -66,9 +71,13 @@ def test_one_that_is_upheld_sends_the_item_back(story: Story, how: dict[str, Any
     li = Person.objects.get(name="李志强")
     actions.object_to_resolution(text="没问过我们", channel="paper", person=li, **how)
     actions.answer_objections(orders=[1], upheld=True, reason="漏了一幢", **how)
+
     assert Resolution.objects.get(thread__number=story.waiting).state == "revoked"
-    again = Meeting.objects.get(state="wanted", agenda__title="指路的牌子").thread.number
-    meetings.call_meeting(starts_at=how["now"] + timedelta(days=9), room="三楼", **(how | {"number": again}))
+
+    new_meeting_number = Meeting.objects.get(state="wanted", agenda__title="指路的牌子").thread.number
+    meetings.call_meeting(
+        starts_at=how["now"] + timedelta(days=9), room="三楼", **(how | {"number": new_meeting_number})
+    )
     assert told(li, "三楼")
     assert not findings()
 
@@ -77,11 +86,14 @@ def test_revoked_while_it_hangs(story: Story, how: dict[str, Any]) -> None:
     li = Person.objects.get(name="李志强")
     actions.object_to_resolution(text="太贵", channel="counter", person=li, **how)
     actions.revoke_resolution(reason="街道统一做", **how)
+
     assert ResolutionObjection.objects.get().answer == "moot"
-    assert all(told(who, "街道统一做") for who in (li, story.unit, Person.objects.get(name="王桂芳")))
+    assert all(told(recipient, "街道统一做") for recipient in (li, story.unit, Person.objects.get(name="王桂芳")))
     assert not {"resolutions.force", "resolutions.objections"} & tasks(story.keeper).keys()
+
     with pytest.raises(Refusal, match="已撤销"):
         actions.put_resolution_in_force(**how)
+
     with pytest.raises(Refusal, match="已撤销"):
         actions.object_to_resolution(text="还有", channel="web", **how)
     assert "街道统一做" in Client().get(f"/meetings/{story.council}/paper/result/").content.decode()
@@ -89,12 +101,15 @@ def test_revoked_while_it_hangs(story: Story, how: dict[str, Any]) -> None:
 
 
 def test_nobody_answers_her_own_objection(story: Story, how: dict[str, Any]) -> None:
-    li = str(Person.objects.get(name="李志强").uuid)
-    actions.object_to_resolution(text="不同意", channel="web", **(how | {"by": Viewer(ref="login:card", person=li)}))
+    li_uuid = str(Person.objects.get(name="李志强").uuid)
+    actions.object_to_resolution(
+        text="不同意", channel="web", **(how | {"by": Viewer(ref="login:card", person=li_uuid)})
+    )
     with pytest.raises(Refusal, match="本人提出的"):
         actions.answer_objections(
-            orders=[1], upheld=True, reason="对", **(how | {"by": replace(story.keeper, person=li)})
+            orders=[1], upheld=True, reason="对", **(how | {"by": replace(story.keeper, person=li_uuid)})
         )
+
     with pytest.raises(Http404):
         actions.object_to_resolution(text="替人提", channel="counter", **(how | {"by": ANONYMOUS}))
 
@@ -104,6 +119,7 @@ def test_erasure_takes_her_words_and_leaves_the_answer(how: dict[str, Any]) -> N
     actions.object_to_resolution(text="挡我家窗", channel="counter", person=li, **how)
     actions.answer_objections(orders=[1], upheld=False, reason="立在墙边", **how)
     personal_data.find_personal_data_store("deliberation").erase(li, SYSTEM, how["now"])
+
     assert list(ResolutionObjection.objects.values_list("person", "text__text", "reason")) == [(None, "", "立在墙边")]
     assert not findings()
 
@@ -115,11 +131,12 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
     classify_agenda_item(order=1, subject="everyday", **sitting.how)
     number = sitting.open().resolve()
     sitting.close()
-    how: dict[str, Any] = sitting.how | {"number": number}
-    actions.add_resolution_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **how)
-    actions.post_resolution(where="公开栏", **how)
-    actions.object_to_resolution(text="太贵", channel="paper", **how)
-    actions.answer_objections(orders=[1], upheld=True, reason="没有比价", **how)
+    arguments: dict[str, Any] = sitting.how | {"number": number}
+    actions.add_resolution_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **arguments)
+    actions.post_resolution(where="公开栏", **arguments)
+    actions.object_to_resolution(text="太贵", channel="paper", **arguments)
+    actions.answer_objections(orders=[1], upheld=True, reason="没有比价", **arguments)
+
     assert "没有比价" in Client().get(f"/t/{story.matter}/").text
     assert told(Person.objects.get(name="王桂芳"), "没有比价")
     assert Meeting.objects.filter(state="wanted", kind="assembly", agenda__about=story.matter).count() == 1
@@ -134,12 +151,13 @@ def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> 
     actions.post_resolution(
         number=story.waiting, where="公告栏", posted_at=now + day, by=story.keeper, now=now + 5 * day
     )
-    row = Resolution.objects.get(thread__number=story.waiting)
-    until = row.posted_until
+    resolution = Resolution.objects.get(thread__number=story.waiting)
+    original_last_day = resolution.posted_until
     for days in (4, 2):
         correct_record_dates(
-            row=row, days={"resolution_posted_0": now + days * day}, by=story.keeper, now=now + 6 * day
+            row=resolution, days={"resolution_posted_0": now + days * day}, by=story.keeper, now=now + 6 * day
         )
-        row.refresh_from_db()
-        assert row.posted_until == until + (days - 1) * day
+        resolution.refresh_from_db()
+        assert resolution.posted_until == original_last_day + (days - 1) * day
+
     assert not list(checks.run_integrity_checks())

@@ -1,4 +1,4 @@
-"""Two who write the same evening down, each cut off for a while: nothing is lost, nothing stands there twice."""
+"""Two devices record one meeting, each offline for a while: nothing is lost and nothing is duplicated."""
 
 from __future__ import annotations
 
@@ -22,28 +22,41 @@ from tests.browsers import signed_in
 @pytest.mark.django_db
 def test_whoever_both_signed_in_sits_there_once_and_every_note_finds_her():
     evening = begin()
-    other = signed_in("gh-worker", "secretary", evening.town.gh)
+    other_device = signed_in("gh-worker", "secretary", evening.town.gh)
 
     def minute(n: int) -> str:
         return (evening.began + timedelta(minutes=n)).isoformat()
 
     evening.sends("open", at=minute(0))
-    one = uuid4()
-    first = evening.sends("come", act=one, who="陆春梅", at=minute(1))
-    second = evening.sends("come", client=other, who="陆春梅", at=minute(2))
-    assert first["seat"] == second["seat"] == str(one), "the second device goes on with the seat she has"
-    assert "已签到" in second["said"]
-    said = uuid4()
+    seat_id = uuid4()
+    first_response = evening.sends("come", act=seat_id, who="陆春梅", at=minute(1))
+    second_response = evening.sends("come", client=other_device, who="陆春梅", at=minute(2))
+    assert first_response["seat"] == second_response["seat"] == str(seat_id), (
+        "the second device goes on with the seat she has"
+    )
+    assert "已签到" in second_response["said"]
+
+    remark_act = uuid4()
     for _time in range(2):  # the answer was lost
-        evening.sends("say", client=other, act=said, seat=one, item=1, words="灯坏了", how="remark", at=minute(9))
+        evening.sends(
+            "say", client=other_device, act=remark_act, seat=seat_id, item=1, words="灯坏了", how="remark", at=minute(9)
+        )
     assert Attendance.objects.count() == Remark.objects.count() == Voice.objects.count() == 1
     assert Voice.objects.get().heard_at == evening.began + timedelta(minutes=9)
-    early = evening.sends("say", seat=one, item=1, words="还没来", usual="speech", at=evening.began.isoformat())
-    assert "不在会场" in early["error"]
-    ahead = (timezone.now() + timedelta(hours=1)).isoformat()
-    assert evening.sends("say", seat=one, item=1, words="钟快了", usual="speech", at=ahead)["said"]
-    passing = [evening.sends("come", client=who, who="过路的周老师", pick="name") for who in (evening.keeper, other)]
-    assert passing[0]["seat"] == passing[1]["seat"], "who is no more than a name sits there once too"
+
+    early_response = evening.sends(
+        "say", seat=seat_id, item=1, words="还没来", usual="speech", at=evening.began.isoformat()
+    )
+    assert "不在会场" in early_response["error"]
+
+    future_time = (timezone.now() + timedelta(hours=1)).isoformat()
+    assert evening.sends("say", seat=seat_id, item=1, words="钟快了", usual="speech", at=future_time)["said"]
+
+    responses = [
+        evening.sends("come", client=device, who="过路的周老师", pick="name")
+        for device in (evening.keeper, other_device)
+    ]
+    assert responses[0]["seat"] == responses[1]["seat"], "who is no more than a name sits there once too"
 
 
 @pytest.mark.django_db(transaction=True)

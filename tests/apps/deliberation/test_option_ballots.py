@@ -1,4 +1,4 @@
-"""What comes first: options, slips, and the motion they suggest."""
+"""Ranking spending options by paper ballots, and the motion that the result suggests."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ LIST = {"item": 1, "money": "八千元", "text": "长凳 5000\n路灯 4000\n坡�
 
 @pytest.fixture
 def evening(db: None) -> Evening:
-    held = begin(items=1)
+    opened_evening = begin(items=1)
     for name in NAMES[:5]:
-        held.does("come", who=name)
-    held.does("open")
-    return held
+        opened_evening.does("come", who=name)
+    opened_evening.does("open")
+    return opened_evening
 
 
 @pytest.mark.parametrize(
@@ -50,24 +50,30 @@ def test_a_slip_is_not_guessed(typed: str) -> None:
 
 def test_from_the_list_to_the_wall(evening: Evening) -> None:
     assert "暂无选项" in evening.does("slips", item=1, text="1")
+
     evening.does("options", **LIST)
     assert evening.keeper.get(f"/meetings/{evening.number}/paper/options/").text.count("1. 长凳") == 5
+
     evening.does("slips", item=1, text="12\n1 2\n1、3\nx")
     text = "安排 7,000 元用于：长凳（5,000 元）、坡道（2,000 元）。"
     assert f"{text}</textarea>" in evening.page()
+
     evening.does("move", item=1, who="1", text=text)
     evening.does("second", item=1, who="2")
     evening.does("vote", item=1)
     evening.does("count", item=1, hand_yes=5)
     assert priorities.list_budget_results(evening.number, ANONYMOUS) == []
+
     evening.does("result", item=1, text=text)
     assert "已登记结果" in evening.sends("slips", item=1, text="2")["error"]
+
     evening.does("end")
-    pages = [Client().get(f"/meetings/{evening.number}/{more}").text for more in ("", "paper/result/")]
+    pages = [Client().get(f"/meetings/{evening.number}/{path_suffix}").text for path_suffix in ("", "paper/result/")]
     for page in (*pages, draft_minutes(load_meeting_record(Meeting.objects.get()), now=timezone.now())):
         assert all(
             part in page for part in ("还差 3,000 元", "再多 2 票", "收回勾选票 4 张", "作废 1 张", "结余 1,000 元")
         )
+
     assert [row.name for row in priorities.list_budget_results(evening.number, ANONYMOUS)[0].rows] == [
         "长凳",
         "坡道",
@@ -100,19 +106,23 @@ def test_two_recorders_changes_to_the_options_are_merged(evening: Evening) -> No
 
 def test_mistakes_at_the_table(evening: Evening) -> None:
     assert "路灯 800-900</textarea>" in evening.does("options", **LIST | {"text": "长凳 5000\n路灯 800-900"})
+
     evening.does("options", **LIST)
     assert "超过 2 项" in evening.does("slips", item=1, text="1\n123")
     assert "重复的序号" in evening.does("slips", item=1, text="11")
+
     act = uuid4()
     for _again in range(2):
         assert evening.sends("slips", act=act, item=1, text="1\n1\n1\n2\n2")["said"] == "第 5 张：2"
     assert "多于有表决权的 5 人" in evening.does("slips", item=1, text="3")
     assert "第 6 张不存在" in evening.does("slip", item=1, slip=6, text="1")
+
     evening.does("slip", item=1, slip=3, text="删")
     assert "“长凳”、“路灯”票数相同" in evening.page()
     assert evening.sends("slips", item=1, text="2")["said"] == "第 6 张：2"
     assert "重新勾" in evening.sends("options", **LIST)["error"]
-    before = timezone.now()
+
+    before_reset = timezone.now()
     evening.does("options", **LIST, anew="1")
     assert "收回" not in evening.page()
-    assert "已重新设置" in evening.sends("slips", item=1, text="1", at=before.isoformat())["error"]
+    assert "已重新设置" in evening.sends("slips", item=1, text="1", at=before_reset.isoformat())["error"]

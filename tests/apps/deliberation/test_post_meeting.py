@@ -37,17 +37,22 @@ def keeper(story: Story) -> Client:
 
 def test_minutes_write_themselves_in_the_form_people_expect(story: Story) -> None:
     text = draft_minutes(load_meeting_record(Meeting.objects.get(thread__number=story.council)), now=timezone.now())
-    read = minutes.parse_minutes(text)
-    facts = dict(read.facts)
+    parsed_minutes = minutes.parse_minutes(text)
+    facts = dict(parsed_minutes.facts)
+
     assert (facts["地点"], facts["主持"], facts["应到"]) == ("二楼会议室", "沈主任（主任）", f"{PEOPLE} 人")
     assert facts["实到"] == "11 人（任职人员 1，议事会成员 10）"
     assert facts["缺席"] == "桂花新村物业（受邀未到会）"
     assert facts["议题"].splitlines() == ["1. 消防通道上的车", "2. 晚上外来的车", "3. 指路的牌子"]
-    assert [part.heading for part in read.parts] == ["一、消防通道上的车", "二、晚上外来的车", "三、指路的牌子"]
-    assert f"赞成意见：{FOR}" in read.parts[0].paragraphs
-    assert f"动议：{MOTION}" in read.parts[0].paragraphs
+    assert [part.heading for part in parsed_minutes.parts] == [
+        "一、消防通道上的车",
+        "二、晚上外来的车",
+        "三、指路的牌子",
+    ]
+    assert f"赞成意见：{FOR}" in parsed_minutes.parts[0].paragraphs
+    assert f"动议：{MOTION}" in parsed_minutes.parts[0].paragraphs
     assert "邻居0" not in text
-    assert "".join(minutes.format_minutes_text(read).split()) == "".join(text.split()), (
+    assert "".join(minutes.format_minutes_text(parsed_minutes).split()) == "".join(text.split()), (
         "what is read is what was written"
     )
 
@@ -68,29 +73,35 @@ def test_minutes_that_two_corrected_show_the_differences_and_count_once(story: S
     assert conflict.main.xpath(".//del/text() | .//ins/text()") == ["先试三个月。", "划线四十个。"]
 
     conflict.submit()
-    texts = Minutes.objects.filter(meeting__thread__number=story.council).order_by("version")
-    assert [row.text.splitlines()[-1] for row in texts] == ["划线。", "划线四十个。", "先试三个月。"]
+    versions = Minutes.objects.filter(meeting__thread__number=story.council).order_by("version")
+    assert [version.text.splitlines()[-1] for version in versions] == ["划线。", "划线四十个。", "先试三个月。"]
 
 
 def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, keeper: Client) -> None:
     address = f"/desk/meetings/{story.council}/after/"
+
     assert keeper.get(address).url == f"/desk/meetings/{story.council}/"
     assert FOR in keeper.get(f"{address}minutes/", follow=True).text
-    typed = {"text": "桂花新村会议纪要\n时间：那天晚上\n一、停车\n划线。", "based_on": 0}
-    assert keeper.post(f"{address}minutes/", typed).status_code == 302
-    late = keeper.post(f"{address}minutes/", typed | {"text": "另一个人写的"})
-    assert late.status_code == 422
-    assert "另一个人写的" in late.content.decode(), "what was typed stays"
+
+    form_values = {"text": "桂花新村会议纪要\n时间：那天晚上\n一、停车\n划线。", "based_on": 0}
+    assert keeper.post(f"{address}minutes/", form_values).status_code == 302
+
+    stale_response = keeper.post(f"{address}minutes/", form_values | {"text": "另一个人写的"})
+    assert stale_response.status_code == 422
+    assert "另一个人写的" in stale_response.content.decode(), "what was typed stays"
+
     seat = str(story.seats[0])
     assert keeper.post(f"{address}objection/", {"seat": seat, "text": "还说到了自行车"}).status_code == 302
     assert keeper.post(f"{address}confirm/", {"version": 1, "signed": [seat]}).status_code == 302
     assert keeper.post(f"{address}annotate/", {"text": "自行车另外议"}).status_code == 302
-    refused = keeper.post(f"{address}minutes/", typed | {"based_on": 1}).content.decode()
-    assert ("纪要已确认" in refused, "那天晚上" in refused) == (True, True)
-    public = body(f"/meetings/{story.council}/minutes/")
+
+    refusal_page = keeper.post(f"{address}minutes/", form_values | {"based_on": 1}).content.decode()
+    assert ("纪要已确认" in refusal_page, "那天晚上" in refusal_page) == (True, True)
+
+    public_page = body(f"/meetings/{story.council}/minutes/")
     for word in ("桂花新村会议纪要", "那天晚上", "还说到了自行车", "自行车另外议"):
-        assert word in public
-    assert "邻居01" not in public
+        assert word in public_page
+    assert "邻居01" not in public_page
     assert Client().get(f"/meetings/{story.council}/paper/minutes.pdf").content[:5] == b"%PDF-"
     assert list(checks.run_integrity_checks()) == []
 
@@ -106,26 +117,33 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
     seat = meetings.sign_in_attendee(number=number, name="老周", by=SYSTEM, now=now).uuid
     for text in ("留两个车位给救护车", "晚上也要能停"):
         actions.record_opinion(number=number, item=1, seat=seat, side="ask", text=text, by=by, now=now)
-    desk = f"/desk/resolutions/{story.waiting}/"
-    owed = {"what": "立牌子", "owner": story.unit.uuid, "due": (now + timedelta(days=9)).date(), "budget": "120.50"}
-    assert keeper.post(f"{desk}duty/", owed | {"matter": story.matter}).status_code == 302
-    assert "¥120.50" in body(desk, keeper)
-    early = keeper.post(f"{desk}post/", {"where": "公开栏"})
-    assert "还有 2 条意见未答复" in early.content.decode()
+
+    resolution_url = f"/desk/resolutions/{story.waiting}/"
+    duty = {"what": "立牌子", "owner": story.unit.uuid, "due": (now + timedelta(days=9)).date(), "budget": "120.50"}
+
+    assert keeper.post(f"{resolution_url}duty/", duty | {"matter": story.matter}).status_code == 302
+    assert "¥120.50" in body(resolution_url, keeper)
+
+    early_response = keeper.post(f"{resolution_url}post/", {"where": "公开栏"})
+    assert "还有 2 条意见未答复" in early_response.content.decode()
+
     address = f"/desk/meetings/{number}/opinions/"
-    for n in range(2):
+    for index in range(2):
         page = body(address, keeper)
         opinion = re.search(r'name="opinion" value="([0-9a-f-]{36})"', page)[1]  # type: ignore[index]
-        empty = keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": ""})
-        assert (empty.status_code, "老周" in empty.content.decode()) == (422, True)
-        assert keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": f"理由{n}"}).status_code == 302
+        empty_response = keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": ""})
+        assert (empty_response.status_code, "老周" in empty_response.content.decode()) == (422, True)
+        assert (
+            keeper.post(address, {"opinion": opinion, "answer": "partly", "reason": f"理由{index}"}).status_code == 302
+        )
     assert "待答复" not in body(f"/meetings/{number}/")
     assert "理由0" in body(f"/meetings/{number}/")
     assert "老周" not in body(f"/meetings/{number}/")
-    wall = SimpleUploadedFile("wall.jpg", photo(), "image/jpeg")
-    assert keeper.post(f"{desk}post/", {"where": "公开栏", "photo": wall}).status_code == 302
+
+    wall_photo = SimpleUploadedFile("wall.jpg", photo(), "image/jpeg")
+    assert keeper.post(f"{resolution_url}post/", {"where": "公开栏", "photo": wall_photo}).status_code == 302
     assert "已张贴的决议照片" in body(f"/resolutions/{story.waiting}/")
-    assert "?do=force" not in body(desk, keeper), "its days are not over"
+    assert "?do=force" not in body(resolution_url, keeper), "its days are not over"
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -141,8 +159,9 @@ def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(s
 def test_what_is_wrong_with_a_resolution_is_said(
     story: Story, keeper: Client, what: str, typed: dict[str, str], said: str
 ) -> None:
-    sent = typed if what == "revoke" else {"owner": story.unit.uuid, "matter": ""} | typed
-    page = keeper.post(f"/desk/resolutions/{story.waiting}/{what}/", sent)
+    post_data = typed if what == "revoke" else {"owner": story.unit.uuid, "matter": ""} | typed
+    page = keeper.post(f"/desk/resolutions/{story.waiting}/{what}/", post_data)
+
     assert page.status_code == 422
     assert said in page.content.decode()
     assert typed.get("what", "") in page.content.decode()
@@ -150,13 +169,16 @@ def test_what_is_wrong_with_a_resolution_is_said(
 
 def test_the_next_meeting_takes_up_what_is_left(story: Story, keeper: Client) -> None:
     address = f"/desk/meetings/{story.council}/after/"
-    typed = {"procedure": "appraisal", "title": "停车办得怎么样", "key": "once"}
+    form_values = {"procedure": "appraisal", "title": "停车办得怎么样", "key": "once"}
+
     for _press in range(2):
-        assert keeper.post(f"{address}carry/", typed).status_code == 302
-    following = Meeting.objects.get(title="停车办得怎么样")
-    assert AgendaItem.objects.get(meeting=following, about=story.matter).title == "消防通道上停满了车"
-    for page in (story.talk, story.council, following.thread.number):
-        text = body(f"/meetings/{page}/")
+        assert keeper.post(f"{address}carry/", form_values).status_code == 302
+
+    follow_up = Meeting.objects.get(title="停车办得怎么样")
+    assert AgendaItem.objects.get(meeting=follow_up, about=story.matter).title == "消防通道上停满了车"
+
+    for number in (story.talk, story.council, follow_up.thread.number):
+        text = body(f"/meetings/{number}/")
         assert [name for name in ("停车恳谈会", "桂花新村的车怎么停", "停车办得怎么样") if name not in text] == []
     assert "相关会议" in body(f"/t/{story.matter}/")
 
@@ -166,19 +188,23 @@ def test_every_figure_of_a_year_leads_to_its_rows(story: Story, keeper: Client) 
     keeper.get("/office/meetings/")
     with no_query_per_row():
         page = body(f"/office/meetings/?year={year}", keeper)
+
     links = re.findall(r'href="(/office/meetings/(\w+)/\?year=\d+&amp;place=[^"]+)">(\d+)<', page)
-    found = {name: int(n) for _link, name, n in links}
-    assert found.keys() == {"held", "residents", "power", "others", "raised", "decided", "delivered", "solved"}
-    assert (found["decided"], found["solved"]) == (1, 0)
-    for link, name, n in links:
-        rows = body(link.replace("&amp;", "&"), keeper)
+    figures = {name: int(count) for _link, name, count in links}
+
+    assert figures.keys() == {"held", "residents", "power", "others", "raised", "decided", "delivered", "solved"}
+    assert (figures["decided"], figures["solved"]) == (1, 0)
+
+    for link, name, count in links:
+        detail_page = body(link.replace("&amp;", "&"), keeper)
         people = name in {"residents", "power", "others"}
-        assert sum(int(row[-1]) if people else 1 for row in read_rows(rows)) == int(n), name
+        assert sum(int(row[-1]) if people else 1 for row in read_rows(detail_page)) == int(count), name
     assert keeper.get("/office/meetings/nothing/").status_code == 404
 
 
 def test_who_is_let_in(story: Story) -> None:
     stranger = signed_in("yx-worker", "secretary", Place.objects.get(path="BG/YX/"))
+
     for address in (
         f"/desk/meetings/{story.council}/after/",
         f"/desk/meetings/{story.council}/opinions/",

@@ -27,15 +27,15 @@ pytestmark = pytest.mark.django_db
 
 
 def body(address: str, browser: Client | None = None) -> str:
-    page = (browser or Client()).get(address)
-    assert page.status_code == 200, address
-    return page.content.decode()
+    response = (browser or Client()).get(address)
+    assert response.status_code == 200, address
+    return response.content.decode()
 
 
 def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
     text = body(f"/meetings/{story.council}/")
     figures = f"应到 {PEOPLE} 人。在场有表决权的 10 人：赞成 7 票，反对 2 票，弃权 1 票；通过需 6 票赞成，通过。"
-    told = (
+    expected_texts = (
         FOR,
         AGAINST,
         MOTION,
@@ -48,7 +48,8 @@ def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
         "未到会",
         "那天要值班",
     )
-    assert [word for word in told if word not in text] == []
+
+    assert [word for word in expected_texts if word not in text] == []
     assert "邻居0" not in text, "a resident is counted, not named"
     assert "/desk/" not in text
 
@@ -58,10 +59,10 @@ def test_a_page_asks_few_questions_also_of_who_keeps_it(story: Story, which: str
     keeper = signed_in("gh-colleague", "secretary", story.place)
     number = getattr(story, which)
     address = f"/meetings/{number}/"
-    work = reverse("meetings:keep", args=[number])
+    manage_url = reverse("meetings:keep", args=[number])
     keeper.get(address)
     with no_query_per_row():
-        assert f'href="{work}"' in body(address, keeper)
+        assert f'href="{manage_url}"' in body(address, keeper)
 
 
 def test_a_resolution_and_the_list_of_them(story: Story) -> None:
@@ -93,15 +94,16 @@ def test_what_is_not_there_and_what_is_hidden_answer_alike(story: Story, address
 
 
 def test_the_list_asks_the_same_few_questions(story: Story) -> None:
-    asked = []
+    query_counts = []
     for first, last in ((0, 5), (5, 25)):
         for index in range(first, last):
             create_meeting(kind="talk", title=f"恳谈{index:02}", place=story.place, by=SYSTEM, now=timezone.now())
         body("/meetings/")  # fills the caches that all pages share
         with no_query_per_row() as queries:
             text = body("/meetings/")
-        asked.append(len(queries))
-    assert asked[0] == asked[1]
+        query_counts.append(len(queries))
+
+    assert query_counts[0] == query_counts[1]
     assert "共 28 场会议" in text  # one of them for the item that was left over
     assert "恳谈00" in body("/meetings/?page=2")
     assert "恳谈00" in body("/meetings/?page=99&state=wanted&place=BG/GH/")
@@ -112,6 +114,7 @@ def test_the_list_asks_the_same_few_questions(story: Story) -> None:
 def test_a_paper_is_a_page_and_a_pdf(story: Story, name: str) -> None:
     address = f"/meetings/{story.council}/paper/{name}"
     assert "桂花新村" in body(f"{address}/")
+
     sheet = Client().get(f"{address}.pdf")
     assert (sheet.status_code, sheet.content[:5]) == (200, b"%PDF-")
 
@@ -119,12 +122,15 @@ def test_a_paper_is_a_page_and_a_pdf(story: Story, name: str) -> None:
 def test_papers_of_the_room_are_for_those_who_keep_it(story: Story) -> None:
     keeper = signed_in("gh-colleague", "secretary", story.place)
     address = f"/meetings/{story.council}/paper/"
+
     assert "邻居07" in body(f"{address}sign-in/", keeper)
     assert body(f"{address}slips/?n=3", keeper).count("发言条") == 4  # and the title
     assert body(f"{address}slips/?n=99999999999", keeper).count("按叫号顺序发言") == 12
     assert body(f"{address}ballots/", keeper).count("北门立一块牌子") == 10, "as many as are there with a vote"
+
     motion = Motion.objects.get(text=MOTION).uuid
     assert MOTION in body(f"{address}tally/?motion={motion}", keeper)
+
     stranger = signed_in("yx-worker", "secretary", Place.objects.get(path="BG/YX/"))
     assert stranger.get(f"{address}sign-in/").status_code == 404
 
@@ -136,23 +142,26 @@ def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
     topic = page.topics[0]
     words = "字" * 4000
     item = replace(topic.item, disposition=words, material=words * 5)
-    said = [AnsweredOpinion("for", words, "partly", "部分采纳", words)]
-    long = replace(topic, item=item, votes=[replace(topic.votes[0], text=words[:2000])], opinions=said)
-    page = replace(page, topics=[long])
-    around = build_meeting_letterhead(page.meeting, link="http://mulin.example/m", day=date(2026, 1, 1))
-    for made in (
-        post_meeting.build_meeting_result_poster(page, around),
-        post_meeting.build_commitments_poster(page, around),
-        pre_meeting.build_agenda_printout(page, around),
+    opinions = [AnsweredOpinion("for", words, "partly", "部分采纳", words)]
+    long_topic = replace(topic, item=item, votes=[replace(topic.votes[0], text=words[:2000])], opinions=opinions)
+    page = replace(page, topics=[long_topic])
+    letterhead = build_meeting_letterhead(page.meeting, link="http://mulin.example/m", day=date(2026, 1, 1))
+
+    for printout in (
+        post_meeting.build_meeting_result_poster(page, letterhead),
+        post_meeting.build_commitments_poster(page, letterhead),
+        pre_meeting.build_agenda_printout(page, letterhead),
     ):
-        assert made.content()
-    assert room.build_motion_ballots(page, around, words[:2000], count=1)[0].content()
-    typed = f"{words}\n议题：{words}\n一、停车\n{words}"
-    assert build_minutes_printout(page.meeting, page.state, typed, around).content()
+        assert printout.content()
+    assert room.build_motion_ballots(page, letterhead, words[:2000], count=1)[0].content()
+
+    minutes_text = f"{words}\n议题：{words}\n一、停车\n{words}"
+    assert build_minutes_printout(page.meeting, page.state, minutes_text, letterhead).content()
 
 
 def test_paper_in_english_is_no_longer_than_it_may_be(story: Story) -> None:
     keeper = signed_in("gh-colleague", "secretary", story.place)
     keeper.cookies["language"] = "en"
+
     for name in ("notice", "agenda", "sign-in", "slips", "ballots", "tally", "result", "promises"):
         assert "Duty phone" in body(f"/meetings/{story.council}/paper/{name}/?n=1", keeper), name

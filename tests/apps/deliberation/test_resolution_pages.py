@@ -22,20 +22,22 @@ def keeper(story: Story) -> Client:
 
 
 def test_the_filled_button_leads_from_the_duties_to_an_objection(story: Story, keeper: Client) -> None:
-    page = f"/desk/resolutions/{story.waiting}/"
+    url = f"/desk/resolutions/{story.waiting}/"
     duty = {"what": "立牌子", "owner": story.unit.uuid, "due": timezone.localdate() + timedelta(days=30)}
     steps = (
-        ("新增分工", f"{page}?do=duty", duty),
-        ("张贴公示", f"{page}?do=post", {"where": "公开栏"}),
+        ("新增分工", f"{url}?do=duty", duty),
+        ("张贴公示", f"{url}?do=post", {"where": "公开栏"}),
         ("登记异议", f"/resolutions/{story.waiting}/object/", {"text": "挡路", "channel": "paper"}),
-        ("答复异议", f"{page}?do=answer", {"orders": [1], "upheld": "upheld", "reason": "确实挡路"}),
+        ("答复异议", f"{url}?do=answer", {"orders": [1], "upheld": "upheld", "reason": "确实挡路"}),
     )
-    for label, address, typed in steps:
-        assert read_filled_button(keeper.get(page).text) == (label, address)
+
+    for label, address, form_values in steps:
+        assert read_filled_button(keeper.get(url).text) == (label, address)
         assert keeper.get(address).status_code == 200
-        assert keeper.post(address, typed).url == page
-    shown = keeper.get(page).text
-    assert ("已撤销" in shown, read_filled_button(shown)) == (True, None)
+        assert keeper.post(address, form_values).url == url
+
+    final_page = keeper.get(url).text
+    assert ("已撤销" in final_page, read_filled_button(final_page)) == (True, None)
 
 
 def test_the_list_is_filtered_by_state_and_unit(story: Story, keeper: Client) -> None:
@@ -47,8 +49,9 @@ def test_the_list_is_filtered_by_state_and_unit(story: Story, keeper: Client) ->
 
 
 def test_a_meeting_that_was_held_asks_for_its_minutes_first(story: Story, keeper: Client) -> None:
-    page = f"/desk/meetings/{story.council}/"
-    assert read_filled_button(keeper.get(page).text) == ("公布纪要", f"{page}?do=minutes")
-    keeper.post(page, {"do": "minutes", "text": "划线。", "based_on": 0})
-    assert read_filled_button(keeper.get(page).text) == ("确认纪要", f"{page}?do=confirm")
-    assert keeper.get(f"{page}?do=minutes").url == page
+    url = f"/desk/meetings/{story.council}/"
+    assert read_filled_button(keeper.get(url).text) == ("公布纪要", f"{url}?do=minutes")
+
+    keeper.post(url, {"do": "minutes", "text": "划线。", "based_on": 0})
+    assert read_filled_button(keeper.get(url).text) == ("确认纪要", f"{url}?do=confirm")
+    assert keeper.get(f"{url}?do=minutes").url == url

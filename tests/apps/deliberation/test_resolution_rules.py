@@ -1,4 +1,4 @@
-"""The days of a resolution that was passed on the evening of 24 November and hangs until 9 December."""
+"""The dates of a resolution that was passed on the evening of 24 November and is posted until 9 December."""
 
 from __future__ import annotations
 
@@ -15,13 +15,13 @@ def wall(text):
     return datetime.fromisoformat(f"2026-{text}+08:00").astimezone(UTC)
 
 
-def step(state, verb, at="11-25T10:00", **fact):
-    return resolution.apply_resolution_entry(state, EntryData(verb, "login:x", "", wall(at), fact))
+def step(state, verb, at="11-25T10:00", **facts):
+    return resolution.apply_resolution_entry(state, EntryData(verb, "login:x", "", wall(at), facts))
 
 
 def with_duty(due="2026-12-01", budget=0, passed_at="11-24T19:30"):
-    fact = {"text": "装灯", "meeting": "M", "motion": "m", "passed_at": str(wall(passed_at)), "matters": []}
-    state = step(None, "resolution_passed", **fact)
+    facts = {"text": "装灯", "meeting": "M", "motion": "m", "passed_at": str(wall(passed_at)), "matters": []}
+    state = step(None, "resolution_passed", **facts)
     return step(state, "duty_set", duty="d", owner="物业", number="", what="装灯", due=due, budget=budget)
 
 
@@ -32,9 +32,10 @@ def posted(at="11-24T20:00", **duty):
 def test_a_duty_is_due_no_earlier_than_the_day_of_the_vote_and_costs_nothing_or_more():
     duty = with_duty("2026-11-24", passed_at="11-24T00:30").duties["d"]
     assert (duty.due, duty.budget, with_duty(budget=500_00).duties["d"].budget) == (date(2026, 11, 24), 0, 500_00)
-    for wrong, words in (({"due": "2026-11-23"}, "不能早于决议通过"), ({"budget": -1}, "不能为负数")):
-        with pytest.raises(Refusal, match=words):
-            with_duty(passed_at="11-24T00:30", **wrong)
+
+    for mistake, message in (({"due": "2026-11-23"}, "不能早于决议通过"), ({"budget": -1}, "不能为负数")):
+        with pytest.raises(Refusal, match=message):
+            with_duty(passed_at="11-24T00:30", **mistake)
 
 
 @pytest.mark.parametrize(
@@ -48,11 +49,12 @@ def test_it_hangs_between_the_vote_and_now(accepted, refused):
 
 def test_it_comes_into_force_on_the_day_the_posting_is_over():
     assert step(posted(), "resolution_in_force", "12-09T00:00").in_force_at == wall("12-09T00:00")
-    for state, at, words in (
+
+    for state, at, message in (
         (posted(), "12-08T23:59:59", "至 12月9日 届满"),
         (with_duty(), "12-31T10:00", "先张贴公示"),
     ):
-        with pytest.raises(Refusal, match=words):
+        with pytest.raises(Refusal, match=message):
             step(state, "resolution_in_force", at)
 
 
@@ -65,9 +67,11 @@ def test_every_objection_is_answered_before_it_comes_into_force():
     state = posted()
     for order in (1, 2):
         state = step(state, "objection_raised", order=order, text={"sealed": ""}, channel="web", due="2026-12-02")
+
     assert state.objections[1].due_on == date(2026, 12, 2)
-    for order, waiting in ((2, 2), (1, 1)):
-        with pytest.raises(Refusal, match=f"还有 {waiting} 条异议"):
+
+    for order, unanswered_count in ((2, 2), (1, 1)):
+        with pytest.raises(Refusal, match=f"还有 {unanswered_count} 条异议"):
             step(state, "resolution_in_force", "12-09T10:00")
         state = step(state, "objection_answered", order=order, reason="查过了", upheld=False)
     assert step(state, "resolution_in_force", "12-09T10:00").state == "in_force"
@@ -82,6 +86,6 @@ def test_only_a_day_before_it_is_owed_is_put_off_and_only_to_one_on_which_it_is(
         return step(state, "duty_put_off", duty="d", due=due).duties["d"].due
 
     assert put_off(before, first) == date.fromisoformat(first)
-    for was, due in ((first, "2026-12-31"), ("2026-12-01", before)):
+    for old_due, due in ((first, "2026-12-31"), ("2026-12-01", before)):
         with pytest.raises(Refusal, match="不能修改分工和时限"):
-            put_off(was, due)
+            put_off(old_due, due)

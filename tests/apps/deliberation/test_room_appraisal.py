@@ -19,25 +19,38 @@ pytestmark = pytest.mark.django_db
 
 def test_whoever_spoke_judges_what_was_done(story: Story) -> None:
     now = timezone.now()
-    how = {"by": story.keeper}
-    then = now - timedelta(days=5)
+    as_keeper = {"by": story.keeper}
+    five_days_ago = now - timedelta(days=5)
     start = now - timedelta(hours=1)
-    publish_event(MatterDelivered(story.matter, then))
+    publish_event(MatterDelivered(story.matter, five_days_ago))
     number = meetings.create_meeting(
-        procedure="appraisal", title="停车评议", place=story.place, convenor=story.committee, now=then, **how
+        procedure="appraisal",
+        title="停车评议",
+        place=story.place,
+        convenor=story.committee,
+        now=five_days_ago,
+        **as_keeper,
     ).thread.number
-    meetings.add_agenda_item(number=number, title="车位线", about=story.matter, purpose="evaluate", now=then, **how)
-    meetings.call_meeting(number=number, starts_at=start, room="二楼", now=then, **how)
-    meetings.record_notice_posted(number=number, posted_at=then, where="公开栏", now=then, **how)
+    meetings.add_agenda_item(
+        number=number, title="车位线", about=story.matter, purpose="evaluate", now=five_days_ago, **as_keeper
+    )
+    meetings.call_meeting(number=number, starts_at=start, room="二楼", now=five_days_ago, **as_keeper)
+    meetings.record_notice_posted(
+        number=number, posted_at=five_days_ago, where="公开栏", now=five_days_ago, **as_keeper
+    )
     keeper = signed_in("gh-colleague", "secretary", Place.objects.get(path="BG/GH/"))
-    room = f"/desk/meetings/{number}/room/"
-    for what, sent in (("come", {"who": "王桂芳"}), ("open", {})):
-        assert keeper.post(f"{room}{what}/", sent).status_code == 302
-    assert "划车位线" in keeper.get(room).content.decode()
+    room_url = f"/desk/meetings/{number}/room/"
+
+    for action, form_values in (("come", {"who": "王桂芳"}), ("open", {})):
+        assert keeper.post(f"{room_url}{action}/", form_values).status_code == 302
+    assert "划车位线" in keeper.get(room_url).content.decode()
+
     duty = Duty.objects.get(number=story.matter).uuid
-    sent = {"item": 1, "duty": duty, "who": "1", "heard": "1"}
-    refused = keeper.post(f"{room}appraise/", sent)
-    assert (refused.status_code, "满意度请选择 1 至 5" in refused.content.decode()) == (422, True)
-    assert keeper.post(f"{room}appraise/", {**sent, "satisfied": 2}).status_code == 302
-    assert [(one.heard, one.solved, one.satisfied) for one in Appraisal.objects.all()] == [(True, False, 2)]
-    assert "认为未解决，满意度 2 分" in keeper.get(room).content.decode()
+    form_values = {"item": 1, "duty": duty, "who": "1", "heard": "1"}
+    response = keeper.post(f"{room_url}appraise/", form_values)
+    assert (response.status_code, "满意度请选择 1 至 5" in response.content.decode()) == (422, True)
+    assert keeper.post(f"{room_url}appraise/", {**form_values, "satisfied": 2}).status_code == 302
+    assert [(appraisal.heard, appraisal.solved, appraisal.satisfied) for appraisal in Appraisal.objects.all()] == [
+        (True, False, 2)
+    ]
+    assert "认为未解决，满意度 2 分" in keeper.get(room_url).content.decode()

@@ -1,4 +1,4 @@
-"""The page of the room without JavaScript: a whole evening with plain forms, and what is refused stays as typed."""
+"""The meeting room page without JavaScript: a whole meeting with plain forms; refused input is kept."""
 
 from __future__ import annotations
 
@@ -23,40 +23,50 @@ pytestmark = pytest.mark.django_db
 
 def test_an_evening_with_plain_forms():
     evening = begin()
+
     assert "宣布开会" in evening.page()
-    for typed in ("lcm", "沈国", "gx", "范建平", "汤玉兰"):
-        assert evening.does("come", who=typed).endswith("?on=come#come")
+    for name_query in ("lcm", "沈国", "gx", "范建平", "汤玉兰"):
+        assert evening.does("come", who=name_query).endswith("?on=come#come")
     assert evening.does("open")
+
     page = evening.page()
     assert all(f"<dd><b>{figure}</b></dd>" in page for figure in (6, 5, 4)), "entitled, present, needed"
     assert evening.does("say", item=1, who="2+").endswith("?item=1&on=say#say")
+
     evening.does("say", item=1, who="3-")
     assert "还有 2 人等待发言" in moved(evening)
-    for who in ("2", "3"):
-        evening.does("say", item=1, who=who, words="说完了", usual="speech", seconds=95)
+
+    for seat_number in ("2", "3"):
+        evening.does("say", item=1, who=seat_number, words="说完了", usual="speech", seconds=95)
     assert list(Speech.objects.order_by("pk").values_list("state", "side", "seconds")) == [
         ("spoken", "for", 95),
         ("spoken", "against", 95),
     ]
+
     evening.does("vote", item=1)
     assert "多于在场有表决权的 5 人" in evening.does("count", item=1, hand_yes=9)
+
     evening.does("count", item=1, hand_yes=2, hand_no=1, secret_issued=2, secret_yes=2)
     assert Motion.objects.get().state == "passed"
     assert "北门装道闸</textarea>" in evening.page(), "the result begins with what was voted"
+
     evening.does("result", item=1, text="北门装道闸")
     assert "尚无结果" in evening.does("end")
+
     evening.does("result", item=2, postponed="1")
     evening.does("end", summary="装道闸")
-    assert [one.state for one in Meeting.objects.order_by("pk")] == ["held", "wanted"]
+    assert [meeting.state for meeting in Meeting.objects.order_by("pk")] == ["held", "wanted"]
     assert "会议已结束" in evening.page()
     assert list(checks.run_integrity_checks()) == []
 
 
 def moved(evening) -> str:
-    """A motion with its seconder; the debate is not over while somebody waits."""
+    """Move and second a motion, try to close the debate, and return the response."""
     assert "请选择动议人" in evening.does("move", item=1, text="北门装道闸")
+
     evening.does("move", item=1, who="1", text="北门装道闸")
     assert "为自己的动议附议" in evening.does("second", item=1, who="1")
+
     evening.does("second", item=1, who="4")
     return evening.does("vote", item=1)
 
@@ -66,6 +76,7 @@ def test_what_is_refused_stands_beside_what_was_typed():
     evening.does("come", who="陆春梅")
     evening.does("open")
     page = evening.does("say", item=2, who="9", words="车位不够", usual="speech")
+
     assert "“9”尚未签到" in page
     assert 'value="9"' in page
     assert ">车位不够</textarea>" in page
@@ -73,6 +84,7 @@ def test_what_is_refused_stands_beside_what_was_typed():
     assert "陆春梅 已签到" in evening.does("come", who="陆春")
     assert Attendance.objects.count() == 1
     assert evening.keeper.post(f"{evening.address}nothing/").status_code == 404
+
     stranger = signed_in("yx-worker", "secretary", evening.town.yx)
     assert stranger.get(evening.address).status_code == 404
 
@@ -80,11 +92,14 @@ def test_what_is_refused_stands_beside_what_was_typed():
 def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
     evening = begin()
     page = evening.does("come", who="3幢20")
+
     assert "相符，请选择" in page
     assert f'name="pick" value="person:{evening.town.wang.uuid}"' in page
+
     evening.does("come", who="3幢20", pick=f"person:{evening.town.wang.uuid}")
     page = evening.does("come", who="路过的人")
     assert "未找到" in page
+
     evening.does("come", who="路过的人", pick="name")
     assert list(Attendance.objects.order_by("pk").values_list("name", "capacity")) == [
         ("王桂芳", "guest"),
@@ -96,35 +111,40 @@ def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
 def test_a_card_that_is_read_or_typed_signs_her_in():
     evening = begin("talk", items=1)
     now = timezone.now()
-    card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
-    evening.does("come", who=f"https://mulin.example/in/card/?t={card.token}")
-    assert "已签到" in evening.does("come", who=card.card.number.lower())
+    issued_card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
+    evening.does("come", who=f"https://mulin.example/in/card/?t={issued_card.token}")
+
+    assert "已签到" in evening.does("come", who=issued_card.card.number.lower())
+
     issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
-    assert "停用" in evening.does("come", who=card.card.number)
+    assert "停用" in evening.does("come", who=issued_card.card.number)
     assert Attendance.objects.get().person == evening.town.wang
 
 
 def test_the_paper_sheet_is_typed_back_in_one_go():
     evening = begin()
-    came = timezone.localtime(evening.began + timedelta(minutes=2))
-    went = came + timedelta(minutes=20)
-    sheet = f"1. 陆春梅 {came:%H:%M}\n沈国强，\n\n3、顾秀英 {came:%H:%M} {went:%H:%M}\n王 3-201\n外地小赵"
+    came_at = timezone.localtime(evening.began + timedelta(minutes=2))
+    left_at = came_at + timedelta(minutes=20)
+    sheet = f"1. 陆春梅 {came_at:%H:%M}\n沈国强，\n\n3、顾秀英 {came_at:%H:%M} {left_at:%H:%M}\n王 3-201\n外地小赵"
     for _time in range(2):
         evening.does("sheet", sheet=sheet)
-    rows = Attendance.objects.order_by("pk")
-    assert [row.name for row in rows] == ["陆春梅", "沈国强", "顾秀英", "王桂芳", "外地小赵"]
-    assert {row.came_at for row in rows} == {came.replace(second=0, microsecond=0)}
-    assert [row.name for row in rows if row.left_at] == ["顾秀英"]
-    page = evening.does("sheet", sheet=f"范建平\n3幢20 {came:%H:%M}")
+
+    attendances = Attendance.objects.order_by("pk")
+
+    assert [attendance.name for attendance in attendances] == ["陆春梅", "沈国强", "顾秀英", "王桂芳", "外地小赵"]
+    assert {attendance.came_at for attendance in attendances} == {came_at.replace(second=0, microsecond=0)}
+    assert [attendance.name for attendance in attendances if attendance.left_at] == ["顾秀英"]
+
+    page = evening.does("sheet", sheet=f"范建平\n3幢20 {came_at:%H:%M}")
     assert "已签到 1 人" in page
-    assert f">3幢20 {came:%H:%M}</textarea>" in page, "only what is left has to be put right"
+    assert f">3幢20 {came_at:%H:%M}</textarea>" in page, "only what is left has to be put right"
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_sheet_is_read_as_people_write():
     lines = list(parse_sign_in_sheet("1、阿依古丽 买买提 3幢201 7：05\n王桂芳\t19:10 20:30\n , \n"))
-    assert [(one.who, one.door) for one in lines] == [("阿依古丽 买买提", "3幢201"), ("王桂芳", "")]
-    assert [f"{one.came:%H:%M}" for one in lines] == ["07:05", "19:10"]
+    assert [(line.who, line.door) for line in lines] == [("阿依古丽 买买提", "3幢201"), ("王桂芳", "")]
+    assert [f"{line.came:%H:%M}" for line in lines] == ["07:05", "19:10"]
     assert f"{lines[1].went:%H:%M}" == "20:30"
 
 
@@ -141,18 +161,23 @@ def test_a_sheet_is_read_as_people_write():
     ],
 )
 def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
-    *_above, one = parse_sign_in_sheet(line)
-    begins = timezone.localtime().replace(hour=19, minute=0)
-    assert (one.who, one.door) == ("王桂芳", "3-201")
-    assert [at and resolve_clock_time_near_meeting(begins, at).time() for at in (one.came, one.went)] == [came, went]
-    assert not went or resolve_clock_time_near_meeting(begins, one.went) > begins
+    *_earlier_lines, parsed_line = parse_sign_in_sheet(line)
+    starts_at = timezone.localtime().replace(hour=19, minute=0)
+
+    assert (parsed_line.who, parsed_line.door) == ("王桂芳", "3-201")
+    assert [
+        clock_time and resolve_clock_time_near_meeting(starts_at, clock_time).time()
+        for clock_time in (parsed_line.came, parsed_line.went)
+    ] == [came, went]
+    assert not went or resolve_clock_time_near_meeting(starts_at, parsed_line.went) > starts_at
 
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():
-    left = "陆春梅、沈国强\n顾秀英 请假\n姓名 门牌 时间"
-    page = begin().does("sheet", sheet=f"{left}\n阿依古丽·买买提\nLi Ming")
-    assert [row.name for row in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
-    assert f">{left}</textarea>" in page
+    unclear_lines = "陆春梅、沈国强\n顾秀英 请假\n姓名 门牌 时间"
+    page = begin().does("sheet", sheet=f"{unclear_lines}\n阿依古丽·买买提\nLi Ming")
+
+    assert [attendance.name for attendance in Attendance.objects.order_by("pk")] == ["阿依古丽·买买提", "Li Ming"]
+    assert f">{unclear_lines}</textarea>" in page
     assert "每行只填一人" in page
 
 
@@ -160,12 +185,16 @@ def test_the_room_says_since_when_too_few_are_there_and_breaks_off():
     evening = begin()
     for name in NAMES[:4]:
         evening.does("come", who=name)
+
     evening.does("open")
+
     assert "符合法定人数" in evening.page()
+
     evening.does("went", who="4")
     page = evening.page()
     assert f"{timezone.localtime():%H:}" in page.partition("起人数不足")[0][-20:]
     assert "应到 6 人，在场 3 人" in page
+
     evening.does("break")
     assert ">改期</a>" in evening.page()
     assert Meeting.objects.get().state == "inquorate"
@@ -175,7 +204,9 @@ def test_a_talk_keeps_voices_and_a_hearing_opinions():
     evening = begin("talk", items=1)
     evening.does("come", who="王桂芳")
     evening.does("open")
+
     assert 'name="usual" value="remark"' in evening.page()
+
     evening.does("say", item=1, who="1", words="门口没有灯", usual="remark")
     evening.does("say", item=1, words="不知道谁说的", usual="remark")
     assert Remark.objects.count() == 2
@@ -187,6 +218,7 @@ def test_a_hearing_keeps_opinions_for_and_against():
     evening.does("come", who="王桂芳")
     evening.does("open")
     evening.does("say", item=1, who="1-", words="我不同意", usual="opinion")
+
     assert Opinion.objects.get().side == "against"
     assert "我不同意" in evening.page()
 
@@ -195,13 +227,15 @@ def test_the_page_asks_little_however_long_the_evening():
     evening = begin(items=3)
     for name in NAMES:
         evening.does("come", who=name)
+
     evening.does("open")
     evening.page()  # fills the caches that all pages share
-    counts = []
+    query_counts = []
     for turn in range(2):
-        for n in range(10):
-            evening.sends("say", item=1 + n % 3, who=str(1 + n % 6), words=f"第{turn}{n}句", how="remark")
-        with CaptureQueriesContext(connection) as asked:
+        for index in range(10):
+            evening.sends("say", item=1 + index % 3, who=str(1 + index % 6), words=f"第{turn}{index}句", how="remark")
+        with CaptureQueriesContext(connection) as queries:
             evening.page()
-        counts.append(len(asked))
-    assert counts[0] == counts[1]
+        query_counts.append(len(queries))
+
+    assert query_counts[0] == query_counts[1]

@@ -1,4 +1,4 @@
-"""What happens in a room now and then: a card held before the camera, somebody sent by a unit, a changed motion."""
+"""Rarer events in a meeting room: a card held to the camera, a unit's delegate, an amended motion."""
 
 from __future__ import annotations
 
@@ -23,15 +23,17 @@ pytestmark = pytest.mark.django_db
 
 def photographed(text: str) -> BytesIO:
     """A QR code as it lies on a table, held a little askew."""
-    drawn = BytesIO()
-    taken = BytesIO()
-    segno.make(text).save(drawn, kind="png", scale=8)
+    qr_png = BytesIO()
+    jpeg = BytesIO()
+    segno.make(text).save(qr_png, kind="png", scale=8)
+
     table = Image.new("RGB", (900, 700), (190, 180, 170))
-    table.paste(Image.open(drawn).convert("RGB"), (250, 180))
-    table.rotate(7).save(taken, "JPEG")
-    taken.name = "card.jpg"
-    taken.seek(0)
-    return taken
+    table.paste(Image.open(qr_png).convert("RGB"), (250, 180))
+    table.rotate(7).save(jpeg, "JPEG")
+
+    jpeg.name = "card.jpg"
+    jpeg.seek(0)
+    return jpeg
 
 
 def opened() -> Evening:
@@ -47,6 +49,7 @@ def test_a_member_who_shows_her_card_to_the_camera_is_counted_as_one():
     card = issue_neighbour_card(evening.people[0], by=SYSTEM, now=timezone.now())
     evening.does("card", photo=photographed(f"https://mulin.example/in/card/?t={card.token}"))
     seat = Attendance.objects.get()
+
     assert (seat.person, seat.capacity) == (evening.people[0], "member")
     assert "无法识别照片中的二维码" in evening.does("card", photo=BytesIO(photo()))
 
@@ -54,11 +57,13 @@ def test_a_member_who_shows_her_card_to_the_camera_is_counted_as_one():
 def test_names_of_the_list_are_pressed_until_everybody_is_there():
     evening = begin()
     page = evening.page()
-    lines = [f"listed:{uuid}" for uuid in Listed.objects.order_by("pk").values_list("uuid", flat=True)]
-    assert f"还有 {len(lines)} 人未到" in page
-    assert all(line in page for line in lines)
-    for line in lines:
-        evening.does("come", pick=line)
+    picks = [f"listed:{uuid}" for uuid in Listed.objects.order_by("pk").values_list("uuid", flat=True)]
+
+    assert f"还有 {len(picks)} 人未到" in page
+    assert all(pick in page for pick in picks)
+
+    for pick in picks:
+        evening.does("come", pick=pick)
     assert list(Attendance.objects.order_by("pk").values_list("name", flat=True)) == list(NAMES)
     assert "人未到" not in evening.page()
     assert "请填写签到人" in evening.does("come")
@@ -68,6 +73,7 @@ def test_whoever_comes_for_a_unit_has_no_vote():
     evening = opened()
     evening.does("unit", who="郑师傅", unit=evening.town.property.uuid)
     seat = Attendance.objects.get(name="郑师傅")
+
     assert (seat.unit, seat.capacity) == (evening.town.property, "unit")
     assert "<dd><b>6</b></dd>" in evening.page()
     assert "请选择所代表的单位" in evening.does("unit", who="郑师傅")
@@ -77,27 +83,29 @@ def test_an_amendment_is_voted_first_and_who_stands_aside_does_not_vote():
     evening = opened()
     evening.does("aside", item=1, who="6")
     assert "有表决权 5 人" in evening.page()
+
     evening.does("move", item=1, who="1", text="北门装道闸")
     evening.does("second", item=1, who="2")
-    main = Motion.objects.get()
-    evening.does("move", item=1, who="3", text="北门、南门都装道闸", motion=main.uuid)
+    main_motion = Motion.objects.get()
+    evening.does("move", item=1, who="3", text="北门、南门都装道闸", motion=main_motion.uuid)
     assert "表决票" in evening.page()
-    ballots = f"/meetings/{evening.number}/paper/ballots/"
-    assert evening.keeper.get(ballots).content.decode().count("北门、南门都装道闸") == 6, "what is voted on first"
+    ballots_url = f"/meetings/{evening.number}/paper/ballots/"
+    assert evening.keeper.get(ballots_url).content.decode().count("北门、南门都装道闸") == 6, "what is voted on first"
+
     evening.does("second", item=1, who="4")
     evening.does("vote", item=1)
     evening.does("count", item=1, hand_yes=4, hand_no=1)
-    main.refresh_from_db()
-    assert (main.text, main.state) == ("北门、南门都装道闸", "moved")
+    main_motion.refresh_from_db()
+    assert (main_motion.text, main_motion.state) == ("北门、南门都装道闸", "moved")
 
     evening.does("vote", item=1)
     assert "5" in evening.does("count", item=1, paper_issued=2, paper_yes=2, secret_issued=4, secret_yes=4)
     evening.does(
         "count", item=1, paper_issued=2, paper_yes=1, paper_no=1, secret_issued=3, secret_yes=2, secret_invalid=1
     )
-    main.refresh_from_db()
-    assert main.state == "passed"
-    assert main.counts.aggregate(yes=Sum("yes"), invalid=Sum("invalid")) == {"yes": 3, "invalid": 1}
+    main_motion.refresh_from_db()
+    assert main_motion.state == "passed"
+    assert main_motion.counts.aggregate(yes=Sum("yes"), invalid=Sum("invalid")) == {"yes": 3, "invalid": 1}
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -108,9 +116,12 @@ def test_a_meeting_without_a_procedure_is_kept_in_the_same_room():
     evening.does("say", item=1, who="1", words="楼道里堆着纸箱", usual="remark")
     evening.does("result", item=1, text="周日一起清")
     evening.does("result", item=2, postponed="1")
+
     assert "请填写会议纪要" in evening.does("end")
+
     evening.does("end", summary="周日上午一起清楼道")
-    assert [one.state for one in Meeting.objects.order_by("pk")] == ["held", "wanted"]
+    assert [meeting.state for meeting in Meeting.objects.order_by("pk")] == ["held", "wanted"]
+
     page = evening.keeper.get(f"/desk/meetings/{evening.number}/").content.decode()
     assert "会后办理" in page
     assert "接下来" not in page

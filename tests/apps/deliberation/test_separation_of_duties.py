@@ -1,4 +1,4 @@
-"""Nobody judges what she reported done, and minutes need other signatures than their writer's."""
+"""Nobody judges work that they reported done, and minutes need signatures other than their writer's."""
 
 from __future__ import annotations
 
@@ -37,19 +37,26 @@ def staff(name: str) -> Viewer:
 
 
 def deliver(story: Story, by: Viewer) -> None:
-    owed = Commitment.objects.get(delivered_at=None, dropped_at=None).uuid
+    commitment_uuid = Commitment.objects.get(delivered_at=None, dropped_at=None).uuid
     unit_actions.deliver_commitment(
-        number=story.matter, commitment=owed, text="划了", photos=[Photo(world.photo())], by=by, now=timezone.now()
+        number=story.matter,
+        commitment=commitment_uuid,
+        text="划了",
+        photos=[Photo(world.photo())],
+        by=by,
+        now=timezone.now(),
     )
 
 
 def appraisal(story: Story) -> dict[str, Any]:
-    how: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
-    how["number"] = meetings.create_meeting(kind="appraisal", title="评议", place=story.place, **how).thread.number
-    meetings.add_agenda_item(title="车位线", about=story.matter, purpose="evaluate", **how)
-    meetings.call_meeting(starts_at=how["now"], room="二楼", **how)
-    seat = meetings.sign_in_attendee(person=Person.objects.get(name="王桂芳"), **how).uuid
-    return {"number": how["number"], "now": how["now"], "item": 1, "seat": seat, **SOLVED}
+    arguments: dict[str, Any] = {"by": story.keeper, "now": timezone.now()}
+    arguments["number"] = meetings.create_meeting(
+        kind="appraisal", title="评议", place=story.place, **arguments
+    ).thread.number
+    meetings.add_agenda_item(title="车位线", about=story.matter, purpose="evaluate", **arguments)
+    meetings.call_meeting(starts_at=arguments["now"], room="二楼", **arguments)
+    seat = meetings.sign_in_attendee(person=Person.objects.get(name="王桂芳"), **arguments).uuid
+    return {"number": arguments["number"], "now": arguments["now"], "item": 1, "seat": seat, **SOLVED}
 
 
 def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
@@ -58,9 +65,11 @@ def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
         evaluations.record_evaluation(
             voice=story.matter, how="phone", by=staff("gh-worker"), now=timezone.now(), **SOLVED
         )
+
     evaluations.record_evaluation(
         voice=story.matter, how="phone", by=staff("gh-colleague"), now=timezone.now(), **SOLVED
     )
+
     assert Matter.objects.get().outcome == "solved"
 
 
@@ -71,7 +80,9 @@ def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
     evaluations.record_evaluation(
         voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False})
     )
+
     assert "已提级办理的事项" in signed_in("unit-gh-property", None, story.place).get("/unit/").content.decode()
+
     unit_actions.accept_matter(number=story.matter, by=staff("gh-worker"), now=now)
     unit_actions.make_commitment(
         number=story.matter, what="重划", due=to_local_date(now), by=staff("gh-colleague"), now=now
@@ -83,11 +94,12 @@ def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
 
 def test_nor_at_a_meeting(story: Story) -> None:
     deliver(story, staff("gh-worker"))
-    said = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
+    appraisal_args = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
     with pytest.raises(Refusal, match="您曾代单位录入"):
-        actions.record_duty_appraisal(by=staff("gh-worker"), **said)
+        actions.record_duty_appraisal(by=staff("gh-worker"), **appraisal_args)
     assert not Appraisal.objects.exists()
-    actions.record_duty_appraisal(by=staff("gh-colleague"), **said)
+
+    actions.record_duty_appraisal(by=staff("gh-colleague"), **appraisal_args)
     assert Evaluation.objects.get().how == "meeting"
 
 
@@ -97,9 +109,10 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
     deliver(story, staff("yx-worker"))
     card = Viewer(ref="login:card", person=str(wang.uuid))
     slip = Viewer(slips=frozenset({story.matter}))
-    for how, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
+    for channel, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
         with pytest.raises(Refusal, match="不参加评价"):
-            evaluations.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
+            evaluations.record_evaluation(voice=story.matter, how=channel, by=by, now=timezone.now(), **SOLVED)
+
     with pytest.raises(Refusal, match="不能参加评议"):
         actions.record_duty_appraisal(
             by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)
@@ -118,10 +131,10 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     judgement = appraisal(story)
     duty = Duty.objects.filter(number=story.matter).earliest("pk")
-    how = {"number": judgement["number"], "by": story.keeper, "now": judgement["now"]}
+    arguments = {"number": judgement["number"], "by": story.keeper, "now": judgement["now"]}
     for seat in (
-        meetings.sign_in_attendee(name="白小雨", **how),
-        meetings.sign_in_attendee(name="老范", unit=duty.owner, **how),
+        meetings.sign_in_attendee(name="白小雨", **arguments),
+        meetings.sign_in_attendee(name="老范", unit=duty.owner, **arguments),
     ):
         with pytest.raises(Refusal, match=r"不能?参加评议"):
             actions.record_duty_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
@@ -129,13 +142,16 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
 
 def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
     Login.objects.filter(username="gh-worker").update(display_name="沈主任")
-    how: dict[str, Any] = {"number": story.council, "by": staff("gh-worker"), "now": timezone.now()}
-    meetings.post_minutes(text="纪要", **how)
+    arguments: dict[str, Any] = {"number": story.council, "by": staff("gh-worker"), "now": timezone.now()}
+    meetings.post_minutes(text="纪要", **arguments)
     with pytest.raises(Refusal, match="无人签字不能确认"):
-        meetings.confirm_minutes(version=1, refused=story.seats[:1], **how)
+        meetings.confirm_minutes(version=1, refused=story.seats[:1], **arguments)
+
     with pytest.raises(Refusal, match="仅由纪要撰写人签字"):
-        meetings.confirm_minutes(version=1, signed=[Attendance.objects.get(name="沈主任").uuid], **how)
-    meetings.confirm_minutes(version=1, signed=story.seats[1:4], refused=story.seats[:1], **how)
+        meetings.confirm_minutes(version=1, signed=[Attendance.objects.get(name="沈主任").uuid], **arguments)
+
+    meetings.confirm_minutes(version=1, signed=story.seats[1:4], refused=story.seats[:1], **arguments)
+
     for page in ("minutes", "paper/minutes"):
         assert (
             "到会 11 人，3 人签字，1 人拒绝签字" in Client().get(f"/meetings/{story.council}/{page}/").content.decode()

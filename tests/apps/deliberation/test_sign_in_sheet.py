@@ -1,4 +1,4 @@
-"""Times on a sign-in sheet are read as everywhere else, and settled by the hour of the meeting."""
+"""Times on a sign-in sheet are parsed as everywhere else; the meeting's hour resolves ambiguous ones."""
 
 from __future__ import annotations
 
@@ -27,6 +27,7 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
 )
 def test_the_times_of_a_line(written: str, came: str, went: str) -> None:
     [line] = parse_sign_in_sheet(f"李 志 强 5-702 {written}")
+
     assert (line.who, line.door) == ("李志强", "5-702")
     assert [f"{resolve_clock_time_near_meeting(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [
         came,

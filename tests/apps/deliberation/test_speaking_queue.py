@@ -10,13 +10,14 @@ from tests.apps.deliberation.room_states import COUNCIL, Rules, seat
 
 
 def turns(rules: Rules) -> list[str]:
-    return [rules.room.speeches[name].seat for name in order_speaking_queue(rules.room, 1, COUNCIL)]
+    return [rules.room.speeches[speech_id].seat for speech_id in order_speaking_queue(rules.room, 1, COUNCIL)]
 
 
 def test_for_and_against_take_turns() -> None:
     rules = Rules()
-    for n, side in ((1, "for"), (2, "for"), (3, "against"), (4, "against")):
-        rules.ask(n, side, at=n)
+    for seat_number, side in ((1, "for"), (2, "for"), (3, "against"), (4, "against")):
+        rules.ask(seat_number, side, at=seat_number)
+
     assert turns(rules) == [seat(1), seat(3), seat(2), seat(4)]
 
 
@@ -25,6 +26,7 @@ def test_who_has_not_spoken_goes_first() -> None:
     rules.speak(1, "for", at=1)
     rules.ask(1, "against", at=2)
     rules.ask(2, "for", at=3)
+
     assert turns(rules) == [seat(2), seat(1)]
 
 
@@ -34,6 +36,7 @@ def test_a_question_does_not_break_the_turns() -> None:
     rules.speak(2, "ask", at=2)
     rules.ask(3, "for", at=3)
     rules.ask(4, "against", at=4)
+
     assert turns(rules) == [seat(4), seat(3)]
 
 
@@ -43,10 +46,13 @@ def test_twice_is_enough_but_a_new_motion_begins_anew() -> None:
     rules.speak(1, "for", at=2)
     with pytest.raises(Refusal, match="2 次"):
         rules.ask(1, "for", at=3)
+
     with pytest.raises(Refusal, match="2 次"):
         rules.speak(1, "for", at=3)
+
     rules.move(2, "装道闸", at=4)
     rules.ask(1, "for", at=5)
+
     assert turns(rules) == [seat(1)]
 
 
@@ -73,16 +79,20 @@ def test_only_who_is_there_speaks_and_a_neutral_chair_does_not() -> None:
 
 def test_the_floor_goes_to_who_was_asked() -> None:
     rules = Rules()
-    first = rules.ask(1, "for", at=1)
+    first_request = rules.ask(1, "for", at=1)
     with pytest.raises(Refusal, match="与排队记录不符"):
-        rules.speak(2, "for", at=2, speech=first)
-    rules.speak(1, "against", at=2, speech=first, seconds=118)
-    spoken = rules.room.speeches[first]
-    assert (spoken.state, spoken.side, spoken.seconds) == ("spoken", "against", 118)
+        rules.speak(2, "for", at=2, speech=first_request)
+
+    rules.speak(1, "against", at=2, speech=first_request, seconds=118)
+    speech = rules.room.speeches[first_request]
+
+    assert (speech.state, speech.side, speech.seconds) == ("spoken", "against", 118)
+
     with pytest.raises(Refusal, match="已发言"):
-        rules.speak(1, "for", at=3, speech=first)
-    second = rules.ask(2, "for", at=4)
-    rules.say("speech_waived", 5, speech=second)
+        rules.speak(1, "for", at=3, speech=first_request)
+
+    second_request = rules.ask(2, "for", at=4)
+    rules.say("speech_waived", 5, speech=second_request)
     assert turns(rules) == []
 
 
@@ -96,15 +106,18 @@ def test_the_same_act_is_said_once() -> None:
 @given(st.lists(st.tuples(st.integers(1, 6), st.sampled_from(["for", "against", "ask"])), max_size=12))
 def test_everybody_who_asked_gets_one_turn_and_nobody_twice_before_another(asks: list[tuple[int, str]]) -> None:
     rules = Rules()
-    for minute, (n, side) in enumerate(asks, 1):
+    for minute, (seat_number, side) in enumerate(asks, 1):
         try:
-            rules.ask(n, side, at=minute)
+            rules.ask(seat_number, side, at=minute)
         except Refusal:
             continue
-    wanted = [rules.room.speeches[name].seat for name in rules.room.list_floor_requests(1)]
-    assert sorted(turns(rules)) == sorted(wanted)
-    got = order_speaking_queue(rules.room, 1, COUNCIL)
-    for minute, name in enumerate(got, 100):  # following the list one by one, each is always the first of what is left
-        assert order_speaking_queue(rules.room, 1, COUNCIL)[0] == name
-        speech = rules.room.speeches[name]
-        rules.say("spoken", minute, item=1, seat=speech.seat, side=speech.side, seconds=1, speech=name, gist=None)
+
+    requesting_seats = [rules.room.speeches[speech_id].seat for speech_id in rules.room.list_floor_requests(1)]
+
+    assert sorted(turns(rules)) == sorted(requesting_seats)
+
+    queue = order_speaking_queue(rules.room, 1, COUNCIL)
+    for minute, speech_id in enumerate(queue, 100):  # after each speech, the next in the queue is first
+        assert order_speaking_queue(rules.room, 1, COUNCIL)[0] == speech_id
+        speech = rules.room.speeches[speech_id]
+        rules.say("spoken", minute, item=1, seat=speech.seat, side=speech.side, seconds=1, speech=speech_id, gist=None)

@@ -1,4 +1,4 @@
-"""The people that a vote stands on, and the numbers that slips and speeches may have."""
+"""Who counts towards a vote, and the limits on option ballots."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from mulin.core.refusals import Refusal
 from tests.apps.deliberation.room_states import COUNCIL, OPENED, Rules, hand
 
 
-def with_one_aside(**more):
+def with_one_aside(**options):
     """Eight of nine are there, and one of them stands aside on item 1."""
-    rules = Rules(8, 9, **more)
+    rules = Rules(8, 9, **options)
     rules.seats(8, conflicts=frozenset({1}))
     return rules
 
@@ -33,20 +33,24 @@ def with_one_aside(**more):
 )
 def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base, item, yes, expected):
     meeting = with_one_aside(procedure=replace(COUNCIL, base=base)).meeting
-    made = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (hand(yes),))
+    vote = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (hand(yes),))
     conflicted, *verdict = expected
-    assert made == Vote(OPENED, (hand(yes),), 9, 8, conflicted, "council@2000-01-01", *verdict)
-    counted = f"在场有表决权的 {verdict[2]} 人" if base == "present" else f"按应到 {verdict[2]} 人计"
-    assert f"{counted}：赞成 {yes} 票，" in vote_counts.describe_vote_verdict(meeting, made)
+
+    assert vote == Vote(OPENED, (hand(yes),), 9, 8, conflicted, "council@2000-01-01", *verdict)
+
+    base_text = f"在场有表决权的 {verdict[2]} 人" if base == "present" else f"按应到 {verdict[2]} 人计"
+    assert f"{base_text}：赞成 {yes} 票，" in vote_counts.describe_vote_verdict(meeting, vote)
 
 
 def test_two_thirds_are_counted_without_those_who_stand_aside():
     rules = with_one_aside()
     rules.leaves(1, 5)
     rules.leaves(2, 10)
+
     assert (
         vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (hand(6),)).counted == 6
     )
+
     with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9 人，在场 6 人，其中回避 1 人，至少需 6 人"):
         vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=10), (hand(5),))
 
@@ -54,8 +58,10 @@ def test_two_thirds_are_counted_without_those_who_stand_aside():
 def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
     meeting = with_one_aside().meeting
     paper = ChannelCount("paper", 1, 1, 0, issued=4)
-    made = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(3), paper))
-    assert (made.passed, vote_counts.count_non_voters(made)) == (True, 2)
+    vote = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(3), paper))
+
+    assert (vote.passed, vote_counts.count_non_voters(vote)) == (True, 2)
+
     with pytest.raises(Refusal, match="共 8 人，多于有表决权的 7 人"):
         vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(4), paper))
 
@@ -63,10 +69,11 @@ def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote(
 def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
     meeting = with_one_aside().meeting
     first, second, last = (
-        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (one,))
-        for one in (hand(1, 2, 3), hand(2, 5), hand(4, 2))
+        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (count,))
+        for count in (hand(1, 2, 3), hand(2, 5), hand(4, 2))
     )
     motion = Motion(1, "装道闸", "", OPENED, vote=last, earlier=((first, ""), (second, "抄错了。")))
+
     assert vote_counts.describe_motion_result(meeting, motion) == (
         "在场有表决权的 7 人：赞成 4 票，反对 2 票，弃权 0 票；通过需 4 票赞成，通过。 另有 1 人在场未表决。 "
         "前次计票（赞成 1 票，反对 2 票，弃权 3 票）因在场人数不符而作废。 "
@@ -76,12 +83,15 @@ def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
 
 def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
     rules = Rules(8, 9)
-    close, clear = (
+    narrow_motion, clear_motion = (
         Motion(1, "", "", OPENED, vote=vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED, (hand(yes),)))
         for yes in (4, 5)
     )
     rules.leaves(8, 0)
-    assert [bool(vote_counts.find_reason_vote_is_invalid(rules.meeting, motion)) for motion in (close, clear)] == [
+
+    assert [
+        bool(vote_counts.find_reason_vote_is_invalid(rules.meeting, motion)) for motion in (narrow_motion, clear_motion)
+    ] == [
         True,
         False,
     ]
@@ -114,14 +124,16 @@ def slips(rules, *ticks, at=5):
 def test_a_slip_ticks_listed_options_up_to_the_most():
     assert slips(listed(), [1, 3]).slips == ((1, 3),)
     assert [slips(listed(most), [1, 2, 3]).returned for most in (0, 3)] == [1, 1]
-    for ticks, words in (
+
+    for ticks, message in (
         ([0], "不存在的选项序号"),
         ([4], "不存在的选项序号"),
         ([1, 1], "重复的序号"),
         ([1, 2, 3], "超过 2 项"),
     ):
-        with pytest.raises(Refusal, match=words):
+        with pytest.raises(Refusal, match=message):
             slips(listed(), ticks)
+
     for most in (-1, 4):
         with pytest.raises(Refusal, match="不能超过选项总数"):
             listed(most)
@@ -130,7 +142,9 @@ def test_a_slip_ticks_listed_options_up_to_the_most():
 def test_no_more_slips_come_back_than_could_vote_when_the_list_was_made():
     rules = listed()
     rules.leaves(1, 6)
+
     assert slips(rules, *[[1]] * 6, "void", at=7).returned == 7
+
     with pytest.raises(Refusal, match="8 张，多于有表决权的 7 人"):
         slips(rules, [2], at=7)
     with pytest.raises(Refusal, match="已重新设置"):
@@ -143,7 +157,10 @@ def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
     for number in (0, 4):
         with pytest.raises(Refusal, match=f"第 {number} 张不存在"):
             rules.say("slip_corrected", 6, item=1, slip=number, ticks=[1])
+
     for number, ticks in ((1, [2, 3]), (3, "struck")):
         rules.say("slip_corrected", 6, item=1, slip=number, ticks=ticks)
-    held = option_ballots.get_spending_option_poll(rules.room, 1)
-    assert (held.slips, held.returned) == (((2, 3), (2,), "struck"), 2)
+
+    poll = option_ballots.get_spending_option_poll(rules.room, 1)
+
+    assert (poll.slips, poll.returned) == (((2, 3), (2,), "struck"), 2)

@@ -34,6 +34,7 @@ def test_a_diary(s: Scene) -> None:
     note = entries.DiaryInput("王阿婆说灯坏了", s.world.gh, s.now, s.now)
     s.do(entries.save_diary_entry, note=note, by=s.worker)
     s.do(entries.save_note_as_voice, note=entries.DiaryInput("路灯不亮", place, s.now, s.now), by=s.worker)
+
     s.party("author", s.worker)
     s.party("successor", s.colleague)
     s.do(

@@ -1,4 +1,4 @@
-"""The diary: kept once, changed within a day, read by nobody else, drawn from, struck when somebody is forgotten."""
+"""Diary entries: saved once, editable for a day, private to their author, a source of voices, redacted on erasure."""
 
 from __future__ import annotations
 
@@ -33,19 +33,20 @@ from tests.world import NOON, World, later, photo
 DAY = timedelta(days=1)
 
 
-def note(world: World, text: str = "楼道灯不亮", **more: object) -> DiaryInput:
-    kept = {"heard_at": NOON, "written_at": NOON, "door": "3-201", "community": world.gh} | more
-    return DiaryInput(text=text, **kept)  # type: ignore[arg-type]
+def note(world: World, text: str = "楼道灯不亮", **overrides: object) -> DiaryInput:
+    fields = {"heard_at": NOON, "written_at": NOON, "door": "3-201", "community": world.gh} | overrides
+    return DiaryInput(text=text, **fields)  # type: ignore[arg-type]
 
 
 def texts(rows: object) -> list[str]:
-    return [row.text for row in rows]  # type: ignore[attr-defined]
+    return [entry.text for entry in rows]  # type: ignore[attr-defined]
 
 
 def test_the_same_entry_sent_again_is_one_entry(world: World) -> None:
-    one = note(world, settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)))
+    diary_note = note(world, settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)))
     for _ in range(3):
-        entries.save_diary_entry(note=one, by=world.worker, now=NOON)
+        entries.save_diary_entry(note=diary_note, by=world.worker, now=NOON)
+
     assert (DiaryEntry.objects.count(), DiaryThing.objects.count(), Entry.objects.count()) == (1, 1, 0)
     assert DiaryEntry.objects.get().place == world.door
 
@@ -59,57 +60,68 @@ def test_entries_stand_in_the_order_in_which_things_were_heard(world: World) -> 
 
 
 def test_later_words_of_one_phone_replace_its_earlier_ones_and_these_do_not_come_back(world: World) -> None:
-    one = note(world, "先写的")
-    entries.save_diary_entry(note=one, by=world.worker, now=NOON)
-    two = replace(
-        one,
+    first_version = note(world, "先写的")
+    entries.save_diary_entry(note=first_version, by=world.worker, now=NOON)
+    second_version = replace(
+        first_version,
         text="改过的",
         written_at=later(minutes=2),
         replaces=(NOON,),
         door="3-202",
         settled=Resolution("watched", whom="物业", due_on=date(2026, 3, 5)),
     )
-    for sent in (two, one, two):
-        entry = entries.save_diary_entry(note=sent, by=world.worker, now=later(minutes=3))
+    for version in (second_version, first_version, second_version):
+        entry = entries.save_diary_entry(note=version, by=world.worker, now=later(minutes=3))
+
     assert texts(DiaryEntry.objects.all()) == ["改过的"]
     assert (entry.door, entry.additions.count(), entry.things.count()) == ("3-202", 0, 1)
-    after = note(world, "两天后才连上", written_at=later(minutes=9), uuid=one.uuid, replaces=(NOON, later(minutes=2)))
+
+    late_version = note(
+        world, "两天后才连上", written_at=later(minutes=9), uuid=first_version.uuid, replaces=(NOON, later(minutes=2))
+    )
     for _ in range(2):
-        entries.save_diary_entry(note=after, by=world.worker, now=later(days=2))
+        entries.save_diary_entry(note=late_version, by=world.worker, now=later(days=2))
     assert texts(DiaryEntry.objects.all()) == ["改过的"]
     assert texts(DiaryAddition.objects.all()) == ["两天后才连上"]
 
 
 @pytest.mark.parametrize("minutes", [-5, 5])
 def test_words_that_were_not_before_her_are_never_overwritten(world: World, minutes: int) -> None:
-    """A phone that is wrong about the time, or was without a connection, against what the tablet put right."""
-    first = note(world, "灯不亮")
-    entry = entries.save_diary_entry(note=first, by=world.worker, now=NOON)
-    place = {"community": world.gh, "door": "3-201", "heard_at": NOON}
+    """A phone with a wrong clock, or one that was offline, must not overwrite an edit made on the tablet."""
+    first_version = note(world, "灯不亮")
+    entry = entries.save_diary_entry(note=first_version, by=world.worker, now=NOON)
+    unchanged_fields = {"community": world.gh, "door": "3-201", "heard_at": NOON}
     entries.update_diary_entry(
-        uuid=entry.uuid, text="灯不亮，平板上改的", by=world.worker, now=later(minutes=1), **place
+        uuid=entry.uuid, text="灯不亮，平板上改的", by=world.worker, now=later(minutes=1), **unchanged_fields
     )
     entries.save_diary_entry(
-        note=first, by=world.worker, now=later(minutes=2)
+        note=first_version, by=world.worker, now=later(minutes=2)
     )  # the phone never heard that it had arrived
-    mine = replace(first, text="灯不亮，手机上改的", written_at=later(minutes=minutes), replaces=(NOON,))
+    phone_version = replace(
+        first_version, text="灯不亮，手机上改的", written_at=later(minutes=minutes), replaces=(NOON,)
+    )
     for _ in range(2):
-        entries.save_diary_entry(note=mine, by=world.worker, now=later(minutes=9))
+        entries.save_diary_entry(note=phone_version, by=world.worker, now=later(minutes=9))
+
     entry.refresh_from_db()
+
     assert (entry.text, texts(entry.additions.all())) == ("灯不亮，平板上改的", ["灯不亮，手机上改的"])
 
 
 def test_a_form_opened_before_another_change_is_told_so_and_keeps_its_words(world: World) -> None:
     entry = entries.save_diary_entry(note=note(world), by=world.worker, now=timezone.now())
     client = signed_in("gh-worker", "worker", world.gh)
-    page = f"/desk/diary/{entry.uuid}/"
-    seen = re.findall(r'name="seen" value="([0-9a-f]{64})"', client.get(f"{page}?do=change").content.decode())
-    typed = {"seen": seen, "community": world.gh.path, "heard_at": "2026-03-02T12:00"}
-    assert client.post(f"{page}change/", typed | {"text": "平板"}).status_code == 302
-    late = client.post(f"{page}change/", typed | {"text": "手机"})
-    assert late.status_code == 422
-    assert "其他设备" in late.content.decode()
-    assert "手机" in late.content.decode()
+    url = f"/desk/diary/{entry.uuid}/"
+    digests = re.findall(r'name="seen" value="([0-9a-f]{64})"', client.get(f"{url}?do=change").content.decode())
+    form_values = {"seen": digests, "community": world.gh.path, "heard_at": "2026-03-02T12:00"}
+
+    assert client.post(f"{url}change/", form_values | {"text": "平板"}).status_code == 302
+
+    stale_response = client.post(f"{url}change/", form_values | {"text": "手机"})
+    assert stale_response.status_code == 422
+    assert "其他设备" in stale_response.content.decode()
+    assert "手机" in stale_response.content.decode()
+
     entry.refresh_from_db()
     assert entry.text == "平板"
 
@@ -120,9 +132,11 @@ def test_words_are_changed_within_a_day_and_only_added_to_afterwards(world: Worl
     entries.update_diary_entry(text="三楼的灯不亮", now=NOON + DAY, **change)
     with pytest.raises(Refusal):
         entries.update_diary_entry(text="改不了了", now=NOON + DAY + timedelta(seconds=1), **change)
+
     entries.append_to_diary_entry(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
     entries.append_to_diary_entry(uuid=entry.uuid, text="修好了", by=world.worker, now=later(days=9), key="k")
     entry.refresh_from_db()
+
     assert (entry.text, entry.place.name, texts(entry.additions.all())) == ("三楼的灯不亮", "3 幢 202", ["修好了"])
 
 
@@ -152,28 +166,31 @@ def test_a_door_nobody_knows_is_kept_as_it_was_typed_and_makes_no_place(world: W
 
 
 def test_a_line_of_keywords_finds_its_door_and_who_is_meant_there(world: World) -> None:
-    said = "3幢201王奶奶 水管漏 已联系物业"
-    entry = entries.save_diary_entry(note=note(world, said, door=""), by=world.worker, now=NOON)
-    assert (entry.text, entry.door, entry.place) == (said, "3幢201", world.door)
-    assert queries.guess_mentioned_person(queries.list_residents_at_diary_address(entry, world.worker)[1], said) == [
+    text = "3幢201王奶奶 水管漏 已联系物业"
+    entry = entries.save_diary_entry(note=note(world, text, door=""), by=world.worker, now=NOON)
+
+    assert (entry.text, entry.door, entry.place) == (text, "3幢201", world.door)
+    assert queries.guess_mentioned_person(queries.list_residents_at_diary_address(entry, world.worker)[1], text) == [
         world.wang
     ]
-    elsewhere = entries.save_diary_entry(note=note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON)
-    assert (elsewhere.door, elsewhere.place) == ("", world.gh)
+
+    unknown_door_entry = entries.save_diary_entry(note=note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON)
+    assert (unknown_door_entry.door, unknown_door_entry.place) == ("", world.gh)
 
 
 def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
-    one = note(world, "仅自己可见", settled=Resolution("watched", due_on=date(2026, 3, 5)))
-    entry = entries.save_diary_entry(note=one, by=world.worker, now=NOON)
-    thing = entry.things.get().uuid
-    for other in (world.colleague, world.stranger, world.callback, world.clerk, world.unit, SYSTEM):
+    diary_note = note(world, "仅自己可见", settled=Resolution("watched", due_on=date(2026, 3, 5)))
+    entry = entries.save_diary_entry(note=diary_note, by=world.worker, now=NOON)
+    thing_uuid = entry.things.get().uuid
+    for other_viewer in (world.colleague, world.stranger, world.callback, world.clerk, world.unit, SYSTEM):
         for purpose in ("read", "list", "search", "print", "export"):
-            assert not gate.filter_visible(DiaryEntry.objects.all(), other, purpose).exists()
-        assert not queries.load_due_diary_items(queries.select_open_diary_items(other), today=date(2026, 3, 9))
+            assert not gate.filter_visible(DiaryEntry.objects.all(), other_viewer, purpose).exists()
+        assert not queries.load_due_diary_items(queries.select_open_diary_items(other_viewer), today=date(2026, 3, 9))
+
     for act in (
-        lambda by: entries.save_diary_entry(note=replace(one, text="抢来的"), by=by, now=NOON),
+        lambda by: entries.save_diary_entry(note=replace(diary_note, text="抢来的"), by=by, now=NOON),
         lambda by: entries.append_to_diary_entry(uuid=entry.uuid, text="多嘴", by=by, now=NOON),
-        lambda by: entries.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=by, now=NOON),
+        lambda by: entries.mark_diary_item_done(uuid=entry.uuid, thing=thing_uuid, by=by, now=NOON),
         lambda by: entries.tag_diary_entry(uuid=entry.uuid, people=[], household="", by=by, now=NOON),
         lambda by: entries.create_voice_from_diary_entry(
             uuid=entry.uuid, words="灯", place=world.door, person=None, by=by, now=NOON
@@ -181,6 +198,7 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
     ):
         with pytest.raises(Http404):
             act(world.colleague)
+
     assert (texts(DiaryEntry.objects.all()), Voice.objects.count()) == (["仅自己可见"], 0)
 
 
@@ -188,14 +206,25 @@ def test_what_is_late_stands_on_top_until_it_is_done(world: World) -> None:
     for text, day in (("后", 9), ("先", 3)):
         settled = Resolution("watched", whom="物业", due_on=date(2026, 3, day))
         entries.save_diary_entry(note=note(world, text, settled=settled), by=world.worker, now=NOON)
-    again = entries.save_diary_entry(note=note(world, "回头", follow_on=date(2026, 3, 5)), by=world.worker, now=NOON)
-    due = queries.load_due_diary_items(queries.select_open_diary_items(world.worker), today=date(2026, 3, 6))
-    assert [(one.entry.text, one.late) for one in due] == [("先", True), ("回头", True), ("后", False)]
-    entries.mark_diary_item_done(uuid=due[0].entry.uuid, thing=due[0].thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
-    entries.mark_diary_item_done(uuid=again.uuid, thing=None, by=world.worker, now=NOON)
+
+    follow_up_entry = entries.save_diary_entry(
+        note=note(world, "回头", follow_on=date(2026, 3, 5)), by=world.worker, now=NOON
+    )
+    due_items = queries.load_due_diary_items(queries.select_open_diary_items(world.worker), today=date(2026, 3, 6))
+
+    assert [(due_item.entry.text, due_item.late) for due_item in due_items] == [
+        ("先", True),
+        ("回头", True),
+        ("后", False),
+    ]
+
+    entries.mark_diary_item_done(uuid=due_items[0].entry.uuid, thing=due_items[0].thing.uuid, by=world.worker, now=NOON)  # type: ignore[union-attr]
+    entries.mark_diary_item_done(uuid=follow_up_entry.uuid, thing=None, by=world.worker, now=NOON)
     assert [
-        one.entry.text
-        for one in queries.load_due_diary_items(queries.select_open_diary_items(world.worker), today=date(2026, 3, 6))
+        due_item.entry.text
+        for due_item in queries.load_due_diary_items(
+            queries.select_open_diary_items(world.worker), today=date(2026, 3, 6)
+        )
     ] == ["后"]
 
 
@@ -209,7 +238,9 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
         )
         for words in ("灯不亮", "石阶松了", "灯不亮")
     ]
-    assert [one.voice.pk for one in entry.drawn.order_by("pk")] == [slips[0].voice.pk, slips[1].voice.pk]
+
+    assert [link.voice.pk for link in entry.drawn.order_by("pk")] == [slips[0].voice.pk, slips[1].voice.pk]
+
     voice = slips[0].voice
     assert (voice.channel, voice.words.text, voice.speaker, voice.heard_at) == (
         "diary",
@@ -217,9 +248,10 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
         world.wang,
         entry.heard_at,
     )
-    said = " ".join(Entry.objects.values_list("payload", flat=True))
-    assert str(entry.uuid) not in said
-    assert "债" not in said
+
+    payloads = " ".join(Entry.objects.values_list("payload", flat=True))
+    assert str(entry.uuid) not in payloads
+    assert "债" not in payloads
     assert not [one for check in checks.list_integrity_checks() for one in check.run() if not isinstance(one, int)]
 
 
@@ -229,54 +261,66 @@ def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
         uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
     )
     DiaryEntry.objects.update(author=world.colleague.ref)
-    check = next(one for one in checks.list_integrity_checks() if one.name == "民情日记")
-    assert ["不是从这本日记里提出来的" in one.what for one in check.run() if not isinstance(one, int)] == [True]
+    check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
+
+    assert ["不是从这本日记里提出来的" in finding.what for finding in check.run() if not isinstance(finding, int)] == [
+        True
+    ]
 
 
 def test_words_are_found_in_ones_own_diary_alone(world: World) -> None:
     for by in (world.worker, world.colleague):
         entry = entries.save_diary_entry(note=note(world, f"灯不亮 {by.name}"), by=by, now=NOON)
         entries.append_to_diary_entry(uuid=entry.uuid, text="后来装了感应灯", by=by, now=NOON)
+
     for words in ("不亮", "感应", "灯", "3-201"):
         assert texts(queries.search_diary_entries(world.worker, words)) == [f"灯不亮 {world.worker.name}"]
     assert not queries.search_diary_entries(world.clerk, "灯")
 
 
 def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
-    tagged = entries.save_diary_entry(note=note(world, "3-201 王桂芳摔了一跤"), by=world.worker, now=NOON)
-    entries.tag_diary_entry(uuid=tagged.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
-    named = entries.save_diary_entry(note=note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON)
-    entries.append_to_diary_entry(uuid=named.uuid, text="王桂芳出院了", by=world.worker, now=NOON)
-    part = personal_data.find_personal_data_store("diary")
-    assert part
-    rows = list(part.lines(world.wang))
-    assert len(rows) == 2
-    assert not [row for row in rows if "摔" in row.text or "病" in row.text]
-    assert part.erase(world.wang, SYSTEM, NOON).gone == 2
+    tagged_entry = entries.save_diary_entry(note=note(world, "3-201 王桂芳摔了一跤"), by=world.worker, now=NOON)
+    entries.tag_diary_entry(
+        uuid=tagged_entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON
+    )
+    naming_entry = entries.save_diary_entry(
+        note=note(world, "听李志强说王桂芳病了", door="3-202"), by=world.worker, now=NOON
+    )
+    entries.append_to_diary_entry(uuid=naming_entry.uuid, text="王桂芳出院了", by=world.worker, now=NOON)
+    store = personal_data.find_personal_data_store("diary")
+
+    assert store
+
+    lines = list(store.lines(world.wang))
+    assert len(lines) == 2
+    assert not [line for line in lines if "摔" in line.text or "病" in line.text]
+    assert store.erase(world.wang, SYSTEM, NOON).gone == 2
     assert texts(DiaryEntry.objects.order_by("pk")) == ["某人摔了一跤", "听李志强说某人病了"]
     assert texts(DiaryAddition.objects.all()) == ["某人出院了"]
-    tagged.refresh_from_db()
-    assert (tagged.door, tagged.place, tagged.people.count()) == ("", world.gh, 0)
-    assert not list(part.lines(world.wang))
+
+    tagged_entry.refresh_from_db()
+    assert (tagged_entry.door, tagged_entry.place, tagged_entry.people.count()) == ("", world.gh, 0)
+    assert not list(store.lines(world.wang))
     assert not queries.search_diary_entries(world.worker, "王桂芳")
 
 
 def test_a_diary_goes_after_ten_years(world: World) -> None:
-    old = entries.save_diary_entry(note=note(world, "十年前"), by=world.worker, now=NOON)
+    old_entry = entries.save_diary_entry(note=note(world, "十年前"), by=world.worker, now=NOON)
     entries.create_voice_from_diary_entry(
-        uuid=old.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
+        uuid=old_entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
     )
     entries.save_diary_entry(note=note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653))
-    before = Findable.objects.count()
-    gone = {
-        name: went
-        for name, went in retention.delete_all_expired(now=later(days=3653, seconds=1))
+    findable_count = Findable.objects.count()
+    deleted_counts = {
+        name: count
+        for name, count in retention.delete_all_expired(now=later(days=3653, seconds=1))
         if name == "voice.diary"
     }
-    assert gone == {"voice.diary": 1}
+
+    assert deleted_counts == {"voice.diary": 1}
     assert texts(DiaryEntry.objects.all()) == ["昨天"]
     assert not DiaryVoice.objects.exists()
-    assert Findable.objects.count() < before
+    assert Findable.objects.count() < findable_count
 
 
 def test_people_of_elsewhere_are_not_tagged(world: World) -> None:
@@ -285,6 +329,7 @@ def test_people_of_elsewhere_are_not_tagged(world: World) -> None:
         with pytest.raises(Http404):
             entries.tag_diary_entry(uuid=entry.uuid, people=[str(unknown)], household="", by=world.worker, now=NOON)
     households, people = queries.list_residents_at_diary_address(entry, world.worker)
+
     assert (len(households), people) == (1, [world.wang])
 
 
@@ -293,15 +338,20 @@ def test_only_a_handing_over_lets_a_colleague_read_and_only_what_was_there(world
     entries.tag_diary_entry(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=NOON)
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
     entries.save_diary_entry(note=note(world, "交接后"), by=world.worker, now=later(minutes=2))
+
     assert texts(queries.select_diary_entries(world.colleague, author=world.worker.ref)) == ["交接前"]
     assert not gate.filter_visible(DiaryEntry.objects.all(), world.colleague, "search")
     assert not queries.select_diary_entries(world.clerk, author=world.worker.ref)
-    said = Look.objects.get()
-    assert (said.subject, said.field, said.viewer) == (world.wang.uuid, "diary", world.colleague.ref)
+
+    look = Look.objects.get()
+    assert (look.subject, look.field, look.viewer) == (world.wang.uuid, "diary", world.colleague.ref)
+
     with pytest.raises(Http404):
         entries.append_to_diary_entry(uuid=entry.uuid, text="多嘴", by=world.colleague, now=NOON)
+
     with pytest.raises(Http404):
         revoke_diary_handover(handover=DiaryHandOver.objects.get().uuid, by=world.colleague, now=later(minutes=3))
+
     revoke_diary_handover(handover=DiaryHandOver.objects.get().uuid, by=world.worker, now=later(minutes=3))
     assert not queries.select_diary_entries(world.colleague, author=world.worker.ref)
 
@@ -315,8 +365,8 @@ def test_open_follow_ups_go_with_a_handing_over_and_the_successor_can_finish_the
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
     watch(settled=entries.Resolution("watched", "交接以后写的", due_on=today), now=later(minutes=2))
 
-    due = queries.load_due_diary_items(queries.select_open_diary_items(world.colleague), today=today)
-    assert sorted(item.thing.what if item.thing else "跟进" for item in due) == ["催物业", "跟进"]
+    due_items = queries.load_due_diary_items(queries.select_open_diary_items(world.colleague), today=today)
+    assert sorted(due_item.thing.what if due_item.thing else "跟进" for due_item in due_items) == ["催物业", "跟进"]
     assert not queries.select_open_diary_items(world.clerk)
 
     entries.mark_diary_item_done(uuid=entry.uuid, thing=None, by=world.colleague, now=later(minutes=3))
@@ -332,28 +382,32 @@ CANARY = "日记里的金丝雀甲子"
 )
 def test_no_page_of_anybody_else_holds_a_word_of_it(world: World, name: str, role: str, place: str) -> None:
     entry = entries.save_diary_entry(note=note(world, CANARY, heard_at=later(days=-1)), by=world.worker, now=NOON)
-    own = signed_in("gh-worker", "worker", world.gh)
-    assert CANARY in own.get("/desk/diary/").content.decode()
-    assert CANARY in own.get(f"/desk/diary/?q={CANARY}").content.decode()
-    other = signed_in(name, role, getattr(world, place))
-    assert other.get(f"/desk/diary/{entry.uuid}/").status_code == 404
-    assert other.get(f"/desk/diary/of/{entry.author.removeprefix('login:')}/").status_code == 404
-    for page in ("/desk/", "/desk/diary/", "/desk/diary/due/", "/desk/voices/", "/office/", "/register/"):
-        assert CANARY not in other.get(page).content.decode(), page
-    for page in ("/desk/diary/", "/search/"):
-        assert CANARY not in other.get(page, {"q": CANARY[:6]}).content.decode(), page
+    author_client = signed_in("gh-worker", "worker", world.gh)
+
+    assert CANARY in author_client.get("/desk/diary/").content.decode()
+    assert CANARY in author_client.get(f"/desk/diary/?q={CANARY}").content.decode()
+
+    other_client = signed_in(name, role, getattr(world, place))
+    assert other_client.get(f"/desk/diary/{entry.uuid}/").status_code == 404
+    assert other_client.get(f"/desk/diary/of/{entry.author.removeprefix('login:')}/").status_code == 404
+    for url in ("/desk/", "/desk/diary/", "/desk/diary/due/", "/desk/voices/", "/office/", "/register/"):
+        assert CANARY not in other_client.get(url).content.decode(), url
+    for url in ("/desk/diary/", "/search/"):
+        assert CANARY not in other_client.get(url, {"q": CANARY[:6]}).content.decode(), url
 
 
 def test_a_note_of_photos_alone_passes_the_check_and_an_empty_one_does_not(world: World) -> None:
     def found() -> list[str]:
-        check = next(one for one in checks.list_integrity_checks() if one.name == "民情日记")
-        return [one.what for one in check.run() if not isinstance(one, int)]
+        check = next(candidate for candidate in checks.list_integrity_checks() if candidate.name == "民情日记")
+        return [finding.what for finding in check.run() if not isinstance(finding, int)]
 
     entry = entries.save_diary_entry(
         note=note(world, "", door="", photos=(photo(), photo("red"))), by=world.worker, now=NOON
     )
     assert found() == []
+
     redact_person_from_entry(entry, world.wang)
     assert (entry.photos.count(), found()) == (0, [])
+
     DiaryEntry.objects.update(text="")
     assert found() == ["日记是空的，或者太长"]

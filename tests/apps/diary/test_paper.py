@@ -1,4 +1,4 @@
-"""The diary on paper: the volume is its writer's and her successor's; the copy for one person is a look each time."""
+"""The printed diary: a volume is for its author and a successor; a copy for one person is logged each time."""
 
 from __future__ import annotations
 
@@ -23,9 +23,9 @@ from tests.engines.typeset.pdf_text import text_of
 from tests.world import NOON, World, later
 
 
-def wrote(by: Viewer, text: str, now: datetime = NOON, **more: object) -> DiaryEntry:
-    kept = {"heard_at": now, "written_at": now, "door": "3-201"} | more
-    return entries.save_diary_entry(note=DiaryInput(text=text, **kept), by=by, now=now)  # type: ignore[arg-type]
+def wrote(by: Viewer, text: str, now: datetime = NOON, **overrides: object) -> DiaryEntry:
+    fields = {"heard_at": now, "written_at": now, "door": "3-201"} | overrides
+    return entries.save_diary_entry(note=DiaryInput(text=text, **fields), by=by, now=now)  # type: ignore[arg-type]
 
 
 def own(world: World) -> Client:
@@ -39,10 +39,10 @@ def words(response: HttpResponse) -> str:
 
 @pytest.fixture
 def written(world: World) -> DiaryEntry:
-    """Two years of a diary; the entry of the later one."""
+    """Write an entry in each of two years and return the later one."""
     wrote(world.worker, "去年的事", later(days=-300), community=world.gh)
-    pressed = Resolution("watched", whom="物业", due_on=date(2026, 3, 5))
-    entry = wrote(world.worker, "李志强说王桂芳家灯不亮", community=world.gh, settled=pressed)
+    resolution = Resolution("watched", whom="物业", due_on=date(2026, 3, 5))
+    entry = wrote(world.worker, "李志强说王桂芳家灯不亮", community=world.gh, settled=resolution)
     people = [str(world.wang.uuid), str(world.li.uuid)]
     entries.tag_diary_entry(uuid=entry.uuid, people=people, household="", by=world.worker, now=NOON)
     return entry
@@ -51,9 +51,11 @@ def written(world: World) -> DiaryEntry:
 def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry) -> None:
     entries.append_to_diary_entry(uuid=written.uuid, text="换了灯泡", by=world.worker, now=later(days=3))
     wrote(world.colleague, "同事自己的", community=world.gh)
-    page = own(world)
-    assert "/desk/diary/volume/2025/" in page.get("/desk/diary/").content.decode()
-    text = words(page.get("/desk/diary/volume/2026/"))
+    client = own(world)
+
+    assert "/desk/diary/volume/2025/" in client.get("/desk/diary/").content.decode()
+
+    text = words(client.get("/desk/diary/volume/2026/"))
     for part in (
         "gh-worker",
         "桂花新村社区",
@@ -65,12 +67,12 @@ def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry)
         assert part in text
     assert text.endswith("3幢2012第3页，共3页")
     assert set(Look.objects.values_list("subject", "purpose")) == {
-        (one.uuid, "民情日记装订本") for one in (world.wang, world.li)
+        (person.uuid, "民情日记装订本") for person in (world.wang, world.li)
     }
     assert "去年的事" not in text
     assert "同事自己的" not in text
-    for none in ("2024", "1000", "99999", "2026/2"):
-        assert page.get(f"/desk/diary/volume/{none}/").status_code == 404
+    for missing_volume in ("2024", "1000", "99999", "2026/2"):
+        assert client.get(f"/desk/diary/volume/{missing_volume}/").status_code == 404
 
 
 @pytest.mark.parametrize(
@@ -85,77 +87,96 @@ def test_a_year_is_bound_for_its_writer_alone(world: World, written: DiaryEntry)
 def test_nobody_else_gets_the_volume_or_the_copy(
     world: World, written: DiaryEntry, name: str, role: str, place: str
 ) -> None:
-    other = signed_in(name, role, getattr(world, place))
+    other_client = signed_in(name, role, getattr(world, place))
     author = written.author.removeprefix("login:")
+
     for path in ("volume/2026/", f"of/{author}/volume/2026/", f"about/{world.wang.uuid}/", f"about/{uuid4()}/"):
-        assert other.get(f"/desk/diary/{path}").status_code == 404, path
-    asked = other.post(f"/desk/diary/about/{world.wang.uuid}/", {"entry": [str(written.uuid)]})
-    assert (asked.status_code, Look.objects.count()) == (404, 0)
+        assert other_client.get(f"/desk/diary/{path}").status_code == 404, path
+
+    response = other_client.post(f"/desk/diary/about/{world.wang.uuid}/", {"entry": [str(written.uuid)]})
+    assert (response.status_code, Look.objects.count()) == (404, 0)
 
 
 def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World, written: DiaryEntry) -> None:
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
     entries.append_to_diary_entry(uuid=written.uuid, text="后来补的", by=world.worker, now=later(minutes=2))
-    later_way = Resolution("together", whom="后来的人")
-    entries.record_diary_issue_resolution(uuid=written.uuid, settled=later_way, by=world.worker, now=later(minutes=2))
+    later_resolution = Resolution("together", whom="后来的人")
+    entries.record_diary_issue_resolution(
+        uuid=written.uuid, settled=later_resolution, by=world.worker, now=later(minutes=2)
+    )
     wrote(world.worker, "后来写的", later(minutes=2), community=world.gh)
-    other = signed_in("gh-colleague", "worker", world.gh)
-    there = f"/desk/diary/of/{written.author.removeprefix('login:')}/"
-    looked = Look.objects.count()
-    text = words(other.get(f"{there}volume/2026/"))
+    successor = signed_in("gh-colleague", "worker", world.gh)
+    diary_url = f"/desk/diary/of/{written.author.removeprefix('login:')}/"
+    look_count = Look.objects.count()
+    text = words(successor.get(f"{diary_url}volume/2026/"))
+
     assert "灯不亮" in text
     assert "物业" in text
-    assert Look.objects.count() == looked + 2
-    for page in (text, other.get(there).content.decode(), other.get(f"/desk/diary/{written.uuid}/").content.decode()):
+    assert Look.objects.count() == look_count + 2
+    for page in (
+        text,
+        successor.get(diary_url).content.decode(),
+        successor.get(f"/desk/diary/{written.uuid}/").content.decode(),
+    ):
         assert "后来" not in page
-    assert f"{there}volume/2026/" in other.get(there).content.decode()
-    assert other.get(f"/desk/diary/about/{world.wang.uuid}/").status_code == 404
+    assert f"{diary_url}volume/2026/" in successor.get(diary_url).content.decode()
+    assert successor.get(f"/desk/diary/about/{world.wang.uuid}/").status_code == 404
+
     revoke_diary_handover(handover=DiaryHandOver.objects.get().uuid, by=world.worker, now=later(minutes=3))
-    assert other.get(f"{there}volume/2026/").status_code == 404
+    assert successor.get(f"{diary_url}volume/2026/").status_code == 404
 
 
 def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(diary_volumes, "ENTRIES_PER_VOLUME", 2)
-    for n in range(5):
-        wrote(world.worker, f"第{n}件", later(minutes=n), community=world.gh)
-    assert [(book.year, book.part) for book in diary_volumes.list_diary_volumes(world.worker)] == [
+    for index in range(5):
+        wrote(world.worker, f"第{index}件", later(minutes=index), community=world.gh)
+
+    assert [(volume.year, volume.part) for volume in diary_volumes.list_diary_volumes(world.worker)] == [
         (2026, 1),
         (2026, 2),
         (2026, 3),
     ]
-    page = own(world)
-    bound = [words(page.get(f"/desk/diary/volume/2026/{part}/")) for part in (1, 2, 3)]
-    assert [[n for n in range(5) if f"第{n}件" in text] for text in bound] == [[0, 1], [2, 3], [4]]
+
+    client = own(world)
+    volume_texts = [words(client.get(f"/desk/diary/volume/2026/{part}/")) for part in (1, 2, 3)]
+    assert [[index for index in range(5) if f"第{index}件" in text] for text in volume_texts] == [[0, 1], [2, 3], [4]]
 
 
 def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: World, written: DiaryEntry) -> None:
     entries.append_to_diary_entry(uuid=written.uuid, text="李志强来问过", by=world.worker, now=later(days=3))
-    kept_back = wrote(world.worker, "王桂芳的家事", later(minutes=1), community=world.gh)
-    page = own(world)
-    there = f"/desk/diary/about/{world.wang.uuid}/"
-    assert there in page.get(f"/desk/diary/{written.uuid}/").content.decode()
-    shown = page.get(there).content.decode()
-    assert str(kept_back.uuid) in shown
-    assert "去年的事" not in shown
-    boxes = lxml.html.fromstring(shown).xpath("//input[@name='entry']")
+    withheld_entry = wrote(world.worker, "王桂芳的家事", later(minutes=1), community=world.gh)
+    client = own(world)
+    copy_url = f"/desk/diary/about/{world.wang.uuid}/"
+
+    assert copy_url in client.get(f"/desk/diary/{written.uuid}/").content.decode()
+
+    selection_page = client.get(copy_url).content.decode()
+    assert str(withheld_entry.uuid) in selection_page
+    assert "去年的事" not in selection_page
+
+    boxes = lxml.html.fromstring(selection_page).xpath("//input[@name='entry']")
     assert [box.checked for box in boxes] == [False, False]  # a matching name alone hands nothing out
-    text = words(page.post(there, {"entry": [str(written.uuid)]}))
+
+    text = words(client.post(copy_url, {"entry": [str(written.uuid)]}))
     assert "某人说王桂芳家灯不亮" in text
     assert "某人来问过" in text
     assert "李志强" not in text
     assert "家事" not in text
+
     looks = Look.objects.filter(subject=world.wang.uuid, field="diary", viewer=world.worker.ref)
-    assert [row.purpose for row in looks] == ["把日记抄给本人"] * 2
-    asked = page.post(there, {"entry": [str(uuid4())]}, follow=True)
-    assert "请先勾选" in asked.content.decode()
+    assert [look.purpose for look in looks] == ["把日记抄给本人"] * 2
+
+    response = client.post(copy_url, {"entry": [str(uuid4())]}, follow=True)
+    assert "请先勾选" in response.content.decode()
 
 
 def test_a_colleagues_entries_are_not_in_ones_copy(world: World, written: DiaryEntry) -> None:
-    theirs = wrote(world.colleague, "王桂芳摔了一跤", community=world.gh)
-    page = own(world)
-    there = f"/desk/diary/about/{world.wang.uuid}/"
-    assert "摔了一跤" not in page.get(there).content.decode()
-    assert "摔了一跤" not in words(page.post(there, {"entry": [str(theirs.uuid), str(written.uuid)]}))
+    colleague_entry = wrote(world.colleague, "王桂芳摔了一跤", community=world.gh)
+    client = own(world)
+    copy_url = f"/desk/diary/about/{world.wang.uuid}/"
+
+    assert "摔了一跤" not in client.get(copy_url).content.decode()
+    assert "摔了一跤" not in words(client.post(copy_url, {"entry": [str(colleague_entry.uuid), str(written.uuid)]}))
 
 
 def test_long_and_unprintable_notes_are_bound_too(world: World) -> None:

@@ -34,13 +34,13 @@ from tests.access.town import HOUR, NOW, TODAY
 )
 def test_entry(town):
     worker = town.ref("worker")
-    handed = NOW - 2 * HOUR
-    town.make(DiaryHandOver, author=worker, successor=town.ref("other_worker"), at=handed)
-    town.make(DiaryHandOver, author=worker, successor=town.ref("office"), at=handed, ended_at=NOW)
+    handed_at = NOW - 2 * HOUR
+    town.make(DiaryHandOver, author=worker, successor=town.ref("other_worker"), at=handed_at)
+    town.make(DiaryHandOver, author=worker, successor=town.ref("office"), at=handed_at, ended_at=NOW)
     return {
-        "before the handover": town.make(DiaryEntry, author=worker, received_at=handed - HOUR),
-        "at the handover": town.make(DiaryEntry, author=worker, received_at=handed),
-        "after the handover": town.make(DiaryEntry, author=worker, received_at=handed + HOUR, follow_on=TODAY),
-        "the secretary's": town.make(DiaryEntry, author=town.ref("secretary"), received_at=handed - HOUR),
+        "before the handover": town.make(DiaryEntry, author=worker, received_at=handed_at - HOUR),
+        "at the handover": town.make(DiaryEntry, author=worker, received_at=handed_at),
+        "after the handover": town.make(DiaryEntry, author=worker, received_at=handed_at + HOUR, follow_on=TODAY),
+        "the secretary's": town.make(DiaryEntry, author=town.ref("secretary"), received_at=handed_at - HOUR),
         "without an author": town.make(DiaryEntry, author=""),
     }

@@ -24,15 +24,16 @@ def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def note(world: World, picture: bytes | None = None, **more: str) -> dict[str, Any]:
+def note(world: World, picture: bytes | None = None, **overrides: str) -> dict[str, Any]:
     fields = {"uuid": str(uuid4()), "text": "车棚的灯不亮", "door": "北门车棚", "keep_as": "diary"}
-    own = {"community": world.gh.path, "owner": world.worker.ref.removeprefix("login:")}
-    return fields | own | {"photos": SimpleUploadedFile("a.jpg", picture or photo())} | more
+    author_fields = {"community": world.gh.path, "owner": world.worker.ref.removeprefix("login:")}
+    return fields | author_fields | {"photos": SimpleUploadedFile("a.jpg", picture or photo())} | overrides
 
 
 def test_a_photo_alone_is_a_note_that_only_its_author_sees(world: World, worker: Client) -> None:
     page = worker.post(NOTE, note(world, text=""), follow=True)
     url = f"/desk/diary/photo/{DiaryPhoto.objects.get().uuid}/"
+
     assert url in page.text
     assert worker.get(url)["Content-Type"] == "image/jpeg"
     assert signed_in("gh-colleague", "secretary", world.gh).get(url).status_code == 404
@@ -41,13 +42,14 @@ def test_a_photo_alone_is_a_note_that_only_its_author_sees(world: World, worker:
 
 
 def test_a_report_sent_twice_is_one_voice_with_its_place_and_photo(world: World, worker: Client) -> None:
-    sent = {"uuid": str(uuid4()), "keep_as": "report", "heard_at": "2026-03-02T02:00:00Z"}
-    answers = [worker.post(SEND, note(world, **sent)).json() for _ in range(2)]
+    report_fields = {"uuid": str(uuid4()), "keep_as": "report", "heard_at": "2026-03-02T02:00:00Z"}
+    responses = [worker.post(SEND, note(world, **report_fields)).json() for _ in range(2)]
     voice = Voice.objects.get()
+
     assert (voice.words.text, voice.where, voice.state) == ("车棚的灯不亮", "北门车棚", "waiting")
     assert voice.heard_at.isoformat() == "2026-03-02T02:00:00+00:00"
     assert (voice.thread.attachments.count(), DiaryPhoto.objects.count()) == (1, 1)
-    assert [one["url"] for one in answers] == [f"/desk/voice/{voice.thread.number}/"] * 2
+    assert [response["url"] for response in responses] == [f"/desk/voice/{voice.thread.number}/"] * 2
 
 
 @pytest.mark.parametrize(
@@ -62,6 +64,7 @@ def test_a_refused_note_says_why_and_stores_nothing(
     world: World, worker: Client, picture: bytes | None, more: dict[str, str], said: str
 ) -> None:
     assert said in worker.post(SEND, note(world, picture, **more)).json()["error"]
+
     page = worker.post(NOTE, note(world, picture, **more))
     assert (page.status_code, said in page.text, "北门车棚" in page.text) == (422, True, True)
     assert not DiaryEntry.objects.exists()
@@ -77,6 +80,7 @@ def test_a_note_becomes_a_voice_later_with_its_photo(world: World, worker: Clien
     form = worker.get(f"{url}?do=draw").context["form"]
     worker.post(url, {"do": "draw"} | {field.name: field.value() or "" for field in form})
     voice = Voice.objects.get()
+
     assert (voice.where, voice.thread.attachments.count()) == ("北门车棚", 1)
 
 

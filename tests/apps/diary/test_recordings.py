@@ -19,8 +19,8 @@ from tests.sounds import upload, wav
 from tests.world import World
 
 
-def aloud(world: World, data: bytes, **more: str) -> dict[str, Any]:
-    return note(world, text="", **more) | {"photos": [], "recording": upload(data)}
+def aloud(world: World, data: bytes, **overrides: str) -> dict[str, Any]:
+    return note(world, text="", **overrides) | {"photos": [], "recording": upload(data)}
 
 
 @pytest.mark.parametrize("kept_as", ["audio/wav", pytest.param("audio/mp4", marks=pytest.mark.full)])
@@ -28,20 +28,25 @@ def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
     (url,) = list_sources(worker.post(NOTE, aloud(world, wav()), follow=True).text)
     run_jobs()
-    answer = worker.get(url, headers={"Range": "bytes=0-1"})
-    assert (answer.status_code, answer["Content-Type"]) == (206, kept_as)
+    response = worker.get(url, headers={"Range": "bytes=0-1"})
+
+    assert (response.status_code, response["Content-Type"]) == (206, kept_as)
     assert signed_in("gh-colleague", "secretary", world.gh).get(url).status_code == 404
+
     redact_person_from_entry(DiaryEntry.objects.get(), world.wang)
     assert worker.get(url).status_code == 404
 
 
 def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    name = str(uuid4())
+    note_uuid = str(uuid4())
+
     for _time in range(2):
-        assert worker.post(SEND, aloud(world, wav(), keep_as="report", uuid=name)).status_code == 200
+        assert worker.post(SEND, aloud(world, wav(), keep_as="report", uuid=note_uuid)).status_code == 200
+
     voice = Voice.objects.get()
     assert (voice.only_aloud, voice.thread.attachments.count(), DiaryRecording.objects.count()) == (True, 1, 1)
+
     intake.withdraw_voice(number=voice.thread.number, by=world.worker, now=timezone.now(), forget=True)
     assert not DiaryRecording.objects.exists()
 
@@ -49,12 +54,13 @@ def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -
 @pytest.mark.parametrize(("ticked", "files"), [({"with_recording": "on"}, 1), ({}, 0)])
 def test_drawing_a_voice_later_asks_about_the_recording(world: World, ticked: dict[str, str], files: int) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    entry = worker.post(NOTE, aloud(world, wav()))["Location"]
-    worker.post(f"{entry}draw/", {"words": "车棚的灯不亮", "kind": "complaint", "key": "d", **ticked})
+    entry_url = worker.post(NOTE, aloud(world, wav()))["Location"]
+    worker.post(f"{entry_url}draw/", {"words": "车棚的灯不亮", "kind": "complaint", "key": "d", **ticked})
+
     assert Voice.objects.get().thread.attachments.count() == files
 
 
 def test_a_silent_note_is_sent_back(world: World) -> None:
-    answer = signed_in("gh-worker", "worker", world.gh).post(SEND, aloud(world, wav(loud=0)))
-    assert answer.status_code == 422
-    assert "录音没有声音" in answer.json()["error"]
+    response = signed_in("gh-worker", "worker", world.gh).post(SEND, aloud(world, wav(loud=0)))
+    assert response.status_code == 422
+    assert "录音没有声音" in response.json()["error"]

@@ -22,5 +22,5 @@ def hall(world: World) -> Poll:
 @pytest.fixture
 @prebuilt
 def town(world: World) -> Poll:
-    """Twelve voters are on a list that hangs."""
+    """Twelve voters are registered and their list is posted."""
     return Poll(world.committee, "residents", by=world.clerk).register()

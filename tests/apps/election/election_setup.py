@@ -43,7 +43,7 @@ def reading(text):
 
 
 class Poll:
-    """An election today, whose list hung in time."""
+    """An election held today, whose voter list was posted in time."""
 
     def __init__(self, group: Group, code="representatives", *, by=SYSTEM, deputies=0, members=4, days=0):
         self.now = timezone.now()
@@ -74,56 +74,63 @@ class Poll:
         file = self.file
         return [file.get_candidate_name(key) for keys in file.state.seated.values() for key in keys]
 
-    def hang(self, kind, days_ago=0, **more):
+    def hang(self, kind, days_ago=0, **overrides):
         scheduling.post_election_notices(
-            kind=kind, on=self.today - timedelta(days=days_ago), where="公告栏", **more, **self.how
+            kind=kind, on=self.today - timedelta(days=days_ago), where="公告栏", **overrides, **self.how
         )
         return self
 
     def representatives(self, listed=41, came=41):
-        how = self.how | {"number": self.row.meeting.thread.number}
-        names = (f"代表{n:02} 不在册" for n in range(listed))  # any other name is looked up among the residents
+        meeting_args = self.how | {"number": self.row.meeting.thread.number}
+        names = (f"代表{index:02} 不在册" for index in range(listed))  # any other name is looked up among the residents
         lines = meetings.add_to_meeting_roll(
-            lines=[meetings.NewRollLine("representative", name=name) for name in names], **how
+            lines=[meetings.NewRollLine("representative", name=name) for name in names], **meeting_args
         )
-        meetings.record_sign_in_sheet(lines=[meetings.SignInLine(listed=line.uuid) for line in lines[:came]], **how)
+        meetings.record_sign_in_sheet(
+            lines=[meetings.SignInLine(listed=line.uuid) for line in lines[:came]], **meeting_args
+        )
         return self.hang("list", 20)
 
     def register(self, many=12, ground="hukou", hung=20):
         self.people = [
-            add_person(name=f"选民{n:02}", place=self.row.place, birth_year=1960, by=SYSTEM, now=self.now)
-            for n in range(many)
+            add_person(name=f"选民{index:02}", place=self.row.place, birth_year=1960, by=SYSTEM, now=self.now)
+            for index in range(many)
         ]
         voters.register_voters(people=self.people, ground=ground, **self.how)
         self.lines = list(self.row.voters.order_by("pk").values_list("uuid", flat=True))
         return self if hung is None else self.hang("list", hung)
 
-    def nominate(self, who, post="member", **more):
-        facts = {"woman": who in WOMEN, "proposer": "party", "checker": "选举委员会"} | more
+    def nominate(self, who, post="member", **overrides):
+        facts = {"woman": who in WOMEN, "proposer": "party", "checker": "选举委员会"} | overrides
         candidates.nominate_candidate(who=who, posts=post.split(), **facts, **self.how)
         return self
 
-    def seven(self, **more):
+    def seven(self, **overrides):
         for name, post in SEVEN.items():
-            self.nominate(name, post, **more)
+            self.nominate(name, post, **overrides)
         return self
 
     def print(self, printed=45):
         ballot_boxes.record_ballots_printed(printed=printed, **self.how)
         return self
 
-    def open(self, issued, returned=None, **more):
+    def open(self, issued, returned=None, **overrides):
         left = self.state.running.printed - issued
         ballot_boxes.record_ballot_box_opened(
-            issued=issued, spoiled=0, left=left, returned=issued if returned is None else returned, **more, **self.how
+            issued=issued,
+            spoiled=0,
+            left=left,
+            returned=issued if returned is None else returned,
+            **overrides,
+            **self.how,
         )
         return self
 
-    def table(self, crew=CREW, **more):
+    def table(self, crew=CREW, **overrides):
         counting.create_counting_table(
-            **dict(zip(Seat.Role.values, crew, strict=True)), declared=True, **more, **self.how
+            **dict(zip(Seat.Role.values, crew, strict=True)), declared=True, **overrides, **self.how
         )
-        self.seats = {one.role: one for one in self.row.tables.last().seats.all()}
+        self.seats = {seat.role: seat for seat in self.row.tables.last().seats.all()}
         return self
 
     def type(self, role, papers, first=1):
@@ -142,11 +149,11 @@ class Poll:
             counting.enter_tally_sheet_totals(seat=self.seats[role], sums=sums, now=self.now)
         return self
 
-    def vote(self, papers, **known):
+    def vote(self, papers, **overrides):
         self.print().open(len(papers)).count(papers)
-        results.announce_vote_result(**known, **self.how)
+        results.announce_vote_result(**overrides, **self.how)
         return self
 
-    def conclude(self, **more):
-        results.install_elected_officers(where="公告栏", **more, **self.how)
+    def conclude(self, **overrides):
+        results.install_elected_officers(where="公告栏", **overrides, **self.how)
         return self

@@ -29,8 +29,8 @@ def refused(why: str):
     return pytest.raises(Refusal, match=why)
 
 
-def step(state: ElectionState, verb: str, today: str = DAY, **fact) -> ElectionState:
-    return fold.apply_election_entry(state, EntryData(verb, "system", "", moment(today), fact))
+def step(state: ElectionState, verb: str, today: str = DAY, **facts) -> ElectionState:
+    return fold.apply_election_entry(state, EntryData(verb, "system", "", moment(today), facts))
 
 
 def opened(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
@@ -41,16 +41,16 @@ def opened(code="villagers", members=2, deputies=0, **figures) -> ElectionState:
     )
 
 
-def hang(state: ElectionState, kind: str, on: str = DAY, today: str = DAY, **more) -> ElectionState:
-    listed = {"listed": LISTED} if kind == "list" else {}
-    return step(state, "notice_hung", today, kind=kind, on=on, where="公告栏", photo="", **listed | more)
+def hang(state: ElectionState, kind: str, on: str = DAY, today: str = DAY, **overrides) -> ElectionState:
+    list_facts = {"listed": LISTED} if kind == "list" else {}
+    return step(state, "notice_hung", today, kind=kind, on=on, where="公告栏", photo="", **list_facts | overrides)
 
 
-def nominate(state: ElectionState, keys, posts="member", *, checked=True, **more) -> ElectionState:
+def nominate(state: ElectionState, keys, posts="member", *, checked=True, **overrides) -> ElectionState:
     """One candidate for each key; the women are W and X."""
     for key in keys:
-        fact = {"woman": key in "WX", "kin": [], "proposer": "party", "proposers": 0, "digest": key} | more
-        state = step(state, "candidate_nominated", key=key, posts=posts.split(), **fact)
+        facts = {"woman": key in "WX", "kin": [], "proposer": "party", "proposers": 0, "digest": key} | overrides
+        state = step(state, "candidate_nominated", key=key, posts=posts.split(), **facts)
         if checked and not state.recommending:
             state = step(state, "candidate_checked", key=key)
     return state
@@ -62,9 +62,9 @@ def withdraw(state: ElectionState, keys) -> ElectionState:
     return state
 
 
-def ready(code="villagers", heads="AB", others="WCD", **more) -> ElectionState:
-    """The list hung in time and there is one station. A and B stand for head, and W, C and D for two members."""
-    state = step(hang(opened(code, **more), "list", "2026-11-30"), "box_added", box=1, mobile=False)
+def ready(code="villagers", heads="AB", others="WCD", **overrides) -> ElectionState:
+    """The list is posted and there is one station. A and B stand for head, and W, C and D for two members."""
+    state = step(hang(opened(code, **overrides), "list", "2026-11-30"), "box_added", box=1, mobile=False)
     return nominate(nominate(state, heads, "head"), others)
 
 
@@ -77,10 +77,10 @@ def seal(state: ElectionState, box: int = 1, keepers: int = 3, number: str = "")
     return step(state, "box_handed", box=box, seal=number or f"S{box}", keepers=keepers, digest=f"D{box}")
 
 
-def open_box(state: ElectionState, papers, box: int = 1, today: str = DAY, **more) -> ElectionState:
+def open_box(state: ElectionState, papers, box: int = 1, today: str = DAY, **overrides) -> ElectionState:
     """`papers` are those issued, spoiled, left and returned."""
-    fact = {"seal": f"S{box}", "due": LISTED, "present": None} | more
-    return step(state, "box_opened", today, box=box, papers=list(papers), **fact)
+    facts = {"seal": f"S{box}", "due": LISTED, "present": None} | overrides
+    return step(state, "box_opened", today, box=box, papers=list(papers), **facts)
 
 
 def counting(
@@ -101,7 +101,7 @@ def tables(state: ElectionState, *sizes: int | None) -> ElectionState:
 
 
 def pile(state: ElectionState, papers, numbers=(1,)) -> dict:
-    readings = [tally.Reading(one) if isinstance(one, str) else one for one in papers]
+    readings = [tally.Reading(paper) if isinstance(paper, str) else paper for paper in papers]
     return voting.serialize_table_group_totals(
         TableGroupTotals(numbers, tally.count(state.running.ballot, state.rules.counting, readings))
     )
@@ -116,14 +116,14 @@ def voted(state: ElectionState, papers, written=()) -> ElectionState:
     return announce(counting(state, len(papers)), papers, written)
 
 
-def elected(**more) -> ElectionState:
+def elected(**overrides) -> ElectionState:
     """A, W and C have all three seats."""
-    return voted(ready(**more), ["o-oo-"] * 12)
+    return voted(ready(**overrides), ["o-oo-"] * 12)
 
 
-def one_seat_open(**more) -> ElectionState:
+def one_seat_open(**overrides) -> ElectionState:
     """A and W are elected; C has 6 of 12 votes and D has 5."""
-    return voted(ready(**more), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
+    return voted(ready(**overrides), ["o-oo-"] * 6 + ["o-o-o"] * 5 + ["o-o--"])
 
 
 def in_office(state: ElectionState, today: str = DAY, *, vacant: bool = False) -> ElectionState:

@@ -1,4 +1,4 @@
-"""The ages, days and numbers that stand in the actions and queries, with a case on each side."""
+"""Limits on ages, days and numbers in the actions and queries, each tested on both sides."""
 
 from __future__ import annotations
 
@@ -54,9 +54,10 @@ def three(world):
 )
 def test_a_voter_is_eighteen_and_lives_here_on_election_day(born, asked, left_on, why):
     person = Person(name="某人", birth_year=born, left_on=left_on and iso(left_on))
-    said = voters.describe_voter_ineligibility(person, iso(DAY), of_age=asked)
-    assert why in said
-    assert bool(said) == bool(why)
+    reason = voters.describe_voter_ineligibility(person, iso(DAY), of_age=asked)
+
+    assert why in reason
+    assert bool(reason) == bool(why)
 
 
 @pytest.mark.parametrize(
@@ -75,38 +76,44 @@ def test_a_term_ends_on_the_day_before_its_anniversary(first, years, last):
 
 def test_age_is_that_of_election_day_for_voters_and_candidates(world):
     poll = Poll(world.committee, "residents", days=30)  # in 2027
-    born = {
+    people_by_year = {
         year: add_person(name=f"生于{year}", place=world.gh, birth_year=year, **at(poll)) for year in (2008, 2009, 2010)
     }
     for name, day in (("王桂芳", "2027-01-19"), ("李志强", "2027-01-20")):
         Person.objects.filter(name=name).update(left_on=iso(day))
-    offered = {one.name for one in voter_register.list_unregistered_residents(poll.file, world.gh, world.clerk)}
-    assert offered == {"生于2008", "生于2009", "李志强"}
-    assert voters.register_voters(people=[born[2008]], ground="hukou", **poll.how) == []
-    for year, asked, why in ((2009, False, "今年满 18 周岁"), (2010, True, "未满 18 周岁")):
-        with refused(why):
-            poll.nominate(born[year], of_age=asked)
-    assert len(poll.nominate(born[2008]).nominate(born[2009], of_age=True).state.runners) == 2
+
+    offered_names = {
+        person.name for person in voter_register.list_unregistered_residents(poll.file, world.gh, world.clerk)
+    }
+
+    assert offered_names == {"生于2008", "生于2009", "李志强"}
+    assert voters.register_voters(people=[people_by_year[2008]], ground="hukou", **poll.how) == []
+
+    for year, of_age, message in ((2009, False, "今年满 18 周岁"), (2010, True, "未满 18 周岁")):
+        with refused(message):
+            poll.nominate(people_by_year[year], of_age=of_age)
+    assert len(poll.nominate(people_by_year[2008]).nominate(people_by_year[2009], of_age=True).state.runners) == 2
 
 
 def test_election_day_lies_within_a_year_of_today(world):
     poll = Poll(world.committee, "residents")
-    for accepted, too in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
+    for accepted_day, refused_day in (("2027-12-21", "2027-12-22"), ("2025-12-19", "2025-12-18")):
         with refused("前后一年以内"):
-            scheduling.reschedule_election(starts_at=moment(too), room="礼堂", **poll.how)
-        scheduling.reschedule_election(starts_at=moment(accepted), room="礼堂", **poll.how)
-        assert poll.state.day == iso(accepted)
+            scheduling.reschedule_election(starts_at=moment(refused_day), room="礼堂", **poll.how)
+        scheduling.reschedule_election(starts_at=moment(accepted_day), room="礼堂", **poll.how)
+        assert poll.state.day == iso(accepted_day)
 
 
 @pytest.mark.parametrize(("here", "same_round", "next_round"), [(-100, 266, 267), (100, -266, -267)])
 def test_a_voter_of_another_community_is_refused_within_a_year(world, here, same_round, next_round):
-    first = Poll(world.committee, "residents", days=here).register(1, hung=None)
-    other = Poll(Group.objects.get(key="YX:committee"), "residents")
-    scheduling.reschedule_election(starts_at=other.now + timedelta(days=same_round), room="礼堂", **other.how)
+    first_poll = Poll(world.committee, "residents", days=here).register(1, hung=None)
+    other_poll = Poll(Group.objects.get(key="YX:committee"), "residents")
+    scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=same_round), room="礼堂", **other_poll.how)
     with refused("不得重复登记"):
-        voters.register_voters(people=first.people, ground="resident", **other.how)
-    scheduling.reschedule_election(starts_at=other.now + timedelta(days=next_round), room="礼堂", **other.how)
-    assert voters.register_voters(people=first.people, ground="resident", **other.how) == []
+        voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how)
+    scheduling.reschedule_election(starts_at=other_poll.now + timedelta(days=next_round), room="礼堂", **other_poll.how)
+
+    assert voters.register_voters(people=first_poll.people, ground="resident", **other_poll.how) == []
 
 
 def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
@@ -122,13 +129,15 @@ def test_the_posted_list_and_the_proxies_are_counted_as_they_change(town, world)
     voters.register_voters(people=[world.wang, world.li], ground="hukou", **town.how)
     for giver, holder in ((1, 0), (2, 0), (4, 3), (5, 3)):
         voters.record_proxy(voter=town.lines[giver], holder=town.lines[holder], on=iso("2026-12-19"), **town.how)
+
     assert (town.state.listed, town.state.proxies) == (14, 4)
-    for act, line, expected in (
+
+    for act, voter_index, expected in (
         (voters.remove_voter, 0, (13, 2)),
         (voters.remove_voter, 4, (12, 1)),
         (voters.revoke_proxy, 5, (12, 0)),
     ):
-        act(voter=town.lines[line], **town.how)
+        act(voter=town.lines[voter_index], **town.how)
         assert (town.state.listed, town.state.proxies) == expected
 
 
@@ -143,6 +152,7 @@ def test_a_candidate_makes_five_promises_at_most_for_days_within_her_term(world)
     for day in (DAY, "2031-12-25"):
         with refused("任期之内"):
             promise("2027-06-01", day)
+
     promise("2026-12-21", *["2031-12-24"] * 5)
     assert Pledge.objects.count() == 5
 
@@ -163,13 +173,18 @@ def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
 
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
     poll = Poll(world.committee).representatives(9, 6)
-    how = poll.how | {"number": poll.row.meeting.thread.number}
-    (member,) = meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **how)
-    meetings.sign_in_attendee(listed=member.uuid, **how)
+    meeting_args = poll.how | {"number": poll.row.meeting.thread.number}
+    (member,) = meetings.add_to_meeting_roll(
+        lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **meeting_args
+    )
+    meetings.sign_in_attendee(listed=member.uuid, **meeting_args)
+
     assert poll.file.headcount == (9, 6)
+
     ballot_boxes.begin_ballot_count(mixed=False, **poll.seven().print().open(6).how)
     assert poll.state.votes[0].faults == ("too_few",)
-    meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **how)
+
+    meetings.sign_in_attendee(listed=poll.row.meeting.roll.get(name="代表08 不在册").uuid, **meeting_args)
     assert poll.print().open(7).state.phase == "counting"
 
 
@@ -185,13 +200,19 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
         days = {f"box_handed_{nth}": town.now - timedelta(hours=hours)}
         correct_record_dates(row=town.row, days=days, by=town.how["by"], now=town.now)
 
-    for nth, hours, words in ((0, 1, "不能早于上一次交接时间"), (1, 6, "不能早于上一次交接时间"), (1, -1, "不能晚于")):
-        with refused(words):
-            correct(nth, hours)
-    for nth, hours in ((1, 1), (0, 3), (1, 3)):
-        correct(nth, hours)
-    assert [town.now - one.at for one in Custody.objects.all()] == [timedelta(hours=3)] * 2
-    assert [one.label for one in list_date_corrections(town.row)] == [
+    for index, hours, message in (
+        (0, 1, "不能早于上一次交接时间"),
+        (1, 6, "不能早于上一次交接时间"),
+        (1, -1, "不能晚于"),
+    ):
+        with refused(message):
+            correct(index, hours)
+
+    for index, hours in ((1, 1), (0, 3), (1, 3)):
+        correct(index, hours)
+
+    assert [town.now - custody.at for custody in Custody.objects.all()] == [timedelta(hours=3)] * 2
+    assert [correction.label for correction in list_date_corrections(town.row)] == [
         "礼堂 交接时间 2",
         "礼堂 交接时间 1",
         "礼堂 交接时间 2",
@@ -203,19 +224,22 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.seven().print()
 
-    def hand(keepers="甲一、乙二", **after):
+    def hand(keepers="甲一、乙二", **offset):
         ballot_boxes.record_ballot_box_custody(
-            box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how
+            box=1, seal="7", keepers=keepers, at=town.now + timedelta(**offset), **town.how
         )
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
         with refused("至少两名"):
             hand(keepers)
+
     with refused("不能晚于当前时间"):
         hand(minutes=5, seconds=1)
+
     hand(seconds=30)
     with refused("不能早于上一次交接时间"):
         hand(seconds=-1)
+
     hand(seconds=0)  # a form knows only the minute
     hand(minutes=5)
     assert Custody.objects.count() == 3
@@ -226,14 +250,18 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
     for first, why in ((0, "再录入第 0 张"), (2, "请先录入第 1 张")):
         with refused(why):
             three.type("first", [ALL_WIN], first)
+
     three.type("first", [ALL_WIN] * 3).type("second", [ALL_WIN, "-------"])
     with refused("共收回 3 张选票，没有第 4 张"):
         three.type("first", [ALL_WIN], 4)
+
     file = three.file
+
     assert count.list_counting_table_progress(file, file.state.running) == [
         count.TableProgress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
     ]
     assert count.compute_vote_totals(file, file.state.running).papers == 1
+
     with refused("第 2 张不是最后一张"):
         counting.delete_last_typed_ballot(seat=three.seats["scrutineer"], number=2, now=three.now)
 
@@ -241,6 +269,7 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
 def test_the_result_lists_the_elected_first_and_then_by_votes(three):
     three.vote(["-oo--oo", "-oo-o-o", "o----oo"])
     head, members = count.list_vote_reports(three.file)[0].posts
+
     assert [(row.name, row.line.yes, row.elected) for row in head.rows] == [("王二", 2, True), ("丁一", 1, False)]
     assert [(row.name, row.line.yes) for row in members.rows] == [
         ("黄七", 3),
@@ -255,34 +284,38 @@ def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
     ballot_boxes.declare_running_vote_void(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
     three.print().open(3).count([ALL_WIN] * 3)
     results.announce_vote_result(**three.how)
+
     assert [line.yes for line in three.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]
 
 
 def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_the_day_before(three, world):
-    old = [
+    old_offices = [
         appoint_to_office(
             group=world.committee,
             title="委员",
             holder_name=name,
             starts_on=iso("2021-01-01"),
-            ends_on=last,
+            ends_on=last_day,
             **at(three),
         )
-        for name, last in (("没有期限", None), ("当天到期", iso("2026-12-23")), ("早已到期", iso("2026-12-01")))
+        for name, last_day in (("没有期限", None), ("当天到期", iso("2026-12-23")), ("早已到期", iso("2026-12-01")))
     ]
     candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", iso("2026-12-21"))], **three.how)
     three.vote([ALL_WIN] * 3).how["now"] = moment("2026-12-23")
     three.conclude()
-    for office in old:
+    for office in old_offices:
         office.refresh_from_db()
-    assert [str(office.ends_on) for office in old] == ["2026-12-22", "2026-12-22", "2026-12-01"]
+
+    assert [str(office.ends_on) for office in old_offices] == ["2026-12-22", "2026-12-22", "2026-12-01"]
+
     days = {"2026-12-22": 0, "2026-12-23": 5, "2031-12-22": 5, "2031-12-23": 0}
     assert {day: len(public.list_elected_officers(world.gh.path, iso(day))) for day in days} == days
-    assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise is not overdue at birth
+    assert Matter.objects.get().commitments.get().due_on == iso("2026-12-23")  # a promise must not start out overdue
 
 
 def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_last(world):
     poll = Poll(world.committee, "residents")
     second = timedelta(seconds=1)
     spans = ((poll.now, poll.now + second), (poll.now - second, poll.now), (poll.now + second, poll.now + 2 * second))
-    assert [public.list_elections_between(first, last, world.gh.path).count() for first, last in spans] == [1, 0, 0]
+
+    assert [public.list_elections_between(start, end, world.gh.path).count() for start, end in spans] == [1, 0, 0]

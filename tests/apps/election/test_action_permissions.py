@@ -22,7 +22,7 @@ RUNNER = "election.run but not candidate or candidate's family"
 
 
 def nominate_a_resident(s: Scene, poll: Poll) -> None:
-    """Neither she nor who lives with her runs this election any more."""
+    """Nominate Wang, which bars her and her household from running this election."""
     s.party("candidate", s.world.wang)
     s.party("candidate's family", s.person("王小芳", s.world.door))
     poll.nominate(s.world.wang, "head", woman=True)
@@ -56,18 +56,20 @@ def test_preparing_an_election(s: Scene) -> None:
     nominate_a_resident(s, poll)
     s.party("voter", poll.people[0])
     do = partial(s.do, number=poll.number, by=s.secretary)
-    (first, second, third) = poll.lines
+    (first_voter, second_voter, third_voter) = poll.lines
+
     do(scheduling.reschedule_election, starts_at=s.now + timedelta(days=30), room="礼堂")
     do(voters.register_voters, people=[s.world.li], ground="hukou")
-    do(voters.remove_voter, voter=third)
+    do(voters.remove_voter, voter=third_voter)
     do(scheduling.post_election_notices, kind="list", on=s.today, where="公告栏")
     do(voters.object_to_voter_list, person=poll.people[0], text="漏了我老伴")
     do(voters.rule_on_voter_list_objection, order=1, upheld=True, text="补上")
-    do(voters.record_proxy, voter=first, holder=second, on=s.today)
-    do(voters.revoke_proxy, voter=first)
+    do(voters.record_proxy, voter=first_voter, holder=second_voter, on=s.today)
+    do(voters.revoke_proxy, voter=first_voter)
     do(ballot_boxes.add_ballot_box, name="流动票箱", mobile=True)
-    do(voters.assign_mobile_ballot_box, voter=first, box=1)
+    do(voters.assign_mobile_ballot_box, voter=first_voter, box=1)
     do(ballot_boxes.remove_ballot_box, box=1)
+
     do(candidates.nominate_candidate, who="丁一", posts=["member"], woman=False, proposer="party")
     do(candidates.update_candidate_profile, order=2, woman=False, speech="多走动")
     do(candidates.confirm_candidate_eligible, order=2, checker="选举委员会")
@@ -78,6 +80,7 @@ def test_preparing_an_election(s: Scene) -> None:
         proposer="party",
     )
     do(candidates.confirm_several_candidates, orders=[3], checker="选举委员会")
+
     nominee = s.person("想参选的书记")
     s.party("nominee", nominee)
     do(
@@ -89,9 +92,10 @@ def test_preparing_an_election(s: Scene) -> None:
         allowed=f"{RUNNER} or nominee",
     )
     s.dismiss("nominee")
+
     do(scheduling.cancel_election, reason="改期")
-    again = {"code": "residents", "starts_at": s.now, "room": "礼堂", "deputies": 0, "members": 4}
-    s.do(scheduling.open_election, group=s.world.committee, **again, by=s.secretary)
+    new_election = {"code": "residents", "starts_at": s.now, "room": "礼堂", "deputies": 0, "members": 4}
+    s.do(scheduling.open_election, group=s.world.committee, **new_election, by=s.secretary)
 
 
 @who_may(
@@ -118,6 +122,7 @@ def test_voting_and_counting(s: Scene) -> None:
     poll.nominate("王二", "head")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         poll.nominate(name)
+
     ballot_boxes.add_ballot_box(name="一号票箱", mobile=False, **poll.how)
     do = partial(s.do, number=poll.number, by=s.secretary)
     do(ballot_boxes.record_ballots_printed, printed=3)
@@ -132,6 +137,7 @@ def test_voting_and_counting(s: Scene) -> None:
     papers = ["-ooooo-"] * 3
     poll.type("first", papers).type("second", papers)
     counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
+
     do(results.announce_vote_result)
     do(result_objections.object_to_result, person=None, text="念错了一张")
     do(result_objections.order_recount, vote=2, reason="有人说念错了")

@@ -30,16 +30,19 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
         return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=poll.now, only="election.setback")]
 
     assert tasks() == []
+
     secretary = signed_in("gh-colleague", "secretary", world.gh)
-    page = f"/desk/nearby/facilities/{hall.uuid}/close/"
-    assert "桂花新村居委会换届选举" in secretary.get(page).text
-    assert secretary.post(page).status_code == 302
+    close_url = f"/desk/nearby/facilities/{hall.uuid}/close/"
+    assert "桂花新村居委会换届选举" in secretary.get(close_url).text
+    assert secretary.post(close_url).status_code == 302
     assert tasks() == ["桂花新村居委会换届选举 · 场地已停用"]
     assert ring(world.li, poll.now) == ["桂花新村居委会换届选举：议事厅已停用，请暂勿前往，新地点确定后另行通知。"]
-    later = poll.now + timedelta(days=37)
+
+    new_start = poll.now + timedelta(days=37)
     with pytest.raises(Refusal, match="议事厅当天不可用"):
-        scheduling.reschedule_election(starts_at=later, room="议事厅", **poll.how)
-    scheduling.reschedule_election(starts_at=later, room="食堂", **poll.how)
+        scheduling.reschedule_election(starts_at=new_start, room="议事厅", **poll.how)
+
+    scheduling.reschedule_election(starts_at=new_start, room="食堂", **poll.how)
     assert tasks() == []
     assert [text[-5:] for text in ring(world.li, poll.now)] == ["食堂投票。"]
 
@@ -52,13 +55,15 @@ def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> 
         candidates.nominate_candidate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)
 
     def read_endings() -> list[tuple[str, str]]:
-        found = [(name, words[-8:]) for name, words in read_call_list(world.worker, poll.now)]
+        endings = [(name, words[-8:]) for name, words in read_call_list(world.worker, poll.now)]
         assert len(records_tasks.list_open_tasks(world.worker, now=poll.now, only="notifications.unreachable")) == 2
+
         ring_everybody(poll.now)
-        return found
+        return endings
 
     close_facility(facility=hall, by=SYSTEM, now=poll.now)
     arrangement_checks.check_arrangements(now=poll.now)
     assert read_endings() == [("马兰", "确定后另行通知。"), ("马兰（1970 年生）", "确定后另行通知。")]
+
     scheduling.reschedule_election(starts_at=poll.now + timedelta(days=37), room="社区大食堂", **poll.how)
     assert read_endings() == [("马兰", "社区大食堂投票。"), ("马兰（1970 年生）", "社区大食堂投票。")]

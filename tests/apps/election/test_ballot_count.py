@@ -40,12 +40,12 @@ def said(poll):
 
 
 def local(world, code="representatives", **figures):
-    when = {"starts_on": timezone.localdate(), "now": timezone.now()}
-    create_procedure_version(code=code, figures=figures, source="省选举办法", by=world.clerk, **when)
+    timing = {"starts_on": timezone.localdate(), "now": timezone.now()}
+    create_procedure_version(code=code, figures=figures, source="省选举办法", by=world.clerk, **timing)
 
 
 def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
-    old = appoint_to_office(
+    old_office = appoint_to_office(
         group=world.committee, title="主任", holder_name="老主任", starts_on=date(2021, 1, 1), by=SYSTEM, now=hall.now
     )
     due = hall.today + timedelta(days=400)
@@ -54,32 +54,45 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
         candidates.update_candidate_profile(
             order=order, woman=False, pledges=[("装扶手", due), ("常走动", None)], **hall.how
         )
+
     hall.vote(FOUR_WIN)
     assert hall.elected == ["丁一", "冯三", "刘四", "李五"]
     assert said(hall)["陈六"] == "未当选：还差 1 票"
     assert on_ballot(hall) == ["陈六", "黄七"]
+
     with pytest.raises(Refusal, match="先另行选举"):
         hall.conclude(vacant=True)
     hall.vote(["o-"] * 14 + ["-o"] * 13 + ["xx"] * 14).conclude()  # a third is enough now
 
-    held = [(one.title, one.holder_name, one.ends_on) for one in list_office_holders(world.committee, hall.today)]
-    until = results.compute_last_day_in_office(hall.today, 5)
-    assert held == [("主任", "丁一", until), *(("委员", name, until) for name in ("冯三", "刘四", "李五", "陈六"))]
-    old.refresh_from_db()
-    assert old.ends_on == hall.today - timedelta(days=1)
+    holders = [
+        (office.title, office.holder_name, office.ends_on)
+        for office in list_office_holders(world.committee, hall.today)
+    ]
+    term_end = results.compute_last_day_in_office(hall.today, 5)
+    assert holders == [
+        ("主任", "丁一", term_end),
+        *(("委员", name, term_end) for name in ("冯三", "刘四", "李五", "陈六")),
+    ]
+
+    old_office.refresh_from_db()
+    assert old_office.ends_on == hall.today - timedelta(days=1)
+
     matter = Matter.objects.get()  # not the loser's promise, nor one without a day
     assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
     assert Pledge.objects.exclude(number="").get().number == matter.thread.number
+
     next_steps = tasks.list_open_tasks(world.clerk, now=hall.now, only="election.next")
     assert [task.due for task in next_steps] == [hall.today + timedelta(days=10)]
+
     results.record_committee_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
-    (piece,) = (
+
+    (story,) = (
         one
         for one in news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
         if one.key.startswith("election")
     )
-    assert "主任丁一（30票）" in "".join(piece.text)
+    assert "主任丁一（30票）" in "".join(story.text)
     assert list(checks.run_integrity_checks()) == []
     assert not any(
         name in payload
@@ -90,7 +103,9 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
 
 def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
     hall.seven().print().open(41, 42)
-    assert hall.state.phase == "voting"  # a slip of the finger can still be put right
+
+    assert hall.state.phase == "voting"  # a typing error can still be corrected
+
     ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
     assert (
         result_text.describe_void_vote(hall.state, hall.state.votes[0])
@@ -111,33 +126,42 @@ def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
 
 def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     hall.seven().print().open(41).table().type("first", FOUR_WIN[:40]).type("second", [*FOUR_WIN[:16], "-o-----"])
-    judge = {"seat": hall.seats["scrutineer"], "now": hall.now}
+    as_scrutineer = {"seat": hall.seats["scrutineer"], "now": hall.now}
     file = hall.file
     (sheet,) = count.list_disputed_ballots()
+
     assert (sheet.number, count.list_typist_differences_on_ballot(file, file.state.running, sheet)[0]) == (
         17,
         ("主任 丁一", "赞成", "未画"),
     )
+
     with pytest.raises(Refusal, match="请联系监票人"):
         hall.type("second", FOUR_WIN[16:17], 17)
+
     with pytest.raises(Refusal, match="第 17 张两人录入不一致"):
-        counting.close_counting_table(**judge)
+        counting.close_counting_table(**as_scrutineer)
+
     with pytest.raises(Http404):
         counting.rule_on_ballot(seat=hall.seats["first"], number=17, reading=Reading(FOUR_WIN[16]), now=hall.now)
-    counting.rule_on_ballot(number=17, reading=Reading(FOUR_WIN[16]), **judge)
+
+    counting.rule_on_ballot(number=17, reading=Reading(FOUR_WIN[16]), **as_scrutineer)
     with pytest.raises(Refusal, match="第 18 张仅有一人录入"):
-        counting.close_counting_table(**judge)
+        counting.close_counting_table(**as_scrutineer)
+
     with pytest.raises(Refusal, match="第 1 桌尚未完成计票"):
         results.announce_vote_result(**hall.how)
+
     hall.type("second", FOUR_WIN[17:40], 18)
-    counting.close_counting_table(**judge)
+    counting.close_counting_table(**as_scrutineer)
     with pytest.raises(Refusal, match="共计 40 张，与收回的 41 张不符"):
         results.announce_vote_result(**hall.how)
+
     with pytest.raises(Refusal, match="不能公布结果"):
         hall.hang("result")
-    counting.reopen_counting_table(**judge)
+
+    counting.reopen_counting_table(**as_scrutineer)
     hall.type("first", ["void"], 41).type("second", ["void"], 41)
-    counting.close_counting_table(**judge)
+    counting.close_counting_table(**as_scrutineer)
     results.announce_vote_result(**hall.how)
     assert len(hall.elected) == 4
 
@@ -145,7 +169,9 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
 def test_a_device_that_sends_again_counts_nothing_twice(hall):
     hall.seven().print().open(41).table().type("first", FOUR_WIN[:30]).type("second", FOUR_WIN[:30])
     hall.type("first", FOUR_WIN[25:31], 26)
+
     assert (Sheet.objects.count(), counting.get_last_typed_ballot_number(hall.seats["first"])) == (31, 31)
+
     with pytest.raises(Refusal, match="请先录入第 32 张"):
         hall.type("first", ["void"], 33)
     counting.delete_last_typed_ballot(seat=hall.seats["scrutineer"], number=31, now=hall.now)
@@ -154,16 +180,19 @@ def test_a_device_that_sends_again_counts_nothing_twice(hall):
 
 def test_after_a_tie_only_the_tied_stand_again(hall):
     hall.seven().nominate("魏八").vote(["o-oooo--"] * 10 + ["o-ooo-o-"] * 10 + ["o-o--oo-"] * 11 + ["o--oo--o"] * 10)
-    assert [name for name, why in said(hall).items() if why == "票数相同，须再次投票"] == ["陈六", "黄七"]
+    assert [name for name, verdict in said(hall).items() if verdict == "票数相同，须再次投票"] == ["陈六", "黄七"]
     assert on_ballot(hall) == ["陈六", "黄七"]
 
 
 def test_who_withdraws_after_printing_is_struck_until_too_few_are_left(hall):
     hall.seven().print()
     candidates.withdraw_candidate(order=4, reason="本人退出", **hall.how)
+
     assert hall.state.running.ballot.struck == {"4"}
+
     candidates.withdraw_candidate(order=5, reason="本人退出", **hall.how)
     assert (hall.state.votes[0].phase, schedule.build_election_plan(hall.file).step) == ("void", "candidates")
+
     hall.nominate("魏八").print().open(41)
     candidates.withdraw_candidate(
         order=3, reason="本人退出", **hall.how
@@ -176,19 +205,21 @@ def test_who_withdraws_after_printing_is_struck_until_too_few_are_left(hall):
 def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=hall.now)
     hall.seven().nominate(world.wang).print()
-    for crew, why in (
+    for crew, message in (
         ((CREW[0], world.li, world.li, CREW[3]), "已是第 1 桌的计票人甲"),
         ((CREW[0], world.li, "李志强", CREW[3]), "只能担任一个岗位"),
         ((*CREW[:3], son), "与候选人王桂芳同住"),
         ((*CREW[:3], "王小军"), "同住"),
         (("丁一", *CREW[1:]), "丁一 是候选人"),
     ):
-        with pytest.raises(Refusal, match=why):
+        with pytest.raises(Refusal, match=message):
             hall.table(crew)
+
     hall.open(41).table()
     counting.replace_counting_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
     with pytest.raises(Http404):
         hall.type("first", ["void"])
+
     with pytest.raises(Refusal, match="只能担任一个岗位"):
         counting.replace_counting_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
 
@@ -207,11 +238,14 @@ def test_two_of_one_name_are_told_apart_and_a_name_written_in_can_win(hall):
     hall.seven()
     with pytest.raises(Refusal, match="请填写“同名区分”"):
         hall.nominate("李五")
+
     hall.nominate("李五", note="东院")
     with pytest.raises(Refusal, match="两名候选人同名（李五）"):
         hall.print()
+
     candidates.update_candidate_profile(order=5, woman=False, note="西院", **hall.how)
     hall.vote([Reading("--oo----", (("head", "赵𠮷"), ("member", "李五"), ("member", "陈六")))] * 41)
+
     assert hall.elected == ["赵𠮷", "冯三", "刘四", "陈六"]
     assert said(hall)["李五（无法确认是哪一位）"] == "不能当选"
     assert list(checks.run_integrity_checks()) == []
@@ -225,9 +259,10 @@ def test_a_nomination_that_was_put_right_before_printing_is_no_namesake(hall):
 
 def test_small_tables_are_published_together(hall):
     hall.seven().print().open(41)
-    for n, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):
-        hall.count(papers, [f"{name}{n}" for name in CREW])
+    for table_index, papers in enumerate((FOUR_WIN[:25], FOUR_WIN[25:38], FOUR_WIN[38:])):
+        hall.count(papers, [f"{name}{table_index}" for name in CREW])
     results.announce_vote_result(**hall.how)
+
     assert [(pile.tables, pile.sums.papers) for pile in hall.state.votes[0].piles] == [((1,), 25), ((2, 3), 16)]
 
 
@@ -235,6 +270,7 @@ def test_relatives_and_the_womans_seat(hall):
     hall.seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **hall.how)
     hall.nominate("魏八").nominate("魏九").vote(["o--ooo-o-"] * 21 + ["o---oo-oo"] * 20)
+
     assert said(hall)["刘四"] == "未当选：近亲属丁一排序在前"
     assert on_ballot(hall) == ["冯三", "黄七"]
 
@@ -254,8 +290,10 @@ def test_a_province_says_what_is_void(world, figures, paper, votes):
     poll.nominate("丁一", "head").nominate("王二", "head member")
     for name in ("冯三", "刘四", "李五", "陈六", "黄七"):
         poll.nominate(name)
+
     local(world, margin="each")  # a later version does not reach an election that has begun
     poll.vote([paper] * 41)
+
     assert [line.yes for line in poll.state.votes[0].sums.lines[:4]] == votes
     assert poll.state.rules.margin == "total"
 
@@ -267,14 +305,18 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
     poll = Poll(branch, "party", members=2).register(20, "member", hung=None)
     for name, post in (("丁一", "head"), ("王二", "head"), ("冯三", "member"), ("刘四", "member"), ("李五", "member")):
         poll.nominate(name, post, proposer="self", checker="")
+
     with pytest.raises(Refusal, match="先由党员和居民推荐"):
         candidates.confirm_candidate_eligible(order=1, checker="街道党工委", **poll.how)
     assert poll.vote(["o-oo-"] * 30).elected == []  # residents recommend too
-    shown = Client().get(f"/elections/{poll.how['number']}/").content.decode()
-    assert "发出 30 张" in shown
-    assert "有选举权的 30 人" not in shown
+
+    page = Client().get(f"/elections/{poll.how['number']}/").content.decode()
+    assert "发出 30 张" in page
+    assert "有选举权的 30 人" not in page
+
     with pytest.raises(Refusal, match="被推荐人尚不是正式候选人"):
         poll.vote(["o-oo"] * 20)
+
     for order in (1, 2, 3, 4):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)
     assert poll.vote(["o-oo"] * 10 + ["-oo-"] * 5 + ["o---"]).elected == ["丁一", "冯三"]  # 10 of 16 is not half of 20
@@ -282,23 +324,25 @@ def test_a_branch_is_recommended_then_confirmed_then_elected_by_half_of_those_du
 
 def test_verify_finds_one_changed_figure(hall):
     hall.seven().vote(FOUR_WIN)
-    for rows, change, found in (
+    for queryset, change, expected_text in (
         (Sheet.objects.filter(number=3), {"agreed": "-oooo--"}, "第 1 桌录的票被改动过"),
         (Candidate.objects.filter(order=1), {"name": "丁二"}, "候选人、承诺或者当选的人和台账不一致"),
     ):
-        before = rows.values(*change).get()
-        rows.update(**change)
-        assert [found in one.what for one in checks.run_integrity_checks()] == [True]
-        rows.update(**before)
+        original_values = queryset.values(*change).get()
+        queryset.update(**change)
+        assert [expected_text in finding.what for finding in checks.run_integrity_checks()] == [True]
+        queryset.update(**original_values)
+
     published = json.loads(Entry.objects.get(verb="result_announced").payload)
+
     assert published["piles"][0]["lines"][0] == ["head", "1", 30, 0, 10, 1, False]
 
 
 def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall, monkeypatch):
-    """Earlier releases counted her name, written in, for neither."""
+    """Earlier releases counted the written-in name for neither of the two nominations."""
     candidates.withdraw_candidate(order=1, reason="职务填错了", **hall.nominate("冯三", "head").how)
-    with monkeypatch.context() as earlier:
-        earlier.setattr(
+    with monkeypatch.context() as patch:
+        patch.setattr(
             ElectionFile, "build_write_in_resolver", lambda file, _vote: lambda name: _key_written_in(file, name)
         )
         hall.seven().vote([Reading("---oooo", (("head", "冯三"),))] * 41)
@@ -307,4 +351,6 @@ def test_a_result_that_took_such_a_nomination_for_a_namesake_still_verifies(hall
 
 
 def _key_written_in(file, name):
-    return next((key for key, one in file.candidates.items() if one.proposer == "ballot"), WRITE_IN_PREFIX + name)
+    return next(
+        (key for key, candidate in file.candidates.items() if candidate.proposer == "ballot"), WRITE_IN_PREFIX + name
+    )

@@ -28,14 +28,15 @@ def too_few(state):
     return list(ballots.describe_candidate_shortages(state, ballots.build_next_ballot(state)))
 
 
-def ranked(state=None, **more):
+def ranked(state=None, **overrides):
     """A and W are elected. For the open seat C has 5 votes, D 3, E 2 and F 1; B lost the head's post with 4."""
     marks = ["o-oo---"] * 5 + ["o-o-o--"] * 3 + ["-oo--o-"] * 2 + ["-oo---o", "-oo----"]
-    return voted(state or ready(others="WCDEF", **more), marks)
+    return voted(state or ready(others="WCDEF", **overrides), marks)
 
 
 def test_the_first_ballot_has_those_who_are_checked_and_still_stand():
     state = withdraw(nominate(nominate(ready(), "E", checked=False), "F", "head member"), "C")
+
     assert next_ballot(state) == {"head": (1, "ABF"), "member": (2, "WDF")}
     assert next_ballot(withdraw(ready("party"), "C")) == {"head": (1, "AB"), "member": (2, "WD")}
 
@@ -142,6 +143,7 @@ def test_the_fifth_more_is_asked_of_a_branchs_first_vote_only():
     state = voted(ready("party", members=5, others="CDEFGH"), ["--------"])
     for key in "ABCDEFGH":
         state = step(state, "candidate_checked", key=key)
+
     assert too_few(withdraw(state, "H")) == ["应选 6 名，候选人至少需 8 名，现有 7 名。"]
     assert too_few(withdraw(voted(state, ["--------"] * 16), "H")) == []
 
@@ -152,14 +154,16 @@ def against(state):
 
 def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():
     state = nominate(ready(), "EF", checked=False)
-    assert [against(withdraw(state, gone)) for gone in ("", "E", "EF")] == [
+
+    assert [against(withdraw(state, withdrawn_keys)) for withdrawn_keys in ("", "E", "EF")] == [
         "还有 2 名候选人未审查资格。",
         "还有 1 名候选人未审查资格。",
         "",
     ]
-    lapsed = step(state, "candidate_check_lapsed", key="C")
-    assert against(lapsed).startswith("1 名候选人须更换审查人重新审查")
-    assert against(withdraw(lapsed, "CEF")) == ""
+
+    lapsed_state = step(state, "candidate_check_lapsed", key="C")
+    assert against(lapsed_state).startswith("1 名候选人须更换审查人重新审查")
+    assert against(withdraw(lapsed_state, "CEF")) == ""
 
 
 def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
@@ -170,6 +174,7 @@ def test_a_name_written_in_that_does_not_stand_again_holds_nothing_up():
 
 def test_those_recommended_stand_only_once_enough_are_confirmed():
     assert against(ready("party", heads="A", others="WC")) == "应选 3 名，候选人至少需 4 名，现有 3 名。"
+
     state = voted(ready("party"), ["o-oo-"])
     for key in "AWC":
         state = step(state, "candidate_checked", key=key)
@@ -185,7 +190,7 @@ def test_nobody_is_recommended_by_a_void_recommendation():
 
 def objections(many, ruled=0):
     state = ready()
-    for _one in range(many):
+    for _objection in range(many):
         state = step(state, "list_objected", on="2026-12-01")
     for order in range(1, ruled + 1):
         state = step(state, "list_ruled", order=order, upheld=False)

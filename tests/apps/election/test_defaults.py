@@ -58,6 +58,7 @@ def test_the_shipped_figures(name):
 def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     rules = replace(SHIPPED[code], starts_on=date(2027, 3, 1), sources={"proxies": "省选举办法"})
     facts = json.loads(json.dumps(rules.facts()))
+
     assert parse_election_rules(facts) == rules
     assert (
         parse_election_rules(facts).get_legal_source("proxies"),
@@ -66,6 +67,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
         "省选举办法",
         "local",
     )
+
     del facts["sources"]
     assert (parse_election_rules(facts).sources, parse_election_rules(facts, {"void": "县里"}).sources) == (
         {},
@@ -122,8 +124,8 @@ def test_each_figure_names_its_source(code, name, local, expected):
     ("name", "allowed", "laxer"), [("list_days", (20, 21), 19), ("objection_days", (5, 6), 4), ("proxies", (3, 2), 4)]
 )
 def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
-    judge = rule_kinds.get_rule_kind("residents").laxer
-    assert [judge(SHIPPED["residents"], name, value) for value in (*allowed, laxer)] == [False, False, True]
+    is_laxer = rule_kinds.get_rule_kind("residents").laxer
+    assert [is_laxer(SHIPPED["residents"], name, value) for value in (*allowed, laxer)] == [False, False, True]
 
 
 @pytest.mark.parametrize(
@@ -139,6 +141,7 @@ def test_a_place_may_only_be_stricter_than_the_law(name, allowed, laxer):
 def test_the_range_in_which_a_place_sets_a_figure(name, least, most):
     field = rule_kinds.get_rule_kind("residents").fields(SHIPPED["residents"])[name]
     assert [field.clean(str(value)) for value in (least, most)] == [least, most]
+
     for value in (least - 1, most + 1):
         with pytest.raises(ValidationError):
             field.clean(str(value))

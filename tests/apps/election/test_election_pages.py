@@ -34,24 +34,28 @@ def seated(poll, role, client=None):
     return client, reverse("election:seat", args=[poll.seats[role].uuid])
 
 
-def marked(number, marks, **more):
-    return {"number": number, **{f"m{n}": mark for n, mark in enumerate(marks)}, **more}
+def marked(number, marks, **write_ins):
+    return {"number": number, **{f"m{index}": mark for index, mark in enumerate(marks)}, **write_ins}
 
 
 def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     hall.seven().print().open(41).table()
-    first, page = seated(hall, "first")
-    assert Client().post(page, marked(1, "o------")).status_code == 404
-    _same, other_page = seated(hall, "second", first)
-    assert first.get(other_page)["Location"] == "/count/"
-    assert first.post(page, {"do": "close"}).status_code == 404
-    assert "未选择任何符号" in first.post(page, marked(1, "-------")).content.decode()
-    first.post(page, marked(1, "o------", member="赵 六"))
-    second, other_page = seated(hall, "second")
-    second.post(other_page, marked(1, "o------", member="赵六。"))
+    first_typist, seat_url = seated(hall, "first")
+
+    assert Client().post(seat_url, marked(1, "o------")).status_code == 404
+
+    _same_client, second_seat_url = seated(hall, "second", first_typist)
+    assert first_typist.get(second_seat_url)["Location"] == "/count/"
+    assert first_typist.post(seat_url, {"do": "close"}).status_code == 404
+    assert "未选择任何符号" in first_typist.post(seat_url, marked(1, "-------")).content.decode()
+
+    first_typist.post(seat_url, marked(1, "o------", member="赵 六"))
+    second_typist, second_seat_url = seated(hall, "second")
+    second_typist.post(second_seat_url, marked(1, "o------", member="赵六。"))
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
+
     ballot_boxes.declare_running_vote_void(reason="停电", **hall.how)
-    assert first.post(page, marked(2, "o------")).status_code == 404
+    assert first_typist.post(seat_url, marked(2, "o------")).status_code == 404
     assert (
         "已结束"
         in Client()
@@ -63,23 +67,27 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
     hall.seven().print().open(41).table()
     code = counting.compute_counting_seat_access_code(hall.seats["first"])
-    tables = reverse("election:tables", args=[hall.number])
+    tables_url = reverse("election:tables", args=[hall.number])
     keeper = signed_in("office-1", "office", world.street)
-    assert code in keeper.get(tables).text
-    _keeper, page = seated(hall, "first", keeper)
-    assert code not in keeper.get(tables).text
+
+    assert code in keeper.get(tables_url).text
+
+    _keeper, seat_url = seated(hall, "first", keeper)
+    assert code not in keeper.get(tables_url).text
     assert code not in repr(
         voting.build_counting_access_code_printouts(
             ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, "")
         )
     )
+
     typist = Client()
     assert "已在其他设备上使用" in typist.post("/count/", {"code": code}).text
-    assert keeper.post(page, {"do": "free", "role": "first"}).status_code == 404
-    judge, her_page = seated(hall, "scrutineer")
-    judge.post(her_page, {"do": "free", "role": "first"})
+    assert keeper.post(seat_url, {"do": "free", "role": "first"}).status_code == 404
+
+    scrutineer, scrutineer_url = seated(hall, "scrutineer")
+    scrutineer.post(scrutineer_url, {"do": "free", "role": "first"})
     seated(hall, "first", typist)
-    assert [one.post(page, marked(1, "o------")).status_code for one in (keeper, typist)] == [404, 302]
+    assert [client.post(seat_url, marked(1, "o------")).status_code for client in (keeper, typist)] == [404, 302]
 
 
 @pytest.mark.once
@@ -90,16 +98,19 @@ def test_the_notices_of_seven_candidates_and_two_votes_take_one_page_each(hall):
         candidates.update_candidate_profile(
             order=order, woman=order in {3, 7}, speech="件件有回音。", pledges=pledges, **hall.how
         )
-    frame = ElectionLetterhead(
+
+    letterhead = ElectionLetterhead(
         hall.vote(FOUR_WIN).vote(["o-"] * 41).conclude().file, "https://example.org/", "", hall.today, ""
     )
-    assert {typeset.sheet(kind, make(frame)).pages for kind, make in PUBLIC_PRINTOUTS.values()} == {1}
+
+    assert {typeset.sheet(kind, make(letterhead)).pages for kind, make in PUBLIC_PRINTOUTS.values()} == {1}
 
 
 @pytest.mark.once
 def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     for name in ("礼堂投票站", "东院流动票箱", "西院流动票箱", "北院流动票箱"):
         ballot_boxes.add_ballot_box(name=name, mobile="流动" in name, **town.how)
+
     town.seven().nominate("魏八")
     for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
         town.print(12)
@@ -110,34 +121,40 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
             )
         ballot_boxes.begin_ballot_count(mixed=True, **town.how)
         results.announce_vote_result(**town.count(papers).how)
-    made = notices.build_election_result_notice(
+
+    notice = notices.build_election_result_notice(
         ElectionLetterhead(town.file, "https://example.org/", "", town.today, "")
     )
-    assert typeset.sheet("poster", made).pages == 1
+
+    assert typeset.sheet("poster", notice).pages == 1
 
 
 @pytest.mark.once
 @pytest.mark.full
 def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
-    rare = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
+    rare_names = ["王堃", "王𬱖", "𠮷喆", "刘㛃", "阿依·木拉", "阿依古丽·买买提", "䶮文"]
     hall.seven().nominate("王𪚥")
-    for name in reversed(rare):
+    for name in reversed(rare_names):
         hall.nominate(name)
+
     hall.print()
     office = signed_in("office-1", "office", world.street)
     address = reverse("election:ballots", args=[hall.number, 45])
+
     assert "字体缺少“𪚥”" in office.get(address, follow=True).text
-    printed = "".join(text_of(office.get(address + "?anyway=1").content).split())
-    assert sorted(rare, key=printed.index) == rare
+
+    printed_text = "".join(text_of(office.get(address + "?anyway=1").content).split())
+    assert sorted(rare_names, key=printed_text.index) == rare_names
 
 
 def test_running_sums_stay_in_the_hall(hall, world):
     hall.seven().print().open(41).table().type("first", FOUR_WIN[:7]).type("second", FOUR_WIN[:7])
-    wall = reverse("election:wall", args=[hall.number])
-    inside = (signed_in("office-1", "office", world.street), seated(hall, "scrutineer")[0])
-    outside = (Client(), signed_in("gh-worker", "worker", world.gh))
-    shown = ['wall__votes">7<' in client.get(wall).content.decode() for client in (*inside, *outside)]
-    assert shown == [True, True, False, False]
+    wall_url = reverse("election:wall", args=[hall.number])
+    insiders = (signed_in("office-1", "office", world.street), seated(hall, "scrutineer")[0])
+    outsiders = (Client(), signed_in("gh-worker", "worker", world.gh))
+    sees_sums = ['wall__votes">7<' in client.get(wall_url).content.decode() for client in (*insiders, *outsiders)]
+
+    assert sees_sums == [True, True, False, False]
     assert Client().get(reverse("election:sums", args=[hall.number])).json()["votes"] == []
 
 
@@ -149,6 +166,7 @@ def test_the_published_sums_give_the_result_again(hall):
     votes = Counter()
     for line in (line for pile in vote["piles"] for line in pile["lines"]):
         votes[published["candidates"][line["name"]]["name"]] += line["yes"]
+
     assert len(vote["piles"]) == 2
     assert [name for name, yes in votes.items() if 2 * yes > vote["returned"]] == hall.elected
 
@@ -158,6 +176,7 @@ def test_the_community_says_who_holds_which_office(hall):
     candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
     hall.vote(["o-oooo-"] * 41).conclude()
     page = compact_markup(Client().get(reverse("community", args=["GH"])).content.decode())
+
     assert all(words in page for words in ("丁一", "装扶手", f"任期到 {hall.state.begun_on.year + 5}"))
     assert "王二" not in page
 
@@ -167,10 +186,11 @@ def test_the_community_says_who_holds_which_office(hall):
 def counting_town(world):
     poll = Poll(world.committee, "residents").register(hung=21)
     poll.seven().nominate("𠮷安", note="东院")
-    early = poll.state.find_first_posting_date("list")
-    voters.object_to_voter_list(person=world.wang, text="漏了", on=early, **poll.how)
+    posted_on = poll.state.find_first_posting_date("list")
+    voters.object_to_voter_list(person=world.wang, text="漏了", on=posted_on, **poll.how)
     voters.rule_on_voter_list_objection(order=1, upheld=False, text="户籍不在这里", **poll.how)
-    voters.record_proxy(voter=poll.lines[0], holder=poll.lines[1], on=early, **poll.how)
+    voters.record_proxy(voter=poll.lines[0], holder=poll.lines[1], on=posted_on, **poll.how)
+
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     poll.hang("rulings").hang("proxies").print(14)
     ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
@@ -193,11 +213,13 @@ def test_no_page_sends_a_query_per_row(counting_town, world):
 @pytest.mark.parametrize("language", ["zh-hans", "en"])
 def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town, language):
     with translation.override(language):
-        frame = ElectionLetterhead(
+        letterhead = ElectionLetterhead(
             counting_town.file, "https://example.org/e/", "https://example.org/count/", counting_town.today, ""
         )
-        made = {name: repr(make(frame)) for name, (_kind, make) in (PUBLIC_PRINTOUTS | STAFF_PRINTOUTS).items()}
-    assert [name for name, text in made.items() if "选民00" in text] == ["list", "proxies", "signing"]
+        printouts = {
+            name: repr(make(letterhead)) for name, (_kind, make) in (PUBLIC_PRINTOUTS | STAFF_PRINTOUTS).items()
+        }
+    assert [name for name, text in printouts.items() if "选民00" in text] == ["list", "proxies", "signing"]
     assert Client().get(reverse("election:notice", args=[counting_town.number, "list"])).status_code == 404
 
 
@@ -207,28 +229,42 @@ def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, worl
     people = dict(counting_town.file.row.voters.values_list("uuid", "person__uuid"))
     everybody = set(people.values())
     by_proxy = {people[line] for line in counting_town.lines[:2]}
-    for name, named in (("list", everybody), ("signing", everybody), ("proxies", by_proxy), ("forms", set())):
-        earlier = list(Look.objects.values_list("pk", flat=True))
+    for name, expected_subjects in (
+        ("list", everybody),
+        ("signing", everybody),
+        ("proxies", by_proxy),
+        ("forms", set()),
+    ):
+        earlier_look_ids = list(Look.objects.values_list("pk", flat=True))
         assert keeper.get(reverse("election:paper", args=[counting_town.number, name])).status_code == 200
-        assert set(Look.objects.exclude(pk__in=earlier).values_list("subject", flat=True)) == named, name
+        assert (
+            set(Look.objects.exclude(pk__in=earlier_look_ids).values_list("subject", flat=True)) == expected_subjects
+        ), name
 
 
 @pytest.mark.once
 def test_ballots_differ_only_in_their_stubs(counting_town):
-    first, *_others, last = made = voting.build_election_ballots(
+    first, *_others, last = ballots = voting.build_election_ballots(
         ElectionLetterhead(counting_town.file, "", "", counting_town.today, ""), 1
     )
+
     assert [name for name, value in vars(first).items() if value != vars(last)[name]] == ["stub"]
     assert [name for name, _note in first.contests[1].names] == ["冯三", "𠮷安", "刘四", "李五", "陈六", "黄七"]
-    sheet = typeset.sheet("election_ballot", made[:2])
-    assert (len(made), sheet.pages, sheet.missing) == (14, 2, ())
-    crowded = typeset.Contest("委员", [("阿依古丽·买买提", "东院，1965 年生")] * 30, 8)
-    assert typeset.sheet("election_ballot", typeset.ElectionBallot(**vars(first) | {"contests": [crowded]})).pages == 1
+
+    sheet = typeset.sheet("election_ballot", ballots[:2])
+    assert (len(ballots), sheet.pages, sheet.missing) == (14, 2, ())
+
+    crowded_contest = typeset.Contest("委员", [("阿依古丽·买买提", "东院，1965 年生")] * 30, 8)
+    assert (
+        typeset.sheet("election_ballot", typeset.ElectionBallot(**vars(first) | {"contests": [crowded_contest]})).pages
+        == 1
+    )
 
 
 def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
     voters.register_voters(people=[world.wang], ground="hukou", **town.how)
     (sheet,) = notices.build_posted_voter_list(ElectionLetterhead(town.file, "", "", town.today, ""))
+
     assert [sum(map(bool, row[1:])) for row in sheet.rows] == [6, 6, 1]
     assert sheet.number_head == "行"
     assert (sheet.rows[-1][0], sheet.intro[1][-7:]) == (world.door.parent.title, "共 13 人。")
@@ -237,13 +273,16 @@ def test_the_posted_list_has_six_neighbours_in_a_line_and_no_door(town, world):
 def test_cached_parts_follow_the_register_and_the_viewer(hall, world, monkeypatch):
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     hall.seven().nominate("赵八").print().open(41).table()
-    public, keep = (reverse(f"election:{name}", args=[hall.number]) for name in ("election", "keep"))
+    public_url, manage_url = (reverse(f"election:{name}", args=[hall.number]) for name in ("election", "keep"))
     clients = (signed_in("office-1", "office", world.street), Client())
-    assert [keep in one.get(public).text for one in clients] == [True, False]
-    typist, page = seated(hall, "first")
-    assert "已退出" not in typist.get(page).text
+
+    assert [manage_url in client.get(public_url).text for client in clients] == [True, False]
+
+    typist, seat_url = seated(hall, "first")
+    assert "已退出" not in typist.get(seat_url).text
+
     candidates.withdraw_candidate(order=8, reason="搬走了", **hall.how)
-    assert all("已退出" in typist.get(address).text for address in (page, public))
+    assert all("已退出" in typist.get(address).text for address in (seat_url, public_url))
 
 
 def test_the_register_names_door_ground_and_proxy(town, world):
@@ -253,6 +292,7 @@ def test_the_register_names_door_ground_and_proxy(town, world):
     )
     page = signed_in("office-1", "office", world.street).get(reverse("election:register", args=[town.number])).text
     rows = {row[0]: row[1:] for row in read_rows(page)}
+
     assert rows[world.wang.name] == [world.door.title, "户籍不在本社区（村）的常住居民", "到站投票"]
     assert rows["不在册的人"] == ["", "户籍不在本社区（村）的常住居民", "到站投票"]
     assert rows["选民00"][2] == "由选民01代投"

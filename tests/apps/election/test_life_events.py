@@ -15,7 +15,9 @@ def test_the_committee_has_a_task_until_it_has_withdrawn_her(db: None) -> None:
     world = build()
     poll = Poll(world.committee, days=30).nominate(world.li)
     record_departure(person=world.li, died=True, by=world.worker, now=poll.now)
+
     assert Vacancy.objects.get().title == f"{world.committee.name}换届选举 候选人"
+
     candidates.withdraw_candidate(order=poll.row.candidates.get().order, reason="去世", **poll.how)
     assert not Vacancy.objects.exists()
 
@@ -26,4 +28,5 @@ def test_whoever_entrusted_her_vote_hears_that_she_must_come_herself(db: None) -
     giver, holder = poll.people
     Voter.objects.filter(person=giver).update(holder=Voter.objects.get(person=holder))
     record_departure(person=holder, by=world.worker, now=poll.now)
+
     assert Notification.objects.filter(person=giver, text__contains="无法代您投票").count() == 1

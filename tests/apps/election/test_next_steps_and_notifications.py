@@ -30,21 +30,28 @@ from tests.queries import no_query_per_row
 
 
 def heard(person):
-    return [one.text.partition("：")[2] for one in Notification.objects.filter(person=person).order_by("pk")]
+    return [
+        notification.text.partition("：")[2]
+        for notification in Notification.objects.filter(person=person).order_by("pk")
+    ]
 
 
 def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world):
     poll = Poll(world.committee).representatives(3, 0).nominate(world.wang)
     add_person(name="王小军", place=world.door, by=SYSTEM, now=poll.now)
-    how = {"number": poll.row.meeting.thread.number, "now": poll.now}
+    meeting_args = {"number": poll.row.meeting.thread.number, "now": poll.now}
     line = poll.row.meeting.roll.last()
     for name in ("王桂芳", "王小军"):
-        hers = how | {"by": replace(world.clerk, name=name)}
+        as_household_member = meeting_args | {"by": replace(world.clerk, name=name)}
         with pytest.raises(Refusal, match="其他工作人员办理"):
-            meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("representative", name="自己人")], **hers)
+            meetings.add_to_meeting_roll(
+                lines=[meetings.NewRollLine("representative", name="自己人")], **as_household_member
+            )
         with pytest.raises(Refusal, match="其他工作人员办理"):
-            meetings.sign_in_attendee(listed=line.uuid, **hers)
-    meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **how)
+            meetings.sign_in_attendee(listed=line.uuid, **as_household_member)
+
+    meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **meeting_args)
+
     assert poll.file.headcount == (3, 1)
 
 
@@ -52,26 +59,26 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     poll = Poll(world.committee)
     clerk = world.clerk
     colleague = replace(world.worker, grants=clerk.grants)
-    hold = "meetings.hold"
+    hold_kind = "meetings.hold"
     signed_in("office-1", "office", world.street)  # a task is only in the name of somebody who holds the role
-    electing = poll.row.meeting.thread.number
-    other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
+    electing_meeting = poll.row.meeting.thread.number
+    other_meeting = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
 
     def keys(viewer, only=""):
         return {task.key for task in records_tasks.list_open_tasks(viewer, now=poll.now, only=only)} & {
             poll.number,
-            electing,
-            other,
+            electing_meeting,
+            other_meeting,
         }
 
-    for kind, key in ((hold, electing), (hold, other), ("election.next", poll.number)):
+    for kind, key in ((hold_kind, electing_meeting), (hold_kind, other_meeting), ("election.next", poll.number)):
         claim_or_release_tasks(tokens=[f"{kind} {key}"], taking=True, by=clerk, now=poll.now)
     poll.nominate("丁一").nominate(clerk.name)
-    assert keys(clerk) == keys(clerk, hold) == {other}
-    assert keys(colleague) == {poll.number, electing, other}
+    assert keys(clerk) == keys(clerk, hold_kind) == {other_meeting}
+    assert keys(colleague) == {poll.number, electing_meeting, other_meeting}
     tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
-    whose = task_assignment.find_task_assignees(tasks, colleague, poll.today, poll.now)
-    assert [task.key for task in tasks if whose[task_assignment.compute_task_hash(task)].taken] == [other]
+    assignees = task_assignment.find_task_assignees(tasks, colleague, poll.today, poll.now)
+    assert [task.key for task in tasks if assignees[task_assignment.compute_task_hash(task)].taken] == [other_meeting]
     candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
     assert keys(clerk) == keys(colleague)
 
@@ -79,24 +86,34 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
 def test_the_room_and_the_election_lead_to_each_other(hall, world):
     office = signed_in("office-1", "office", world.street)
     meeting = hall.row.meeting.thread.number
-    day = office.get(reverse("election:day", args=[hall.seven().print().number])).text
-    assert "代表会议尚未开始" in day
-    back = f'href="{reverse("election:election", args=[hall.number])}"'
-    assert all(back in office.get(reverse(f"deliberation:{name}", args=[meeting])).text for name in ("room", "meeting"))
+    day_page = office.get(reverse("election:day", args=[hall.seven().print().number])).text
+
+    assert "代表会议尚未开始" in day_page
+
+    election_link = f'href="{reverse("election:election", args=[hall.number])}"'
+    assert all(
+        election_link in office.get(reverse(f"deliberation:{name}", args=[meeting])).text
+        for name in ("room", "meeting")
+    )
+
     with no_query_per_row():
         office.get(reverse("deliberation:room", args=[meeting]))
 
 
 def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
     poll = Poll(world.committee, "residents", days=4)
+
     assert schedule.list_overdue_notices(poll.state, poll.today) == ["选举日公告", "候选人公告"]
+
     poll.hang("day").hang("candidates")
     assert schedule.list_overdue_notices(poll.state, poll.today) == []
+
     poll.nominate("丁一")
     office = signed_in("office-1", "office", world.street)
-    keep = reverse("election:keep", args=[poll.number])
-    assert "待张贴：候选人公告。" in office.get(keep).text
-    page = office.get(keep, {"do": "notice"}).text
+    manage_url = reverse("election:keep", args=[poll.number])
+    assert "待张贴：候选人公告。" in office.get(manage_url).text
+
+    page = office.get(manage_url, {"do": "notice"}).text
     assert f"选民名单（最迟 {format_short_date(poll.state.day - timedelta(days=20))}）" in page
 
 
@@ -106,17 +123,21 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
     voters.assign_mobile_ballot_box(voter=town.lines[0], box=2, **town.how)
     for giver in town.lines[1:3]:
         voters.record_proxy(voter=giver, holder=town.lines[0], on=town.today - timedelta(days=2), **town.how)
+
     sizes = voter_register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
-    assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
+
+    assert {box.name: count for box, count in sizes.items()} == {"礼堂": 9, "上门": 3}
+
     town.hang("proxies").seven().print(15)
     ballot_boxes.record_ballot_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
     office = signed_in("office-1", "office", world.street)
-    day = reverse("election:day", args=[town.number])
+    day_url = reverse("election:day", args=[town.number])
     for issued in (3, 4):
         town.open(issued, box=2, seal="2")
-        assert ("发出张数多于领票人数" in office.get(day).text) == (issued == 4)
+        assert ("发出张数多于领票人数" in office.get(day_url).text) == (issued == 4)
+
     with no_query_per_row():
-        office.get(day)
+        office.get(day_url)
 
 
 def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
@@ -126,6 +147,7 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
     voters.assign_mobile_ballot_box(voter=town.lines[2], box=1, **town.how)
     ballot_boxes.remove_ballot_box(box=1, **town.how)
+
     assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托已撤回，改由本人投票。"
     assert "选民00委托您" in heard(holder)[0]
     assert heard(housebound) == [voters.MOBILE_BOX_NOTICE, voters.MOBILE_BOX_CANCELLED_NOTICE]
@@ -141,6 +163,7 @@ def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, wor
     hall.seven().nominate(world.wang, checker="")
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
     ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print().how)
+
     assert heard(world.wang)[1:] == [
         "经选举委员会审查，您已成为正式候选人。",
         "本次投票作废，将重新投票，您仍是候选人。",
@@ -149,14 +172,19 @@ def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, wor
 
 @pytest.mark.parametrize("checker", ["周审", "周审的老伴"])
 def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall, world, checker):
-    late = add_person(name="周审", place=world.door, birth_year=1960, by=SYSTEM, now=hall.now)
+    late_nominee = add_person(name="周审", place=world.door, birth_year=1960, by=SYSTEM, now=hall.now)
     add_person(name="周审的老伴", place=world.door, by=SYSTEM, now=hall.now)
     rival = add_person(name="钱八", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
-    hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late)
+    hall.seven().nominate(rival, checker=f"老严、{checker}").nominate(late_nominee)
+
     assert "由他人重新审查" in heard(rival)[-1]
-    assert [one.row.name for one in schedule.list_candidate_rows(hall.file) if one.lapsed] == ["钱八"]
+    assert [
+        candidate_row.row.name for candidate_row in schedule.list_candidate_rows(hall.file) if candidate_row.lapsed
+    ] == ["钱八"]
+
     with pytest.raises(Refusal, match="1 名候选人须更换审查人重新审查"):
         hall.print()
+
     candidates.confirm_candidate_eligible(order=8, checker="老严", **hall.how)
     assert len(hall.print().state.running.ballot.lines) == 9
     assert list(checks.run_integrity_checks()) == []
@@ -166,23 +194,28 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     poll = Poll(world.committee, "residents").register(2, hung=None)
     name = "阿依古丽·买买提"
     son = add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
-    she = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
-    voters.register_voters(people=[she], ground="hukou", **poll.how)
+    write_in = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
+    voters.register_voters(people=[write_in], ground="hukou", **poll.how)
+
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     ballot_boxes.record_ballot_box_custody(
         box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how
     )
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
-    assert "仍是下一次投票的候选人" in heard(she)[-1]
+
+    assert "仍是下一次投票的候选人" in heard(write_in)[-1]
+
     with pytest.raises(Refusal, match=f"{name} 是另选人"):
         poll.print()
+
     office = signed_in("office-1", "office", world.street)
-    hers = reverse("election:candidate", args=[poll.number, 8])
-    assert hers in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
-    assert "登记资格审查" in office.get(hers).content.decode()
-    assert office.post(hers, {"do": "check", "checker": son.name}).status_code == 422
-    assert office.post(hers, {"do": "check", "checker": "选举委员会"}).status_code == 302
+    candidate_url = reverse("election:candidate", args=[poll.number, 8])
+    assert candidate_url in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
+    assert "登记资格审查" in office.get(candidate_url).content.decode()
+    assert office.post(candidate_url, {"do": "check", "checker": son.name}).status_code == 422
+    assert office.post(candidate_url, {"do": "check", "checker": "选举委员会"}).status_code == 302
+
     with pytest.raises(Refusal, match="同住"):
         poll.print().table((son, *CREW[1:]))
     assert list(checks.run_integrity_checks()) == []
@@ -192,17 +225,23 @@ def test_candidates_hear_of_another_day_and_of_a_cancellation(town, world):
     town.nominate(world.wang)
     scheduling.reschedule_election(starts_at=(town.now + timedelta(days=1)).replace(minute=0), room="食堂", **town.how)
     scheduling.cancel_election(reason="台风", **town.how)
+
     assert [words[-10:] for words in heard(world.wang)[1:]] == [":00 在食堂投票。", "已取消。台风。"]
 
 
 def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
-    since = hall.today - timedelta(days=900)
-    appoint_to_office(group=world.committee, title="主任", person=world.li, starts_on=since, by=SYSTEM, now=hall.now)
+    starts_on = hall.today - timedelta(days=900)
+    appoint_to_office(
+        group=world.committee, title="主任", person=world.li, starts_on=starts_on, by=SYSTEM, now=hall.now
+    )
     sixth = add_person(name="陈六", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
     for name, post in SEVEN.items():
         hall.nominate(sixth if name == "陈六" else name, post)
+
     hall.vote(FOUR_WIN)
+
     assert "仍是下一次投票的候选人" in heard(sixth)[-1]
+
     results.install_elected_officers(where="墙上", **hall.vote(["o-"] * 41).how)
     assert "您的主任任期至" in heard(world.li)[-1]
 
@@ -211,14 +250,21 @@ def test_who_stands_again_and_whose_office_ends_hears_of_it(hall, world):
 def test_elected_namesakes_are_told_apart_on_the_page_and_in_the_appraisal(hall, world, client, registered):
     hall.nominate("丁一", "head").nominate("王二", "head").nominate("冯三").nominate("刘四")
     for note in ("东区", "西区"):
-        she = add_person(name="李五", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
-        hall.nominate(she if registered else "李五", note=note)
+        namesake = add_person(name="李五", place=world.gh, birth_year=1960, by=SYSTEM, now=hall.now)
+        hall.nominate(namesake if registered else "李五", note=note)
+
     hall.nominate("黄七").vote(["o-oooo-"] * 41).conclude()
-    both = ["李五（东区）", "李五（西区）"]
+    labelled_names = ["李五（东区）", "李五（西区）"]
     page = client.get(reverse("community", args=[world.gh.code])).content.decode()
-    assert all(f"<b>{name}</b>" in page for name in both)
+
+    assert all(f"<b>{name}</b>" in page for name in labelled_names)
+
     members = [
-        one for one in list_serving_members(world.committee.kind, world.gh.path, hall.today) if "李五" in one.name
+        member
+        for member in list_serving_members(world.committee.kind, world.gh.path, hall.today)
+        if "李五" in member.name
     ]
-    assert [one.name for one in members] == both
-    assert all(one.is_same_person(None, "李五") for one in members)  # a login of that name does not count her votes
+    assert [member.name for member in members] == labelled_names
+    assert all(
+        member.is_same_person(None, "李五") for member in members
+    )  # a login of that name does not count her votes

@@ -1,4 +1,4 @@
-"""The numbers and days that forms, pages and papers work out themselves."""
+"""The numbers and days that forms, pages and printouts compute themselves."""
 
 from __future__ import annotations
 
@@ -42,13 +42,17 @@ def test_the_form_of_a_proxy_names_its_last_day():
 
 def test_the_stubs_run_from_one_to_the_number_printed_in_files_of_two_hundred(town):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
-    sheets = frame(town.seven().print(201))
-    assert [[one.stub for one in voting.build_election_ballots(sheets, first)] for first in (0, 201, 202)] == [
+    letterhead = frame(town.seven().print(201))
+
+    assert [
+        [ballot.stub for ballot in voting.build_election_ballots(letterhead, first_number)]
+        for first_number in (0, 201, 202)
+    ] == [
         [],
         ["存根 第 0201 号"],
         [],
     ]
-    assert len(voting.build_election_ballots(sheets, 1)) == 200
+    assert len(voting.build_election_ballots(letterhead, 1)) == 200
 
 
 def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world):
@@ -73,7 +77,9 @@ def test_the_published_figures_of_a_vote(world):
         "returned": 7,
         "needed": 4,
     }
+
     assert {name: vote[name] for name in figures} == figures
+
     sheet = repr(notices.build_election_result_notice(frame(poll)))
     for words in (
         "有选举权的 9 人；印制 12 张，发出 8 张，写错换回 1 张，剩余 3 张；收回 7 张。",

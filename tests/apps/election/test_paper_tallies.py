@@ -39,73 +39,83 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     today = timezone.localdate()
     home = {"place": world.gh, "place_path": world.gh.path}
     villagers = Person.objects.bulk_create(
-        Person(name=f"村民{n}", name_key=f"村民{n}", birth_year=1970, added_at=now, **home)
-        for n in range(200 - Person.objects.filter(place_path__startswith=world.gh.path).count())
+        Person(name=f"村民{index}", name_key=f"村民{index}", birth_year=1970, added_at=now, **home)
+        for index in range(200 - Person.objects.filter(place_path__startswith=world.gh.path).count())
     )
-    for one in villagers:
-        search.index_person(one)
+    for villager in villagers:
+        search.index_person(villager)
+
     secretary = signed_in("gh-colleague", role, world.gh)
-    sent = []
+    posted_urls = []
 
     def send(client, url, **fields):
-        answer = client.post(url, {"key": uuid4().hex, **fields})
-        assert answer.status_code == 302, re.findall(r"(?s)error.{300}", answer.text)
-        sent.append(url)
-        return answer["Location"]
+        response = client.post(url, {"key": uuid4().hex, **fields})
+        assert response.status_code == 302, re.findall(r"(?s)error.{300}", response.text)
+
+        posted_urls.append(url)
+        return response["Location"]
 
     def follow(label):
-        page = secretary.get(record).text
+        page = secretary.get(record_url).text
         button, href = read_filled_button(page)
+
         assert ("下一步：" in page, button, secretary.get(href).status_code) == (True, label, 200)
+
         return href
 
     opening = {"group": world.committee.uuid, "code": "villagers", "room": "礼堂", "deputies": 1, "members": 3}
-    record = send(secretary, reverse("election:new"), starts_at=f"{today}T00:00", **opening)
+    record_url = send(secretary, reverse("election:new"), starts_at=f"{today}T00:00", **opening)
     send(secretary, f"{follow('办理选民名单')}?place={world.gh.path}", ground="hukou", everybody="on")
-    hung = {"on": today - timedelta(days=25), "where": "公开栏"}
-    send(secretary, follow("登记公告张贴"), kind="list", also=["committee", "day"], **hung)
-    lines = ("head1", "head2", "deputy1", "deputy2", "member1", "member2", "member3", "member4")
-    names = {line: f"{name} 不在册" for line, name in zip(lines, [*SEVEN, "蔡八"], strict=True)}
-    sexes = {f"{line}_woman": "yes" if line == "member1" else "no" for line in lines}
+    posting = {"on": today - timedelta(days=25), "where": "公开栏"}
+    send(secretary, follow("登记公告张贴"), kind="list", also=["committee", "day"], **posting)
+
+    nomination_fields = ("head1", "head2", "deputy1", "deputy2", "member1", "member2", "member3", "member4")
+    names = {line: f"{name} 不在册" for line, name in zip(nomination_fields, [*SEVEN, "蔡八"], strict=True)}
+    sexes = {f"{line}_woman": "yes" if line == "member1" else "no" for line in nomination_fields}
     label, _href = read_filled_button(secretary.get(follow("确定候选人")).text)
-    assert (label, secretary.get(f"{record}candidates/?do=several").status_code) == ("批量登记提名", 200)
-    send(secretary, f"{record}candidates/?do=several", proposer="party", checker="选举委员会", **names, **sexes)
+    assert (label, secretary.get(f"{record_url}candidates/?do=several").status_code) == ("批量登记提名", 200)
+    send(secretary, f"{record_url}candidates/?do=several", proposer="party", checker="选举委员会", **names, **sexes)
+
     send(secretary, follow("新增投票站或流动票箱"), name="礼堂")
-    send(secretary, f"{record}?do=notice", kind="candidates", also=["audit", "meeting", "voting"], **hung)
+    send(secretary, f"{record_url}?do=notice", kind="candidates", also=["audit", "meeting", "voting"], **posting)
     send(secretary, follow("确定选票"), printed=210)
     send(secretary, follow("登记封箱或交接"), box=1, seal="A1", keepers="老周、老严")
     send(secretary, follow("登记开箱票数"), box=1, seal="A1", issued=182, spoiled=0, left=28, returned=180)
     send(secretary, follow("确认票数"))
-    crew = {seat: f"{name} 不在册" for seat, name in zip(Seat.Role.values, CREW, strict=True)}
+
+    crew = {seat_role: f"{name} 不在册" for seat_role, name in zip(Seat.Role.values, CREW, strict=True)}
     send(secretary, follow("设置计票桌"), on_paper="yes", declared="on", **crew)
     codes = dict(re.findall(r'data-code="(\w+)">([^<]+)', secretary.get(follow("查看计票进度")).text))
+
     sheet = {"papers": 180, "void": 2, "spoiled_head": 1, "no1": 5, "member": "赵九 3"}
-    sheet |= {f"yes{n}": votes for n, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
-    first = Client()
-    second = Client()
-    send(first, send(first, "/count/", code=codes["first"]), **sheet)
-    seat = send(second, "/count/", code=codes["second"])
-    send(second, seat, **sheet | {"yes0": 102})
-    differing = second.get(seat).text
-    assert ("主任 丁一 赞成" in differing, 'value="120"' in differing) == (True, False)
-    send(second, seat, **sheet)
+    sheet |= {f"yes{index}": votes for index, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
+    first_typist = Client()
+    second_typist = Client()
+    send(first_typist, send(first_typist, "/count/", code=codes["first"]), **sheet)
+    seat_url = send(second_typist, "/count/", code=codes["second"])
+    send(second_typist, seat_url, **sheet | {"yes0": 102})
+    mismatch_page = second_typist.get(seat_url).text
+    assert ("主任 丁一 赞成" in mismatch_page, 'value="120"' in mismatch_page) == (True, False)
+    send(second_typist, seat_url, **sheet)
+
     assert secretary.post(follow("公布票数"), {"key": uuid4().hex}).status_code == 422  # no photo
     send(secretary, follow("公布票数"), sheet1=SimpleUploadedFile("sheet.png", make_photo()))
     send(secretary, follow("确认新班子上任"), where="公开栏")
     send(secretary, follow("登记工作移交"), on=today)
 
-    assert len(sent) == 19  # one of them corrects a slip of the finger
+    assert len(posted_urls) == 19  # one of them corrects a typing error
     assert Election.objects.get().voters.count() == 200
-    assert [str(one) for one in Office.objects.order_by("pk")] == [
+    assert [str(office) for office in Office.objects.order_by("pk")] == [
         "主任 丁一",
         "副主任 刘四",
         "委员 李五",
         "委员 陈六",
         "委员 黄七",
     ]
-    public = compact_markup(Client().get(record.removeprefix("/desk")).text)
-    assert ("纸面画“正”字" in public, "反对 5 · 弃权 122 · 无效 3" in public) == (True, True)
-    assert Client().get(re.search(r'href="([^"]+)">第 1 桌计票单', public)[1]).status_code == 200
+
+    public_page = compact_markup(Client().get(record_url.removeprefix("/desk")).text)
+    assert ("纸面画“正”字" in public_page, "反对 5 · 弃权 122 · 无效 3" in public_page) == (True, True)
+    assert Client().get(re.search(r'href="([^"]+)">第 1 桌计票单', public_page)[1]).status_code == 200
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -130,17 +140,22 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
     hall.seven().print().open(41).add_up(replace(SUMS, papers=31, yes=[20, 10, 30, 20, 20, 10, 10]))
     with pytest.raises(Refusal, match="只需录入合计"):
         hall.type("first", ["o------"])
+
     with pytest.raises(Refusal, match="共计 31 张，与收回的 41 张不符"):
         results.announce_vote_result(photos={1: make_photo()}, **hall.how)
+
     hall.count(["o-ooo--"] * 10, ("唱二", "录二", "记二", "监二"))
     with pytest.raises(Refusal, match="计票单照片"):
         results.announce_vote_result(**hall.how)
+
     results.announce_vote_result(photos={1: make_photo()}, **hall.how)
+
     assert [line.yes for line in hall.state.votes[0].sums.lines] == [30, 10, 40, 30, 30, 10, 10]
     assert "第 1 桌纸面画“正”字" in count.list_vote_reports(hall.file)[0].method
     assert list(checks.run_integrity_checks()) == []
+
     Sheet.objects.filter(number=0).update(agreed=SUMS.text)
-    assert ["第 1 桌录的票被改动过" in one.what for one in checks.run_integrity_checks()] == [True]
+    assert ["第 1 桌录的票被改动过" in finding.what for finding in checks.run_integrity_checks()] == [True]
 
 
 def test_a_reopened_table_takes_both_entries_anew(hall):
@@ -149,6 +164,7 @@ def test_a_reopened_table_takes_both_entries_anew(hall):
         counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
     counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
+
     assert hall.state.running.tables == {1: None}
 
 
@@ -157,8 +173,10 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
     hall.seven().print().open(41).count(papers)
     office = signed_in("office-1", "office", world.street)
     url = f"/desk/elections/{hall.number}/?do=announce"
+
     assert re.findall(r'name="joins" value="([^"]+)"', office.get(url).text) == ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]
     assert office.post(url, {"joins": ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]}).status_code == 422
+
     with pytest.raises(Refusal, match="读音相近"):
         results.announce_vote_result(joins=[("赵桂兰", "+赵桂芳")], **hall.how)
     assert "另选的“赵贵方”计给赵桂芳" in office.post(url, {"joins": "赵贵方 +赵桂芳"}, follow=True).text
@@ -168,17 +186,20 @@ def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world
 
 def test_the_wall_draws_every_vote_on_one_scale(hall):
     vote = hall.seven().print().state.running
-    for most, box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
+    for paper_count, view_box in ((100, "0 0 400 20"), (101, "0 0 800 40"), (1500, "0 0 1600 80")):
         sums = count.compute_vote_totals(hall.file, vote)
         lines = [
-            replace(line, yes=n, blank=most - n)
-            for line, n in zip(sums.lines, (50, 51, most, 0, 1, 49, 99), strict=True)
+            replace(line, yes=yes_count, blank=paper_count - yes_count)
+            for line, yes_count in zip(sums.lines, (50, 51, paper_count, 0, 1, 49, 99), strict=True)
         ]
         rows = [
             row
-            for post in count.build_vote_results_per_office(hall.file, vote, replace(sums, papers=most, lines=lines))
+            for post in count.build_vote_results_per_office(
+                hall.file, vote, replace(sums, papers=paper_count, lines=lines)
+            )
             for row in post.rows
         ]
-        assert [row.strokes.count("M") for row in rows] == [50, 51, most, 0, 1, 49, 99]
-        assert {row.view_box for row in rows} == {box}
-        assert max(map(int, re.findall(r"M(\d+)", rows[2].strokes))) < int(box.split()[2])
+
+        assert [row.strokes.count("M") for row in rows] == [50, 51, paper_count, 0, 1, 49, 99]
+        assert {row.view_box for row in rows} == {view_box}
+        assert max(map(int, re.findall(r"M(\d+)", rows[2].strokes))) < int(view_box.split()[2])

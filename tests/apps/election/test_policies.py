@@ -7,9 +7,9 @@ from tests.access.tables import access_table
 from tests.access.town import TODAY, YESTERDAY
 
 
-def stand(town, phase="preparing", **candidate):
+def stand(town, phase="preparing", **candidate_fields):
     """An election with one candidate."""
-    return town.make(Candidate, election=town.make(Election, phase=phase), **candidate).election
+    return town.make(Candidate, election=town.make(Election, phase=phase), **candidate_fields).election
 
 
 @access_table(
@@ -37,30 +37,34 @@ def stand(town, phase="preparing", **candidate):
         any other                                   NOBODY
     """,
     run_by=policies.list_elections_viewer_may_run,
-    recused=lambda viewer, row: (
-        row.pk in policies.list_candidacies_forcing_recusal(viewer).values_list("election", flat=True)
+    recused=lambda viewer, election: (
+        election.pk in policies.list_candidacies_forcing_recusal(viewer).values_list("election", flat=True)
     ),
 )
 def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
-    her = town.people["secretary"]
+    secretary = town.people["secretary"]
     neighbour = town.people["neighbour"]
-    gone = town.add_person("office", left_on=YESTERDAY)
+    departed_namesake = town.add_person("office", left_on=YESTERDAY)
     return {
         "the neighbour stands": stand(town, person=neighbour, name="neighbour"),
-        "the secretary stands": stand(town, person=her, name="secretary"),
-        "her housemate stands": stand(town, person=town.add_person(lives_with=her), name="somebody"),
+        "the secretary stands": stand(town, person=secretary, name="secretary"),
+        "her housemate stands": stand(town, person=town.add_person(lives_with=secretary), name="somebody"),
         "her name stands, without a record": stand(town, name="secretary"),
         "her registered namesake stands": stand(town, person=town.add_person("secretary"), name="secretary"),
-        "she withdrew": stand(town, person=her, name="secretary", withdrawn=True),
-        "she was written in": stand(town, person=her, name="secretary", proposer="ballot"),
-        "she was written in and checked": stand(town, person=her, name="secretary", proposer="ballot", checker="x"),
-        "she stood, and it is done": stand(town, "done", person=her, name="secretary"),
-        "she stood, and it was cancelled": stand(town, "cancelled", person=her, name="secretary"),
+        "she withdrew": stand(town, person=secretary, name="secretary", withdrawn=True),
+        "she was written in": stand(town, person=secretary, name="secretary", proposer="ballot"),
+        "she was written in and checked": stand(
+            town, person=secretary, name="secretary", proposer="ballot", checker="x"
+        ),
+        "she stood, and it is done": stand(town, "done", person=secretary, name="secretary"),
+        "she stood, and it was cancelled": stand(town, "cancelled", person=secretary, name="secretary"),
         "the office's name stands": stand(town, name="office"),
         "the office's namesake's housemate stands": stand(
             town, person=town.add_person(lives_with=town.add_person("office")), name="somebody"
         ),
-        "that namesake has moved out": stand(town, person=town.add_person(lives_with=gone), name="somebody"),
+        "that namesake has moved out": stand(
+            town, person=town.add_person(lives_with=departed_namesake), name="somebody"
+        ),
     }
 
 
@@ -77,12 +81,12 @@ def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
     """,
 )
 def test_election_and_candidate(town):
-    hers = stand(town, person=town.people["secretary"], name="secretary")
+    secretary_election = stand(town, person=town.people["secretary"], name="secretary")
     return {
         "election": town.make(Election),
-        "the secretary stands": hers,
+        "the secretary stands": secretary_election,
         "candidate": town.make(Candidate, person=town.resident, name="resident"),
-        "her rival": town.make(Candidate, election=hers, name="somebody"),
+        "her rival": town.make(Candidate, election=secretary_election, name="somebody"),
     }
 
 
@@ -95,11 +99,11 @@ def test_election_and_candidate(town):
     """,
 )
 def test_people_without_a_door_do_not_live_together(town):
-    her = town.people["secretary"]
-    her.place = town.building
-    her.save()
+    secretary = town.people["secretary"]
+    secretary.place = town.building
+    secretary.save()
     return {
-        "she stands": stand(town, person=her, name="her name at home"),
+        "she stands": stand(town, person=secretary, name="her name at home"),
         "somebody of her building does": stand(town, person=town.make(Person, place=town.building), name="somebody"),
     }
 
@@ -117,14 +121,17 @@ def test_people_without_a_door_do_not_live_together(town):
     """,
 )
 def test_voter(town):
-    hidden, posted, hers = (town.make(Election, listed_on=day) for day in (None, TODAY, TODAY))
-    for election in (hidden, posted):
+    unposted_election, posted_election, secretary_election = (
+        town.make(Election, listed_on=day) for day in (None, TODAY, TODAY)
+    )
+    for election in (unposted_election, posted_election):
         town.make(Voter, election=election, person=town.people["neighbour"])
-    town.make(Candidate, election=hers, person=town.people["secretary"], name="secretary")
+
+    town.make(Candidate, election=secretary_election, person=town.people["secretary"], name="secretary")
     return {
-        "list not posted": town.make(Voter, election=hidden, person=town.resident),
-        "list posted": town.make(Voter, election=posted, person=town.resident),
-        "list posted, the secretary stands": town.make(Voter, election=hers, person=town.resident),
+        "list not posted": town.make(Voter, election=unposted_election, person=town.resident),
+        "list posted": town.make(Voter, election=posted_election, person=town.resident),
+        "list posted, the secretary stands": town.make(Voter, election=secretary_election, person=town.resident),
     }
 
 
@@ -153,10 +160,10 @@ def test_objection(town):
     """,
 )
 def test_custody_of_a_box_and_seat_at_a_table(town):
-    hers = stand(town, person=town.people["secretary"], name="secretary")
+    secretary_election = stand(town, person=town.people["secretary"], name="secretary")
     return {
         "custody": town.make(Custody),
         "the resident's seat": town.make(Seat, person=town.resident),
-        "custody, the secretary stands": town.make(Custody, box=town.make(Box, election=hers)),
-        "seat, the secretary stands": town.make(Seat, table=town.make(Table, election=hers)),
+        "custody, the secretary stands": town.make(Custody, box=town.make(Box, election=secretary_election)),
+        "seat, the secretary stands": town.make(Seat, table=town.make(Table, election=secretary_election)),
     }

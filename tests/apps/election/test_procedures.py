@@ -39,20 +39,23 @@ def office(world):
 
 def change(client, address, source="省选举办法", **figures):
     form = client.get(address).context["form"]
-    return client.post(address, {one.name: one.value() for one in form} | {"source": source} | figures)
+    return client.post(address, {field.name: field.value() for field in form} | {"source": source} | figures)
 
 
 def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(world, office):
-    running = Poll(world.committee, "residents")
+    running_poll = Poll(world.committee, "residents")
     secretary = signed_in("gh-worker", "secretary", world.gh)
+
     assert change(office, STREET, proxies=2, void="whole").status_code == 302
     assert change(secretary, OWN, "居民会议", list_days=25, margin="each").status_code == 302
-    assert running.state.rules == SHIPPED["residents"]
-    assert "省选举办法" not in Client().get(f"/elections/{running.number}/").text
-    scheduling.cancel_election(reason="改期", **running.how)
+    assert running_poll.state.rules == SHIPPED["residents"]
+    assert "省选举办法" not in Client().get(f"/elections/{running_poll.number}/").text
+
+    scheduling.cancel_election(reason="改期", **running_poll.how)
     rules = Poll(world.committee, "residents").state.rules
     assert (rules.proxies, rules.void, rules.list_days, rules.margin) == (2, "whole", 25, "each")
-    assert get_rules_in_force("residents", running.today, world.yx.path).list_days == 20
+    assert get_rules_in_force("residents", running_poll.today, world.yx.path).list_days == 20
+
     page = Client().get("/procedures/residents/?place=GH").text
     assert "居民会议 · 《城市居民委员会组织法》第 17 条" in page
     assert "施行日期未核对" not in page
@@ -62,20 +65,24 @@ def test_what_the_office_has_set_binds_a_community(world, office):
     secretary = signed_in("gh-worker", "secretary", world.gh)
     change(secretary, OWN, two_posts="down")
     change(office, STREET, proxies=2, two_posts="void")
+
     assert get_rules_in_force("residents", timezone.localdate(), world.gh.path).two_posts == "void"
     for figures in ({"proxies": 3}, {"two_posts": "higher"}, {"objection_days": 4}):
         assert "不得放宽" in change(secretary, OWN, **figures).text
-    elsewhere = (STREET, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
-    assert {secretary.get(address).status_code for address in elsewhere} == {404}
+
+    forbidden_urls = (STREET, "/desk/procedures/residents/YX/", "/desk/procedures/villagers/GH/")
+    assert {secretary.get(address).status_code for address in forbidden_urls} == {404}
 
 
 def test_no_meeting_follows_the_rules_of_an_election(office):
     today = timezone.localdate()
-    before = list_procedures_in_force(today)
+    procedures_before = list_procedures_in_force(today)
     change(office, STREET, proxies=2)
     procedure_upgrade.install_shipped_procedures(using="default")
-    assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (before, 2)
+
+    assert (list_procedures_in_force(today), get_rules_in_force("residents", today).proxies) == (procedures_before, 2)
     assert not SHIPPED.keys() & rule_kinds.MEETING_RULE_KIND.shipped.keys()
+
     with pytest.raises(Refusal, match="该议事规程不存在"):
         get_procedure_in_force("residents", today)
     assert 'href="/procedures/residents/"' in Client().get("/procedures/").text
@@ -83,49 +90,58 @@ def test_no_meeting_follows_the_rules_of_an_election(office):
 
 
 def test_the_former_addresses_lead_on(office):
-    moved = [office.get(f"{at}/elections/rules/party/?version=2026-01-01")["Location"] for at in ("", "/desk")]
-    assert moved == ["/procedures/party/?version=2026-01-01", "/desk/procedures/party/"]
+    redirects = [
+        office.get(f"{prefix}/elections/rules/party/?version=2026-01-01")["Location"] for prefix in ("", "/desk")
+    ]
+    assert redirects == ["/procedures/party/?version=2026-01-01", "/desk/procedures/party/"]
 
 
 @pytest.mark.django_db(transaction=True)
 def test_stored_versions_move_to_the_procedures_and_back():
     now = timezone.now()
     shipped = SHIPPED["villagers"]
-    first = replace(
+    first_version = replace(
         shipped, starts_on=date(2026, 5, 1), proxies=2, sources={**shipped.sources, "proxies": "省选举办法"}
     )
-    second = replace(first, starts_on=date(2026, 6, 1), void="whole")
+    second_version = replace(first_version, starts_on=date(2026, 6, 1), void="whole")
     rows = [
         {
-            "code": one.code,
-            "starts_on": one.starts_on,
-            "facts": canon.to_canonical_json(one.facts()),
+            "code": version.code,
+            "starts_on": version.starts_on,
+            "facts": canon.to_canonical_json(version.facts()),
             "set_by": "x",
             "set_at": now,
         }
-        for one in (first, second)
+        for version in (first_version, second_version)
     ]
+
     executor = MigrationExecutor(connection)
-    others = ProcedureVersion.objects.count()
+    other_version_count = ProcedureVersion.objects.count()
     migration = executor.loader.get_migration("election", "0003_rules_among_procedures")
-    before = executor.loader.project_state(migration.dependencies)
-    old = before.apps.get_model("election", "RuleVersion").objects
+    state_before = executor.loader.project_state(migration.dependencies)
+    old_versions = state_before.apps.get_model("election", "RuleVersion").objects
 
     def run(step):
         with connection.schema_editor() as editor:
-            step(before.clone(), editor)
+            step(state_before.clone(), editor)
 
     run(migration.unapply)
-    old.bulk_create(old.model(**row) for row in rows)
+    old_versions.bulk_create(old_versions.model(**row) for row in rows)
     run(migration.apply)
-    assert [one.facts() for one in list_rule_versions("villagers")] == [one.facts() for one in (second, first, shipped)]
-    assert first in list_app_rules_in_force(rule_kinds.get_rule_kind("villagers"), date(2026, 5, 31))
-    assert ProcedureVersion.objects.get(starts_on=first.starts_on, code="villagers").ends_on == date(2026, 5, 31)
+    assert [version.facts() for version in list_rule_versions("villagers")] == [
+        version.facts() for version in (second_version, first_version, shipped)
+    ]
+    assert first_version in list_app_rules_in_force(rule_kinds.get_rule_kind("villagers"), date(2026, 5, 31))
+    assert ProcedureVersion.objects.get(starts_on=first_version.starts_on, code="villagers").ends_on == date(
+        2026, 5, 31
+    )
+
     run(migration.unapply)
-    back = list(old.order_by("starts_on").values(*rows[0]))
-    left = ProcedureVersion.objects.count()
+    restored_rows = list(old_versions.order_by("starts_on").values(*rows[0]))
+    remaining_count = ProcedureVersion.objects.count()
     run(migration.apply)
-    assert (back, left) == (rows, others)
+
+    assert (restored_rows, remaining_count) == (rows, other_version_count)
 
 
 @pytest.mark.parametrize(("margin", "enough"), [("total", True), ("each", False)])
@@ -134,6 +150,7 @@ def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin,
     poll = Poll(world.committee).nominate("丁一", "head")
     for name in ("王二", "冯三", "刘四", "李五", "陈六"):
         poll.nominate(name)
+
     assert (not list(ballots.list_candidate_problems_blocking_vote(poll.state))) == enough
 
 
@@ -141,6 +158,8 @@ def test_where_relatives_have_to_agree_the_offices_wait(world, office):
     change(office, "/desk/procedures/representatives/", relatives="agree")
     poll = Poll(world.committee).representatives(3, 3).seven()
     candidates.update_candidate_profile(order=4, woman=False, kin=[1], **poll.how)
+
     assert {"丁一", "刘四"} < set(poll.vote(["o-oooo-"] * 3).elected)
+
     with pytest.raises(Refusal, match="近亲属"):
         poll.conclude()

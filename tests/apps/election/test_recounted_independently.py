@@ -19,13 +19,13 @@ STEPS = ("recount", "annul", "object", "void", "too few", "offices", "offices")
 
 def fill(votes, seats, least):
     """Most votes win; a tie across the last seat elects none of the tied."""
-    ranked = sorted(votes.values(), reverse=True)
-    first_loser = ranked[seats] if len(ranked) > seats else -1
-    return {key for key, n in votes.items() if n >= least and n > first_loser}
+    ranked_counts = sorted(votes.values(), reverse=True)
+    first_loser = ranked_counts[seats] if len(ranked_counts) > seats else -1
+    return {key for key, vote_count in votes.items() if vote_count >= least and vote_count > first_loser}
 
 
 def work_out(entries):
-    """Who is elected, and whether they are in office. It uses nothing of Mulin."""
+    """Return who is elected and whether they are in office, without using any of Mulin's code."""
     votes = []
     in_office = False
     for verb, fact in entries:
@@ -39,7 +39,9 @@ def work_out(entries):
             votes[fact["vote"] - 1 :] = [None] * (len(votes) - fact["vote"] + 2)
         elif verb == "election_annulled":
             votes = [None] * len(votes)
+
         in_office = verb == "offices_begun" or (in_office and verb not in {"recount_ordered", "election_annulled"})
+
     elected = {"head": set(), "member": set()}
     for further, piles in enumerate(filter(None, votes)):
         returned = sum(pile["papers"] for pile in piles)
@@ -48,6 +50,7 @@ def work_out(entries):
             for line in (line for pile in piles for line in pile["lines"] if line[0] == post):
                 yes[line[1]] += line[2]
             held.update(fill(yes, seats[post] - len(held), -(-returned // 3) if further else returned // 2 + 1))
+
     return elected, in_office
 
 
@@ -55,15 +58,20 @@ def count_at_random(poll, chance):
     vote = poll.state.running
     papers = []
     for _ in range(vote.papers.returned):
-        chosen = {key for post in vote.posts for key in chance.sample(post.names, post.seats) if chance.random() < 0.8}
-        papers.append("".join("o" if key in chosen else "-" for _post, key in vote.ballot.lines))
-    yes = [column.count("o") for column in zip(*papers, strict=True)]
+        marked_keys = {
+            key for post in vote.posts for key in chance.sample(post.names, post.seats) if chance.random() < 0.8
+        }
+        papers.append("".join("o" if key in marked_keys else "-" for _post, key in vote.ballot.lines))
+
+    yes_counts = [column.count("o") for column in zip(*papers, strict=True)]
     if chance.random() < 0.5:
-        poll.add_up(PaperSums(len(papers), 0, {}, yes, [0] * len(yes), {}))
+        poll.add_up(PaperSums(len(papers), 0, {}, yes_counts, [0] * len(yes_counts), {}))
     else:
         poll.count(papers)
+
     results.announce_vote_result(photos={1: make_photo()}, **poll.how)
-    assert [line.yes for line in poll.state.votes[-1].sums.lines] == yes
+
+    assert [line.yes for line in poll.state.votes[-1].sums.lines] == yes_counts
 
 
 def take(poll, step, chance):
@@ -97,19 +105,21 @@ def take(poll, step, chance):
 
 @pytest.mark.parametrize("seed", range(4))
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
-    chance = random.Random(seed)  # noqa: S311
+    rng = random.Random(seed)  # noqa: S311
     poll = Poll(world.committee).representatives(12, 12)
     for name, post in SEVEN.items():  # all women, so that no seat is kept
         candidates.nominate_candidate(
             who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how
         )
-    for step in [one for drawn in chance.sample(STEPS, len(STEPS)) for one in ("vote", drawn)]:
-        take(poll, step, chance)
+
+    for step in [step_name for random_step in rng.sample(STEPS, len(STEPS)) for step_name in ("vote", random_step)]:
+        take(poll, step, rng)
         entries = poll.row.thread.entries.order_by("seq").values_list("verb", "payload")
         elected, in_office = work_out((verb, json.loads(payload)) for verb, payload in entries)
         file = poll.file
         assert {post: set(keys) for post, keys in file.state.seated.items()} == elected
         names = {file.get_candidate_name(key) for keys in elected.values() for key in keys if in_office}
-        assert {one.holder_name for one in list_office_holders(world.committee, poll.today)} == names
+        assert {office.holder_name for office in list_office_holders(world.committee, poll.today)} == names
+
     assert {"recount_ordered", "election_annulled"} & {verb for verb, _payload in entries}
     assert list(checks.run_integrity_checks()) == []

@@ -28,32 +28,38 @@ WANG_WINS = ["o-oooo-"] * 20 + ["-ooooo-"] * 21
 
 
 def holders(world, day):
-    return [str(one) for one in list_office_holders(world.committee, day)]
+    return [str(office) for office in list_office_holders(world.committee, day)]
 
 
 def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     hall.seven().vote(DING_WINS)
     secretary = signed_in("gh-colleague", "secretary", world.gh)
-    record = f"/desk/elections/{hall.number}/"
+    record_url = f"/desk/elections/{hall.number}/"
     resident = Client()
     resident.force_login(get_or_create_resident_login(world.wang, now=hall.now))
+
     assert "异议内容" in resident.get(f"/elections/{hall.number}/voters/").text
     resident.post(f"/elections/{hall.number}/voters/", {"do": "contest", "text": "第七张念错了"})
-    label, answer = read_filled_button(secretary.get(record).text)
-    assert (label, "第七张念错了" in secretary.get(answer).text) == ("答复异议", True)
+    label, answer_url = read_filled_button(secretary.get(record_url).text)
+    assert (label, "第七张念错了" in secretary.get(answer_url).text) == ("答复异议", True)
+
     with pytest.raises(Refusal, match="异议尚未答复"):
         hall.conclude()
-    upheld = {"order": 1, "upheld": "yes", "reason": "重计属实"}
-    assert "请先重新计票" in secretary.post(answer, upheld).text
-    assert secretary.post(record, {"do": "annul", "reason": "不服"}).status_code == 404
-    secretary.post(record, {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
+
+    upholding_form = {"order": 1, "upheld": "yes", "reason": "重计属实"}
+    assert "请先重新计票" in secretary.post(answer_url, upholding_form).text
+    assert secretary.post(record_url, {"do": "annul", "reason": "不服"}).status_code == 404
+
+    secretary.post(record_url, {"do": "recount", "vote": 1, "reason": "唱票可能有误"})
     assert hall.elected == []
-    assert "须由街道（乡镇）认定" in secretary.post(record, {"do": "void", "reason": "不数了"}).text
+    assert "须由街道（乡镇）认定" in secretary.post(record_url, {"do": "void", "reason": "不数了"}).text
+
     results.announce_vote_result(**hall.count(WANG_WINS).how)
-    secretary.post(answer, upheld)
+    secretary.post(answer_url, upholding_form)
     hall.conclude()
 
     assert holders(world, hall.today)[0] == "主任 王二"
+
     page = Client().get(f"/elections/{hall.number}/").text
     sheet = repr(
         notices.build_election_result_notice(ElectionLetterhead(hall.file, "https://example.org/", "", hall.today, ""))
@@ -68,41 +74,51 @@ def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     ):
         assert (words, words in page, words in sheet) == (words, True, True)
     assert "第七张" not in page + sheet
+
     votes = Client().get(f"/elections/{hall.number}/sums.json").json()["votes"]
-    assert [(one["state"], one["piles"][0]["lines"][0]["yes"]) for one in votes] == [("set_aside", 21), ("counted", 20)]
+    assert [(vote["state"], vote["piles"][0]["lines"][0]["yes"]) for vote in votes] == [
+        ("set_aside", 21),
+        ("counted", 20),
+    ]
     assert list(checks.run_integrity_checks()) == []
 
 
 @pytest.mark.parametrize(("days", "listed"), [(0, True), (1, True), (40, True), (40, False)])
 def test_an_annulment_ends_the_new_offices_and_the_old_go_on(hall, world, monkeypatch, days, listed):
     term = {"starts_on": date(2020, 1, 1), "ends_on": hall.today + timedelta(days=10)}
-    old = appoint_to_office(group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term)
+    old_office = appoint_to_office(
+        group=world.committee, title="主任", person=world.li, by=SYSTEM, now=hall.now, **term
+    )
     hall.seven().vote(DING_WINS)
-    with monkeypatch.context() as earlier:
+
+    with monkeypatch.context() as patch:
         if not listed:  # as earlier releases wrote the entry
             build = RegisterWriter.build_entry
-            earlier.setattr(
+            patch.setattr(
                 RegisterWriter,
                 "build_entry",
                 lambda w, verb, fact, **how: build(w, verb, {k: v for k, v in fact.items() if k != "ended"}, **how),
             )
         hall.conclude()
+
     secretary = signed_in("gh-colleague", "secretary", world.gh)
-    refused = secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "再数"})
-    assert "须由街道（乡镇）处理" in refused.text
-    told = []
+    response = secretary.post(f"/desk/elections/{hall.number}/", {"do": "recount", "vote": 1, "reason": "再数"})
+    assert "须由街道（乡镇）处理" in response.text
+
+    sent_texts = []
     monkeypatch.setattr(
-        audience, "notify_recipients", lambda people, *, text, **_how: told.extend([text] * len(people))
+        audience, "notify_recipients", lambda people, *, text, **_how: sent_texts.extend([text] * len(people))
     )
     hall.how["now"] = hall.now = hall.now + timedelta(days=days)
     result_objections.annul_election(reason="查实贿选", **hall.how)
 
     day = hall.today + timedelta(days=days)
-    old.refresh_from_db()
-    assert holders(world, day) == [str(old)]
-    assert old.ends_on == (term["ends_on"] if days < 10 else None)
-    assert ["请您继续担任主任" in text for text in told] == [True]
+    old_office.refresh_from_db()
+    assert holders(world, day) == [str(old_office)]
+    assert old_office.ends_on == (term["ends_on"] if days < 10 else None)
+    assert ["请您继续担任主任" in text for text in sent_texts] == [True]
     assert (hall.state.phase, list(checks.run_integrity_checks())) == ("preparing", [])
+
     hall.vote(WANG_WINS).conclude()
     assert holders(world, day) == ["主任 王二", "委员 冯三", "委员 刘四", "委员 李五", "委员 陈六"]
     assert list(checks.run_integrity_checks()) == []
@@ -120,10 +136,12 @@ def test_when_too_few_come_again_the_elected_take_office_and_the_seat_stays_vaca
     hall.seven().vote(FOUR_WIN)
     with pytest.raises(Refusal, match="请先另行选举"):
         hall.conclude(vacant=True)
+
     ballot_boxes.begin_ballot_count(mixed=True, **hall.print().open(12).how)
     office = signed_in("office-1", "office", world.street)
     label, href = read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)
     office.post(href, {"where": "公告栏", "vacant": "on"})
+
     assert (label, len(holders(world, hall.today)), hall.state.open_seats) == ("确认新班子上任", 4, 1)
 
 
@@ -131,4 +149,5 @@ def test_her_copy_calls_an_objection_to_the_result_by_its_name(hall, world):
     hall.seven().vote(DING_WINS)
     result_objections.object_to_result(person=world.wang, text="第七张念错了", **hall.how)
     lines = personal_data.find_personal_data_store("election").lines(world.wang)
-    assert [row.what for row in lines if row.text == "第七张念错了"] == ["对结果的异议"]
+
+    assert [line.what for line in lines if line.text == "第七张念错了"] == ["对结果的异议"]

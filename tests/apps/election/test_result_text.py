@@ -24,7 +24,9 @@ def test_votes_are_numbered_without_the_recommendation():
     state = voted(ready("party"), ["o-oo-"])
     for key in "ABWCD":
         state = step(state, "candidate_checked", key=key)
+
     state = printed(counting(state, 15))
+
     assert [result_text.format_vote_title(state, vote) for vote in state.votes] == [
         "民主推荐",
         "第 1 次投票",
@@ -50,16 +52,21 @@ def test_why_a_vote_is_void(make, why):
 
 def test_more_issued_than_voters_is_said_before_the_count_begins():
     state = open_box(seal(printed(ready())), (21, 0, 4, 21))
-    said = result_text.describe_void_vote(state, voting.compute_turnout_and_faults(state, state.running, 20, None))
-    assert said == "发出 21 张，多于有选举权的 20 人，本次投票无效。"
+    description = result_text.describe_void_vote(
+        state, voting.compute_turnout_and_faults(state, state.running, 20, None)
+    )
+    assert description == "发出 21 张，多于有选举权的 20 人，本次投票无效。"
 
 
 def test_a_valid_vote_names_the_turnout_and_the_votes_that_it_needed():
     state = voted(one_seat_open(), ["o-"] * 13)
-    (turnout, first), (_turnout, second) = (result_text.describe_valid_vote(state, vote) for vote in state.votes)
+    (turnout, first_majority), (_turnout, second_majority) = (
+        result_text.describe_valid_vote(state, vote) for vote in state.votes
+    )
+
     assert turnout.startswith("本次投票有效：20 人中至少需 11 人参加，即有选举权的人员过半数")
-    assert first.startswith("当选至少需 7 票：参加投票人员过半数赞成")
-    assert second.startswith("当选至少需 5 票：得票较多者再次投票")
+    assert first_majority.startswith("当选至少需 7 票：参加投票人员过半数赞成")
+    assert second_majority.startswith("当选至少需 5 票：得票较多者再次投票")
 
 
 @pytest.mark.parametrize(

@@ -45,8 +45,8 @@ def with_proxy(**figures):
 )
 def test_the_day_of_each_step(make, title, day):
     dates = schedule.list_election_dates(make())
-    assert {one.title: str(one.day) for one in dates}.get(title) == day
-    assert [one.day for one in dates] == sorted(one.day for one in dates)
+    assert {step_date.title: str(step_date.day) for step_date in dates}.get(title) == day
+    assert [step_date.day for step_date in dates] == sorted(step_date.day for step_date in dates)
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,9 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
     def next_step():
         page = office.get(address(poll, "keep")).text
         label, href = read_filled_button(page)
+
         assert ("下一步：" in page, office.get(href).status_code) == (True, 200)
+
         return label
 
     for label, advance in (
@@ -50,6 +52,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
     ):
         assert next_step() == label
         advance()
+
     page = office.get(address(poll, "keep")).text
     assert (read_filled_button(page), "无待办步骤" in page) == (None, True)
 
@@ -57,6 +60,7 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
 def test_a_cancelled_election_gives_its_reason_and_offers_nothing(town, office):
     scheduling.cancel_election(reason="台风", **town.how)
     page = office.get(address(town, "keep")).text
+
     assert ("台风" in page, "?do=" in page) == (True, False)
     assert read_rows(office.get(reverse("election:desk"), {"phase": "preparing"}).text) == []
     assert len(read_rows(office.get(reverse("election:desk"), {"phase": "cancelled"}).text)) == 1
@@ -67,7 +71,9 @@ def test_an_objection_is_read_beside_its_ruling(town, world, office):
         person=world.wang, text="漏了我家", on=town.state.find_first_posting_date("list"), **town.how
     )
     label, href = read_filled_button(office.get(address(town, "keep")).text)
+
     assert (label, "漏了我家" in office.get(href).text) == ("处理申诉", True)
+
     ruling = {"do": "ruling", "key": uuid4().hex, "order": 1, "upheld": "no", "text": "户籍不在这里"}
     (row,) = read_rows(office.post(href, ruling, follow=True).text)
     assert row[3:5] == ["不成立", "户籍不在这里"]
@@ -75,18 +81,19 @@ def test_an_objection_is_read_beside_its_ruling(town, world, office):
 
 def test_voters_are_registered_one_after_another_or_by_building(world, office):
     poll = Poll(world.committee, "residents", days=30)
-    sent = {"do": "voter", "key": uuid4().hex, "who": "外来客 不在册", "ground": "resident"}
-    assert office.post(address(poll, "register"), sent).url == address(poll, "register") + "?do=voter"
+    form_values = {"do": "voter", "key": uuid4().hex, "who": "外来客 不在册", "ground": "resident"}
+    assert office.post(address(poll, "register"), form_values).url == address(poll, "register") + "?do=voter"
+
     building = world.door.parent
 
     def waiting():
         rows = office.get(address(poll, "many")).context["listing"].rows
         return next(part.unregistered for part in rows if part.path == building.path)
 
-    before = waiting()
-    sent = {"do": "voters", "key": uuid4().hex, "ground": "hukou", "chosen": [world.wang.uuid]}
-    assert office.post(f"{address(poll, 'many')}?place={building.path}", sent).status_code == 302
-    assert (before - waiting(), poll.file.headcount[0]) == (1, 2)
+    unregistered_before = waiting()
+    form_values = {"do": "voters", "key": uuid4().hex, "ground": "hukou", "chosen": [world.wang.uuid]}
+    assert office.post(f"{address(poll, 'many')}?place={building.path}", form_values).status_code == 302
+    assert (unregistered_before - waiting(), poll.file.headcount[0]) == (1, 2)
 
 
 def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, office):
@@ -94,5 +101,6 @@ def test_the_export_follows_the_filter_and_is_logged_for_giver_and_holder(town, 
         voter=town.lines[0], holder=town.lines[1], on=town.state.find_first_posting_date("list"), **town.how
     )
     lines = office.get(address(town, "register"), {"way": "proxy", "save": "csv"}).text.splitlines()
+
     assert [line.split(",")[::3] for line in lines[1:]] == [["选民00", "由选民01代投"]]
-    assert set(Look.objects.values_list("subject", flat=True)) == {one.uuid for one in town.people[:2]}
+    assert set(Look.objects.values_list("subject", flat=True)) == {person.uuid for person in town.people[:2]}

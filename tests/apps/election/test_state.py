@@ -77,6 +77,7 @@ def test_the_next_deadline(make, due_on):
 
 def test_objections_run_from_the_first_day_that_the_list_hung():
     assert opened().objections_until is None
+
     state = hang(hang(hang(opened(), "day", "2026-11-01"), "list", "2026-11-30"), "list", "2026-12-10")
     assert state.objections_until == iso("2026-12-05")
     assert hang(state, "list", "2026-11-28").objections_until == iso("2026-12-03")
@@ -84,14 +85,15 @@ def test_objections_run_from_the_first_day_that_the_list_hung():
 
 
 def test_a_fold_takes_every_entry_after_the_first_and_passes_over_others():
-    first = {
+    opening_facts = {
         "rules": SHIPPED["villagers"].facts(),
         "seats": {"member": 3},
         "starts_at": str(moment(DAY)),
         "room": "礼堂",
     }
-    entries = [("election_opened", first), ("box_added", {"box": 1, "mobile": True}), ("redacted", {})]
+    entries = [("election_opened", opening_facts), ("box_added", {"box": 1, "mobile": True}), ("redacted", {})]
     state = fold.compute_election_state([EntryData(verb, "system", "", moment(DAY), fact) for verb, fact in entries])
+
     assert (state.day, state.room, state.seats, state.boxes) == (iso(DAY), "礼堂", {"member": 3}, {1: True})
 
 

@@ -30,7 +30,7 @@ ACTING = {"by": SYSTEM, "now": NOON}
 
 
 def written(marks, **names):
-    return Reading(marks, tuple((post, name) for post, some in names.items() for name in some.split()))
+    return Reading(marks, tuple((post, name) for post, post_names in names.items() for name in post_names.split()))
 
 
 def stand(hall, head):
@@ -43,6 +43,7 @@ def stand(hall, head):
 def test_a_wife_who_is_written_in_gives_way_to_her_husband(hall, world):
     add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
     stand(hall, world.li).vote([written("oooo--", member="赵秀英")] * 41)
+
     assert hall.elected == [world.li.name, "冯三", "刘四", "李五"]
     assert str(hall.state.votes[0].result.outcomes[4].reason) == "relative"
 
@@ -56,8 +57,11 @@ def test_a_name_written_in_is_checked_and_asked_for_relatives_before_she_takes_o
     stand(hall, "丁一").vote([written("oooo--", member="赵九")] * 41)
     with pytest.raises(Refusal, match="赵九 是另选人，任职前须审查资格"):
         hall.conclude()
+
     office = signed_in("office-1", "office", world.street)
+
     assert read_filled_button(office.get(f"/desk/elections/{hall.number}/").text)[0] == "确定候选人"
+
     office.post(f"/desk/elections/{hall.number}/candidates/7/", {"do": "check", "checker": "选举委员会", "kin": 1})
     with pytest.raises(Refusal, match="近亲属"):
         hall.conclude()
@@ -84,12 +88,12 @@ def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
     wife = add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
     wife.household = world.li.household
     appoint_unless_terms_overlap(group=world.committee, person=world.li, **term)
-    for group, person, why in (
+    for group, person, message in (
         (world.committee, wife, "近亲属不能同时"),
         (world.committee, add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING), "未满 18 周岁"),
         (branch, world.wang, "不在本支部的党员名单上"),
     ):
-        with pytest.raises(Refusal, match=why):
+        with pytest.raises(Refusal, match=message):
             appoint_unless_terms_overlap(group=group, person=person, **term)
 
 
@@ -107,23 +111,26 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     ballot = voting.build_election_ballots(ElectionLetterhead(poll.file, "", "", poll.today, ""), 1)[0]
     assert (ballot.title, ballot.write_in) == ("推荐票", "推荐他人")
     assert ballot.contests == [typeset.Contest("书记（推荐 1 名）", [], 1), typeset.Contest("委员（推荐 2 名）", [], 2)]
+
     office.post(follow("登记推荐票张数"), {"issued": 10, "spoiled": 0, "left": 2, "returned": 10})
     poll.count(
         [written("", head="丁一", member="冯三 刘四")] * 6 + [written("", head="王二", member="李五")] * 3 + [""]
     )
     office.post(follow("公布推荐结果"))
+
     assert "丁一 · 书记 · 6 票" in office.get(follow("确定正式候选人")).text
     office.post(follow("确定正式候选人"), {"orders": [1, 2, 3, 4, 5], "checker": "街道党工委"})
     follow("确定选票")
     poll.vote(["o-oo-"] * 5)
+
     assert office.post(follow("确认新班子上任"), {"where": "公告栏"}).status_code == 422
     office.post(follow("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
     assert (poll.state.approved_by, list(checks.run_integrity_checks())) == ("街道党工委 3 号", [])
 
-    kind = next(one for one in tasks.list_task_types() if one.name == "election.login")
+    kind = next(task_type for task_type in tasks.list_task_types() if task_type.name == "election.login")
     steward = Viewer(ref="login:steward", grants=(Grant("access.manage", "BG/"),))
     Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
-    assert sorted(one.name for one in kind.rows(steward, poll.now)) == ["冯三", "刘四"]
+    assert sorted(officer.name for officer in kind.rows(steward, poll.now)) == ["冯三", "刘四"]
     assert not kind.rows(steward, poll.now + timedelta(days=31)).exists()
     assert "为新当选人员开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/").text
 
@@ -151,12 +158,15 @@ def nominating(world, monkeypatch):
 def test_nomination_by_vote_needs_its_turnout_and_passes_nobody_over(nominating):
     poll = nominating("vote")
     ballot_boxes.begin_ballot_count(mixed=True, **poll.print().open(20).how)
+
     assert poll.state.votes[0].phase == "void"
+
     poll.vote([written("", head="丁一")] * 25 + [written("", head="王二")] * 16)
     with pytest.raises(Refusal, match="得票更多的人选未审查"):
         candidates.confirm_candidate_eligible(order=2, checker="选举委员会", **poll.how)
+
     candidates.confirm_several_candidates(orders=[2, 1], checker="选举委员会", **poll.how)
-    assert [one.checked for one in poll.state.runners.values()] == [True, True]
+    assert [runner.checked for runner in poll.state.runners.values()] == [True, True]
 
 
 def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
@@ -165,6 +175,7 @@ def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
         poll.nominate("丁一", "head")
     poll.nominate("丁一", "head", proposer="self").print().open(41).count([written("o", member="冯三")] * 41)
     results.announce_vote_result(women=["冯三"], **poll.how)
+
     assert poll.elected == ["丁一", "冯三"]
 
 
@@ -173,10 +184,12 @@ def test_the_office_sets_the_way_of_nomination_from_a_day_on(world):
     day = NOON.date().replace(year=2040)
     url = office.get("/desk/elections/rules/villagers/")["Location"]
     form = office.get(url).context["form"]
-    fields = {one.name: one.value() for one in form if one.value() is not None}
+    fields = {field.name: field.value() for field in form if field.value() is not None}
+
     assert office.post(url, fields | {"nomination": "vote", "starts_on": day, "source": "本省办法"}).status_code == 302
-    found = [
-        scheduling.get_rules_in_force("villagers", one, world.gh.path).nomination
-        for one in (day - timedelta(days=1), day)
+
+    nomination_ways = [
+        scheduling.get_rules_in_force("villagers", asked_day, world.gh.path).nomination
+        for asked_day in (day - timedelta(days=1), day)
     ]
-    assert found == ["named", "vote"]
+    assert nomination_ways == ["named", "vote"]

@@ -36,24 +36,29 @@ def proxy(poll, giver, holder):
 
 
 def test_nobody_is_on_two_registers(town, world):
-    other = Poll(Group.objects.get(key="YX:committee"), "residents", days=30)
-    for poll in (town, other):
+    other_poll = Poll(Group.objects.get(key="YX:committee"), "residents", days=30)
+    for poll in (town, other_poll):
         with pytest.raises(Refusal, match=f"已列入桂花新村居委会换届选举（{town.number}）"):
             voters.register_voters(people=town.people[:1], ground="resident", **poll.how)
-    (left_out,) = voters.register_voters(people=[town.people[0], world.wang], ground="resident", **other.how)
-    assert "选民00" in left_out
+
+    (omission_message,) = voters.register_voters(
+        people=[town.people[0], world.wang], ground="resident", **other_poll.how
+    )
+
+    assert "选民00" in omission_message
+
     scheduling.cancel_election(reason="改期", **town.how)
-    assert voters.register_voters(people=town.people[:1], ground="resident", **other.how) == []
+    assert voters.register_voters(people=town.people[:1], ground="resident", **other_poll.how) == []
 
 
 def test_who_turns_eighteen_that_year_is_asked(town, world):
-    young, child = (
+    eighteen_year_old, child = (
         add_person(name=name, place=world.gh, birth_year=town.today.year - age, by=SYSTEM, now=town.now)
         for name, age in (("小十八", 18), ("小十七", 17))
     )
     with pytest.raises(Refusal, match="今年满 18 周岁"):
-        voters.register_voters(people=[young], ground="hukou", **town.how)
-    assert voters.register_voters(people=[young, child], ground="hukou", of_age=True, **town.how) == [
+        voters.register_voters(people=[eighteen_year_old], ground="hukou", **town.how)
+    assert voters.register_voters(people=[eighteen_year_old, child], ground="hukou", of_age=True, **town.how) == [
         "小十七 未满 18 周岁，不能参加投票。"
     ]
 
@@ -61,6 +66,7 @@ def test_who_turns_eighteen_that_year_is_asked(town, world):
 def test_a_household_has_one_voter(world):
     poll = Poll(world.committee, "households")
     son = add_person(name="王小军", place=world.door, birth_year=1975, by=SYSTEM, now=poll.now)
+
     assert voters.register_voters(people=[world.wang, son, world.li], ground="hukou", **poll.how) == [
         "王小军 所在户的代表是王桂芳。"
     ]
@@ -70,19 +76,24 @@ def test_proxies(town):
     town.nominate(town.people[11])
     with pytest.raises(Refusal, match=r"是候选人，不能接受委托.*第 19 条"):
         proxy(town, 1, 11)
+
     for giver in (1, 2, 3):
         proxy(town, giver, 0)
-    for giver, holder, why in (
+
+    for giver, holder, message in (
         (4, 0, "已接受 3 人委托.*第 19 条"),
         (4, 1, "本人已委托他人"),
         (0, 4, "不能再委托他人"),
         (1, 4, "已委托他人。如需更换受托人"),
     ):
-        with pytest.raises(Refusal, match=why):
+        with pytest.raises(Refusal, match=message):
             proxy(town, giver, holder)
+
     with pytest.raises(Refusal, match="候选人不得接受委托"):
         town.nominate(town.people[0])
+
     voters.remove_voter(voter=town.lines[0], **town.how)
+
     assert (town.state.proxies, town.state.listed) == (0, 11)
     assert list(checks.run_integrity_checks()) == []
 
@@ -91,15 +102,20 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     poll = Poll(world.committee, "residents", days=20).register(hung=0).seven()
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     voters.object_to_voter_list(person=world.wang, text="漏了我", **poll.how | {"by": herself(world.wang)})
+
     assert poll.file.row.due_on == poll.today + timedelta(days=3)
+
     with pytest.raises(Refusal, match="1 件申诉未处理"):
         poll.print()
+
     voters.rule_on_voter_list_objection(order=1, upheld=True, text="补上", **poll.how)
     voters.register_voters(people=[world.wang], ground="hukou", **poll.how)
     with pytest.raises(Refusal, match=r"请重新张贴.*处理结果尚未张贴"):
         poll.print()
+
     poll.hang("rulings").hang("list", photo=photo()).print()
     assert not gate.filter_visible(poll.row.thread.attachments.all(), ANONYMOUS, "read").exists()
+
     with pytest.raises(Refusal, match="尚未到选举日"):
         poll.open(10)
 
@@ -111,9 +127,10 @@ def test_names_open_to_voters_only(world):
         return gate.filter_visible(Voter.objects.all(), viewer, "list").count()
 
     assert reads(herself(poll.people[0])) == 1
+
     poll.hang("list", 20)
-    everybody = (herself(poll.people[0]), herself(world.li), ANONYMOUS, world.worker, world.clerk)
-    assert list(map(reads, everybody)) == [12, 0, 0, 0, 12]
+    viewers = (herself(poll.people[0]), herself(world.li), ANONYMOUS, world.worker, world.clerk)
+    assert list(map(reads, viewers)) == [12, 0, 0, 0, 12]
 
 
 def test_stations_and_a_mobile_box(town, world):
@@ -126,30 +143,42 @@ def test_stations_and_a_mobile_box(town, world):
     proxy(town, 0, 12)
     town.hang("list").hang("proxies").seven().print(15)
     sheets = voting.build_voter_signature_sheets(ElectionLetterhead(town.file, "", "", town.today, ""))
-    assert [[row[0] for row in one.rows] for one in sheets[1:]] == [["王桂芳", "选民00"], ["选民05"]]
+
+    assert [[row[0] for row in sheet.rows] for sheet in sheets[1:]] == [["王桂芳", "选民00"], ["选民05"]]
+
     with pytest.raises(Refusal, match="不能再修改名单和委托"):
         proxy(town, 1, 2)
-    for facts, why in (({"keepers": "甲一、乙二"}, "仅填写了 2 人"), ({"keepers": "甲一 乙二 丁一"}, "丁一 是候选人")):
-        with pytest.raises(Refusal, match=why):
+
+    for facts, message in (
+        ({"keepers": "甲一、乙二"}, "仅填写了 2 人"),
+        ({"keepers": "甲一 乙二 丁一"}, "丁一 是候选人"),
+    ):
+        with pytest.raises(Refusal, match=message):
             ballot_boxes.record_ballot_box_custody(box=3, seal="A3", **facts, **town.how)
+
     figures = {1: (9, 1, 2, 9), 2: (2, 0, 0, 2), 3: (1, 0, 0, 1)}
     for box, papers in figures.items():
-        counted = dict(zip(("issued", "spoiled", "left", "returned"), papers, strict=True)) | {"box": box} | town.how
+        opening_args = (
+            dict(zip(("issued", "spoiled", "left", "returned"), papers, strict=True)) | {"box": box} | town.how
+        )
         with pytest.raises(Refusal, match="没有封箱记录"):
-            ballot_boxes.record_ballot_box_opened(seal="", **counted)
+            ballot_boxes.record_ballot_box_opened(seal="", **opening_args)
         ballot_boxes.record_ballot_box_custody(box=box, seal=f"A{box}", keepers=THREE, **town.how)
         with pytest.raises(Refusal, match="与封箱时登记的不一致"):
-            ballot_boxes.record_ballot_box_opened(seal="B7", **counted)
-        ballot_boxes.record_ballot_box_opened(seal=f"ａ{box}", **counted)
+            ballot_boxes.record_ballot_box_opened(seal="B7", **opening_args)
+        ballot_boxes.record_ballot_box_opened(seal=f"ａ{box}", **opening_args)
+
     with pytest.raises(Refusal, match="混匀"):
         ballot_boxes.begin_ballot_count(mixed=False, **town.how)
+
     ballot_boxes.begin_ballot_count(mixed=True, **town.how)
     town.count(["o-oooo-"] * 12)
     results.announce_vote_result(**town.how)
     assert len(town.conclude().elected) == 5
     assert list(checks.run_integrity_checks()) == []
+
     Custody.objects.filter(seal="A2").update(seal="A9")
-    assert ["票箱交接" in one.what for one in checks.run_integrity_checks()] == [True]
+    assert ["票箱交接" in finding.what for finding in checks.run_integrity_checks()] == [True]
 
 
 def test_an_erasure_leaves_the_figures(world):
@@ -157,21 +186,29 @@ def test_an_erasure_leaves_the_figures(world):
     person = poll.people[0]
     voters.object_to_voter_list(person=person, text="名字写错了", **poll.how)
     scheduling.cancel_election(reason="改期", **poll.how)
-    (holding,) = (one for one in personal_data.list_personal_data_stores() if one.name == "election")
-    assert [row.text for row in holding.lines(person)] == ["户籍在本社区（村）", "名字写错了"]
-    assert holding.erase(person, SYSTEM, poll.now).gone == 2
+    (store,) = (
+        candidate_store
+        for candidate_store in personal_data.list_personal_data_stores()
+        if candidate_store.name == "election"
+    )
+
+    assert [line.text for line in store.lines(person)] == ["户籍在本社区（村）", "名字写错了"]
+    assert store.erase(person, SYSTEM, poll.now).gone == 2
     assert (Voter.objects.filter(name=person.name).count(), Objection.objects.get().text.text) == (0, "")
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_an_election_and_its_meeting_move_together(world):
     poll = Poll(world.committee, by=world.clerk, days=30)
-    later = poll.now + timedelta(days=31)
+    new_start = poll.now + timedelta(days=31)
     meeting = poll.row.meeting
-    meetings.call_meeting(starts_at=later, room="礼堂", **poll.how | {"number": meeting.thread.number})
-    assert (poll.state.starts_at, poll.state.room) == (later, "礼堂")
+    meetings.call_meeting(starts_at=new_start, room="礼堂", **poll.how | {"number": meeting.thread.number})
+
+    assert (poll.state.starts_at, poll.state.room) == (new_start, "礼堂")
+
     scheduling.reschedule_election(starts_at=poll.now, room="食堂", **poll.how)
     meeting.refresh_from_db()
     assert (meeting.starts_at, meeting.room) == (poll.now, "食堂")
+
     with pytest.raises(Refusal, match="正在进行中"):
         Poll(world.committee, by=replace(world.clerk, name="另一位"))

@@ -1,4 +1,4 @@
-"""One vote: ballots that add up, turnout, tables, and the majority, with a case on each side of every figure."""
+"""One vote: ballots that add up, turnout, tables and the majority, each limit tested on both sides."""
 
 from __future__ import annotations
 
@@ -45,7 +45,9 @@ def confirmed_branch():
 def test_ballots_are_printed_in_the_order_of_their_entry():
     fact = {"printed": 25, "listed": 20}
     vote = step(ready(), "ballots_printed", names={"head": list("BA"), "member": list("DWC")}, **fact).running
+
     assert (vote.number, vote.printed, "".join(key for _post, key in vote.ballot.lines)) == (1, 25, "BADWC")
+
     with refused("候选人信息不一致"):
         step(ready(), "ballots_printed", names={"head": list("AB"), "member": list("WC")}, **fact)
 
@@ -71,13 +73,16 @@ def test_a_mobile_box_has_three_keepers():
     with refused("仅填写了 2 人"):
         seal(two_boxes(), 2, keepers=2)
     vote = seal(seal(two_boxes(), 1, keepers=2), 2, keepers=3).running
+
     assert (vote.seals, vote.custody) == ({1: "S1", 2: "S2"}, ("D1", "D2"))
 
 
 def test_a_box_keeps_its_own_seal_until_it_is_opened():
     state = seal(two_boxes())
+
     assert seal(state).running.custody == ("D1", "D1")
-    for act, why in (
+
+    for act, message in (
         (lambda: seal(state, 1, number="S9"), "与封箱时登记的不一致"),
         (lambda: seal(state, 2, number="S1"), "已用于其他票箱"),
         (lambda: seal(state, 3), "已开启"),
@@ -88,7 +93,7 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
         (lambda: seal(ready()), "没有进行中的投票"),
         (lambda: seal(counting(ready(), 12)), "计票已开始"),
     ):
-        with refused(why):
+        with refused(message):
             act()
 
 
@@ -97,8 +102,9 @@ def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_be
     papers = (12, 1, 12, 11)
     with refused("尚未到选举日"):
         open_box(state, papers, today="2026-12-19")
-    for before, day in ((state, DAY), (state, "2026-12-21"), (printed(ready("party")), "2026-12-01")):
-        assert open_box(before, papers, today=day).running.papers == BallotFigures(
+
+    for state_before, day in ((state, DAY), (state, "2026-12-21"), (printed(ready("party")), "2026-12-01")):
+        assert open_box(state_before, papers, today=day).running.papers == BallotFigures(
             issued=12, spoiled=1, left=12, returned=11
         )
 
@@ -113,12 +119,12 @@ def test_the_papers_of_all_boxes_are_added_before_the_count():
     def count(state):
         return step(state, "count_begun", due=20, present=None).running
 
-    first = open_box(seal(seal(two_boxes()), 2), (9, 1, 5, 8))
+    first_box_open = open_box(seal(seal(two_boxes()), 2), (9, 1, 5, 8))
     with refused("还有票箱未开启"):
-        count(first)
+        count(first_box_open)
     with refused("= 24 张，与印制的 25 张不符"):
-        count(open_box(first, (4, 2, 3, 3), box=2))
-    vote = count(open_box(first, (4, 2, 4, 3), box=2))
+        count(open_box(first_box_open, (4, 2, 3, 3), box=2))
+    vote = count(open_box(first_box_open, (4, 2, 4, 3), box=2))
     assert (vote.phase, vote.papers, vote.turnout) == ("counting", BallotFigures(13, 3, 9, 11), Turnout(20, 13, 13, 11))
 
 
@@ -143,7 +149,9 @@ def test_the_papers_of_all_boxes_are_added_before_the_count():
 def test_the_turnout_of_twenty_voters(make, issued, returned, present, faults):
     state = counting(hang(make(), "result") if make is confirmed_branch else make(), issued, returned, present)
     vote = state.votes[-1]
+
     assert list(vote.faults) == faults
+
     expected = ("void", moment(DAY), {"result"}) if faults else ("counting", None, set())
     assert (vote.phase, vote.ended_at, state.stale) == expected
 
@@ -167,15 +175,16 @@ def test_figures_corrected_during_the_count_are_judged_again():
 
 
 def test_a_void_vote_keeps_its_number_and_the_next_is_still_the_first_to_elect():
-    for running in (printed(ready()), counting(ready(), 12)):
-        void, again = printed(step(running, "ballots_voided", reason="印错了")).votes
-        assert (void.phase, void.reason, void.ended_at) == ("void", "印错了", moment(DAY))
-        assert (again.number, again.ballot.vote) == (2, 1)
+    for running_state in (printed(ready()), counting(ready(), 12)):
+        void_vote, next_vote = printed(step(running_state, "ballots_voided", reason="印错了")).votes
+        assert (void_vote.phase, void_vote.reason, void_vote.ended_at) == ("void", "印错了", moment(DAY))
+        assert (next_vote.number, next_vote.ballot.vote) == (2, 1)
 
 
 def test_thirty_tables_at_most():
     state = tables(printed(ready()), *[None] * 30)
     assert len(state.running.tables) == 30
+
     with refused("计票桌数量已达上限"):
         tables(state, None)
 
@@ -186,16 +195,18 @@ def test_a_table_decides_ballots_only_while_it_is_open():
 
     state = decide(decide(decide(tables(counting(ready(), 12), None), 3), 4), 4, struck=True)
     assert state.running.decided == {(1, 3)}
-    closed = step(state, "table_closed", table=1, papers=12, digest="d")
-    assert closed.running.tables == {1: ClosedTable(12, "d")}
-    assert step(closed, "table_reopened", table=1) == state == step(state, "seat_relieved")
-    for act, why in (
-        (lambda: decide(closed, 5), "已完成计票"),
+
+    closed_state = step(state, "table_closed", table=1, papers=12, digest="d")
+    assert closed_state.running.tables == {1: ClosedTable(12, "d")}
+    assert step(closed_state, "table_reopened", table=1) == state == step(state, "seat_relieved")
+
+    for act, message in (
+        (lambda: decide(closed_state, 5), "已完成计票"),
         (lambda: step(state, "table_reopened", table=1), "尚未完成计票"),
         (lambda: decide(tables(printed(ready()), None), 1), "计票尚未开始"),
         (lambda: step(elected(), "seat_relieved"), "没有进行中的投票"),
     ):
-        with refused(why):
+        with refused(message):
             act()
 
 
@@ -236,10 +247,12 @@ def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(s
 def test_the_result_is_the_sum_of_the_published_piles():
     state = tables(counting(ready(), 12), 7, 5)
     piles = [pile(state, ["oxoo-"] * 6 + [Reading(void=True)]), pile(state, ["o-o--"] * 3 + ["oo---", "xx-o-"], (2,))]
+
     assert piles[0]["lines"][:2] == [["head", "A", 6, 0, 0, 1, False], ["head", "B", 0, 6, 0, 1, False]]
+
     state = step(state, "result_announced", piles=piles, written=[])
     (vote,) = state.votes
-    assert [one.tables for one in vote.piles] == [(1,), (2,)]
+    assert [table_group.tables for table_group in vote.piles] == [(1,), (2,)]
     assert (vote.sums.papers, vote.sums.void, vote.sums.void_posts) == (12, 1, {"head": 2, "member": 1})
     assert [line.yes for line in vote.sums.lines] == [9, 0, 9, 7, 0]
     assert (vote.ended_at, vote.known, state.seated) == (moment(DAY), 5, {"head": ("A",), "member": ("W", "C")})
@@ -247,11 +260,11 @@ def test_the_result_is_the_sum_of_the_published_piles():
 
 def test_published_sums_that_do_not_add_up_are_refused():
     state = tables(counting(ready(), 12), 12)
-    wrong_line = pile(state, ["o-oo-"] * 12)
-    wrong_line["lines"][0][2] = 13
-    for wrong in (pile(state, ["o-oo-"] * 11), pile(state, ["o-oo-"] * 13), wrong_line):
+    pile_with_wrong_line = pile(state, ["o-oo-"] * 12)
+    pile_with_wrong_line["lines"][0][2] = 13
+    for wrong_pile in (pile(state, ["o-oo-"] * 11), pile(state, ["o-oo-"] * 13), pile_with_wrong_line):
         with refused("票数合计不符"):
-            step(state, "result_announced", piles=[wrong], written=[])
+            step(state, "result_announced", piles=[wrong_pile], written=[])
     with refused("第 2 桌尚未完成计票"):
         step(tables(state, None), "result_announced", piles=[pile(state, ["o-oo-"] * 12)], written=[])
 
@@ -269,10 +282,12 @@ def test_a_third_of_the_ballots_elects_in_a_further_vote(yes, members):
 
 def test_a_branch_asks_over_half_of_all_its_members_in_every_vote():
     assert voted(ready("party"), ["o-oo-"] * 20).seated == {"head": (), "member": ()}  # a recommendation elects nobody
-    first = voted(confirmed_branch(), ["o-oo-"] * 10 + ["o-o--"] + ["----o"] * 5)
-    assert first.seated == {"head": ("A",), "member": ("W",)}
-    again = [voted(first, ["o-"] * yes + ["--"] * (16 - yes)).seated["member"] for yes in (10, 11)]
-    assert again == [("W",), ("W", "C")]
+
+    after_first_vote = voted(confirmed_branch(), ["o-oo-"] * 10 + ["o-o--"] + ["----o"] * 5)
+    assert after_first_vote.seated == {"head": ("A",), "member": ("W",)}
+
+    seated_members = [voted(after_first_vote, ["o-"] * yes + ["--"] * (16 - yes)).seated["member"] for yes in (10, 11)]
+    assert seated_members == [("W",), ("W", "C")]
 
 
 @pytest.mark.parametrize(("woman", "members"), [("reserved", ("C",)), ("free", ("C", "D"))])
@@ -304,14 +319,16 @@ def test_a_province_says_how_two_posts_and_too_many_marks_count(figures, votes, 
     # The lines are A and B for head, then B, C and W for member.
     state = voted(state, ["-oo-o"] * 4 + ["--o-o"] * 3 + ["----o"] * 4 + ["o-ooo"])
     yes = {(line.post, line.name): line.yes for line in state.votes[0].sums.lines}
+
     assert [yes["head", "A"], yes["head", "B"], yes["member", "C"], yes["member", "W"], yes["member", "B"]] == votes
     assert state.seated["member"] == members
 
 
 @pytest.mark.parametrize(("barred", "members"), [("", ("C", "Z")), ("没有被选举权", ("C",))])
 def test_a_name_written_in_is_elected_by_the_same_majority_unless_it_is_barred(barred, members):
-    written = [{"key": "Z", "digest": "d", "woman": True, "barred": barred}]
-    state = voted(ready(), [Reading("o--o-", (("member", "Z"),))] * 7 + ["o--o-"] * 5, written)
+    write_ins = [{"key": "Z", "digest": "d", "woman": True, "barred": barred}]
+    state = voted(ready(), [Reading("o--o-", (("member", "Z"),))] * 7 + ["o--o-"] * 5, write_ins)
+
     assert state.runners["Z"] == CandidateState(("member",), "d", woman=True, written=True, withdrawn=barred)
     assert (state.seated["member"], state.votes[0].known) == (members, 6)
 

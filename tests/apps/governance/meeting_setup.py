@@ -20,16 +20,16 @@ from tests.core.street_setup import NOW, group
 ACTING = {"by": SYSTEM, "now": NOW}
 
 
-def person(name: str, place: Place, **more: Any) -> Person:
-    return add_person(name=name, place=place, **ACTING, **more)
+def person(name: str, place: Place, **fields: Any) -> Person:
+    return add_person(name=name, place=place, **ACTING, **fields)
 
 
 def herself(one: Person) -> Viewer:
     return Viewer(ref=f"login:{one.uuid}", person=str(one.uuid))
 
 
-def serve(body: Group, name: str = "", **more: Any) -> Office:
-    return appoint_to_office(group=body, title="委员", holder_name=name, starts_on=date(2024, 1, 1), **ACTING, **more)
+def serve(body: Group, name: str = "", **fields: Any) -> Office:
+    return appoint_to_office(group=body, title="委员", holder_name=name, starts_on=date(2024, 1, 1), **ACTING, **fields)
 
 
 def supervisor(place: Place) -> Office:
@@ -48,23 +48,25 @@ class Sitting:
         start: datetime = NOW,
         *,
         about: str = "",
-        **call: Any,
+        **call_options: Any,
     ) -> None:
-        early = start - timedelta(days=15)
-        self.row = actions.create_meeting(procedure=procedure, title="年会", place=place, by=SYSTEM, now=early)
+        called_at = start - timedelta(days=15)
+        self.row = actions.create_meeting(procedure=procedure, title="年会", place=place, by=SYSTEM, now=called_at)
         self.number = self.row.thread.number
         self.how = {"number": self.number, "by": SYSTEM, "now": start}
-        before = self.how | {"now": early}
-        actions.add_agenda_item(title="一年的事", about=about, **before)
-        actions.call_meeting(starts_at=start, room="礼堂", **call, **before)
+
+        when_called = self.how | {"now": called_at}
+        actions.add_agenda_item(title="一年的事", about=about, **when_called)
+        actions.call_meeting(starts_at=start, room="礼堂", **call_options, **when_called)
         actions.add_to_meeting_roll(
-            lines=[actions.NewRollLine(capacity, name=f"代表{n:02}") for n in range(listed)], **before
+            lines=[actions.NewRollLine(capacity, name=f"代表{index:02}") for index in range(listed)], **when_called
         )
-        actions.record_notice_posted(posted_at=early, where="公开栏", **before)
+        actions.record_notice_posted(posted_at=called_at, where="公开栏", **when_called)
 
     def open(self, chair: Office | None = None) -> Sitting:
         self.seats = [
-            actions.sign_in_attendee(listed=one.uuid, **self.how).uuid for one in self.row.roll.order_by("pk")
+            actions.sign_in_attendee(listed=roll_line.uuid, **self.how).uuid
+            for roll_line in self.row.roll.order_by("pk")
         ]
         if chair:
             actions.record_meeting_chair(seat=actions.sign_in_attendee(office=chair, **self.how).uuid, **self.how)

@@ -29,21 +29,21 @@ def test_demanding_a_meeting(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     wang = s.world.wang
     li = s.world.li
-    for number in range(30):  # so that two signatures are not enough
-        person(s.world, f"居民{number:02}")
+    for demand_number in range(30):  # so that two signatures are not enough
+        person(s.world, f"居民{demand_number:02}")
     s.party("signer", wang)
-    asked = {"place": s.world.gh, "body": Demand.Body.values[0], "person": wang}
-    number = do(demands.start_meeting_demand, topic="停车", **asked).thread.number
+    demand_fields = {"place": s.world.gh, "body": Demand.Body.values[0], "person": wang}
+    demand_number = do(demands.start_meeting_demand, topic="停车", **demand_fields).thread.number
     s.party("first signer", wang)
     s.party("signer", li)
-    do(demands.sign_meeting_demand, number=number, people=[li])
-    do(demands.withdraw_demand_signature, number=number, person=li)
-    do(demands.stop_meeting_demand, number=number, reason="已经开过会", by=s.clerk)
+    do(demands.sign_meeting_demand, number=demand_number, people=[li])
+    do(demands.withdraw_demand_signature, number=demand_number, person=li)
+    do(demands.stop_meeting_demand, number=demand_number, reason="已经开过会", by=s.clerk)
 
-    number = demands.start_meeting_demand(topic="路灯", **asked, **s.system).thread.number
-    Demand.objects.filter(thread__number=number).update(state=Demand.State.REACHED)
+    demand_number = demands.start_meeting_demand(topic="路灯", **demand_fields, **s.system).thread.number
+    Demand.objects.filter(thread__number=demand_number).update(state=Demand.State.REACHED)
     for _new_then_known in range(2):
-        do(demands.convene_demanded_meeting, number=number, by=s.secretary)
+        do(demands.convene_demanded_meeting, number=demand_number, by=s.secretary)
 
 
 @who_may(
@@ -61,9 +61,11 @@ def test_mandates_and_ratings(s: Scene) -> None:
     term = {"starts_on": s.today, "ends_on": s.today}
     mandate = do(mandates.record_mandate, place=place, subjects=[subject], record="居民会议记录", **term)
     do(mandates.end_mandate, number=mandate.thread.number, reason="收回")
-    planned = meetings.create_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number
-    meetings.add_agenda_item(number=planned, title="一年的事", **s.system)
-    do(mandates.set_agenda_item_topic_category, number=planned, order=1, subject=subject)
+    planned_meeting = meetings.create_meeting(
+        procedure="delegates", title="年会", place=place, **s.system
+    ).thread.number
+    meetings.add_agenda_item(number=planned_meeting, title="一年的事", **s.system)
+    do(mandates.set_agenda_item_topic_category, number=planned_meeting, order=1, subject=subject)
 
     appoint_to_office(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
     s.party("rated", s.world.li)

@@ -26,35 +26,44 @@ def appraisal(town, chair, days=0):
     return Sitting(town.gh, "yearly_appraisal", "representative", 5, later(days=days)).open(chair)
 
 
-def rate(sitting, votes, **more):
-    appraisals.record_committee_ratings(votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | more)
+def rate(sitting, votes, **overrides):
+    appraisals.record_committee_ratings(
+        votes={sitting.row.roll.get(capacity="committee"): votes}, **sitting.how | overrides
+    )
 
 
 def due(by, now=NOW):
     tasks = list_tasks_starting_with("governance.", by, now=now)
-    return {one.kind.name.removeprefix("governance."): one.due for one in tasks}
+    return {task.kind.name.removeprefix("governance."): task.due for task in tasks}
 
 
 def test_only_two_unfit_grades_in_a_row_end_the_office(town):
     chair = supervisor(town.gh)
     for days, votes in ((-300, UNFIT), (-200, HALF_UNFIT), (-100, UNFIT)):
         rate(appraisal(town, chair, days), votes)
-    last = appraisal(town, chair)
+
+    last_sitting = appraisal(town, chair)
     with pytest.raises(appraisals.EndsOffice):
-        rate(last, UNFIT)
-    rate(last, UNFIT, confirmed=True)
+        rate(last_sitting, UNFIT)
+
+    rate(last_sitting, UNFIT, confirmed=True)
     town.head.refresh_from_db()
+
     assert town.head.ends_on == TODAY
+
     with pytest.raises(Refusal, match="不能修改"):
-        rate(last, HALF_UNFIT)
+        rate(last_sitting, HALF_UNFIT)
 
 
 def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
     sitting = appraisal(town, supervisor(town.gh))
     sitting.close()
+
     assert "appraisal" in due(town.secretary)
+
     with pytest.raises(Refusal, match="1 至 6"):
         rate(sitting, (7, 0, 0))
+
     rate(sitting, UNFIT)
     rate(sitting, (4, 0, 2))
     assert Rating.objects.get().grade == "fit"
@@ -64,10 +73,10 @@ def test_votes_are_typed_in_after_the_meeting_and_corrected(town):
 def test_votes_that_a_colleague_corrected_survive_a_form_opened_before(town):
     sitting = appraisal(town, supervisor(town.gh))
     rate(sitting, UNFIT)
-    stale = Page(client("secretary", town.gh), reverse("governance:rate", args=[sitting.how["number"]]))
+    stale_form = Page(client("secretary", town.gh), reverse("governance:rate", args=[sitting.how["number"]]))
     rate(sitting, (4, 0, 2))
 
-    stale.submit()
+    stale_form.submit()
 
     assert list(Rating.objects.values_list("fit", "unfit")) == [(4, 2)]
 
@@ -78,10 +87,13 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     meetings.record_meeting_chair(seat=meetings.sign_in_attendee(office=town.head, **sitting.how).uuid, **sitting.how)
     with pytest.raises(Refusal, match="监督委员会成员主持"):
         meetings.open_meeting_sitting(**sitting.how)
+
     with pytest.raises(Refusal, match="不能登记票数"):
         rate(appraisal(town, chair), UNFIT, by=replace(town.secretary, name="俞主任"))
+
     with pytest.raises(Refusal, match="不能同时"):
         serve(chair.group, "俞主任")
+
     serve(town.committee, person=person("王委员", town.door))
     with pytest.raises(Refusal, match="近亲属"):
         serve(chair.group, person=person("王家属", town.door))
@@ -89,12 +101,15 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
 
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     assert due(town.secretary) == dict.fromkeys(("delegates", "appraisal"), date(2026, 12, 31))
+
     Sitting(town.gh, "delegates", "representative", 4).open().close()
     assert "delegates" not in due(town.secretary, later(days=37))
     for days in (38, 250):
         assert due(town.secretary, later(days=days))["delegates"] == date(2027, 6, 30)
-    village = due(viewer("secretary", town.yx), later(days=38))
-    assert (village["delegates"], village["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
+
+    village_due_dates = due(viewer("secretary", town.yx), later(days=38))
+    assert (village_due_dates["delegates"], village_due_dates["assembly"]) == (date(2027, 3, 31), date(2027, 12, 31))
+
     create_procedure_version(
         code="delegates",
         figures={"every_months": 2},
@@ -104,8 +119,15 @@ def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
         now=NOW,
     )
     assert due(town.secretary, later(days=38))["delegates"] == date(2027, 2, 28)
-    how = {"figures": {"every_months": 1}, "starts_on": TODAY, "source": "居民公约", "by": town.secretary, "now": NOW}
-    override_procedure_locally(code="delegates", place=town.gh, **how)
+
+    local_rule = {
+        "figures": {"every_months": 1},
+        "starts_on": TODAY,
+        "source": "居民公约",
+        "by": town.secretary,
+        "now": NOW,
+    }
+    override_procedure_locally(code="delegates", place=town.gh, **local_rule)
     assert due(town.secretary, later(days=38))["delegates"] == date(2026, 12, 31)
 
 
@@ -114,6 +136,7 @@ def test_the_three_grades_together_have_at_least_one_vote_and_no_more_than_are_p
     for votes in ((0, 0, 0), (3, 2, 2), (1, 5, 1)):
         with pytest.raises(Refusal, match="1 至 6"):
             rate(sitting, votes)
+
     for votes, grade in (((0, 1, 0), "fair"), ((3, 0, 0), "fair"), ((0, 0, 3), "fair"), ((1, 1, 4), "unfit")):
         rate(sitting, votes)
         assert Rating.objects.get().grade == grade
@@ -124,10 +147,13 @@ def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
     sitting.how["now"] = later(minutes=10)
     for seat in sitting.seats[-3:]:
         meetings.sign_out_attendee(seat=seat, **sitting.how)
+
     with pytest.raises(Refusal, match="应到 6 人，在场 3 人，至少需 4 人"):
         rate(sitting, (3, 0, 0))
+
     meetings.record_attendee_return(seat=sitting.seats[-1], **sitting.how)
     rate(sitting, (3, 0, 0))
+
     assert (Rating.objects.get().review.present, Rating.objects.get().grade) == (4, "fit")
 
 
@@ -136,8 +162,11 @@ def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_cha
     meetings.add_to_meeting_roll(
         lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
     )
-    head, first, second = sitting.row.roll.filter(capacity="committee").order_by("pk")
-    appraisals.record_committee_ratings(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
-    meetings.remove_from_meeting_roll(listed=first.uuid, **sitting.how)
+    head, removed_member, remaining_member = sitting.row.roll.filter(capacity="committee").order_by("pk")
+    appraisals.record_committee_ratings(
+        votes={head: (6, 0, 0), removed_member: (1, 2, 3), remaining_member: (5, 1, 0)}, **sitting.how
+    )
+    meetings.remove_from_meeting_roll(listed=removed_member.uuid, **sitting.how)
     form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
-    assert [form.initial[f"{second.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]
+
+    assert [form.initial[f"{remaining_member.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

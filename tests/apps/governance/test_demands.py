@@ -29,19 +29,19 @@ from tests.prebuilt import prebuilt
 def people(town):
     """Twenty-one adults behind eleven doors: three adults or two households are a tenth."""
     return [
-        person(f"王{name}", town.at(f"3-{101 + n // 2}"), phone=f"000000010{n:02}")
-        for n, name in enumerate("甲乙丙丁戊己庚辛壬癸子丑寅卯辰巳午未申酉戌")
+        person(f"王{name}", town.at(f"3-{101 + index // 2}"), phone=f"000000010{index:02}")
+        for index, name in enumerate("甲乙丙丁戊己庚辛壬癸子丑寅卯辰巳午未申酉戌")
     ]
 
 
-def start(town, first, body="assembly", **more):
+def start(town, first, body="assembly", **options):
     return demands.start_meeting_demand(
-        place=town.gh, body=body, topic="加装电梯", person=first, by=herself(first), now=NOW, **more
+        place=town.gh, body=body, topic="加装电梯", person=first, by=herself(first), now=NOW, **options
     ).thread.number
 
 
 def missing():
-    return {one.way: one.missing for one in Demand.objects.get().support}
+    return {support.way: support.missing for support in Demand.objects.get().support}
 
 
 def waits(town):
@@ -50,40 +50,50 @@ def waits(town):
 
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):
     number = start(town, people[0])
+
     assert demands.sign_meeting_demand(number=number, people=[*people[:2], people[1]], **ACTING) == 1
     assert (missing(), waits(town)) == ({"adults": 1, "households": 1}, False)
+
     demands.sign_meeting_demand(number=number, people=[people[2]], **ACTING)
     assert waits(town)
+
     meeting = queries.list_demanded_meetings(number, "assembly").get().thread.number
     meetings.call_meeting(number=meeting, starts_at=later(days=10), room="礼堂", **ACTING)
     assert not waits(town)
-    assert {row.person for row in Notification.objects.filter(about=meeting)} == set(people[:3])
+    assert {notification.person for notification in Notification.objects.filter(about=meeting)} == set(people[:3])
+
     meetings.cancel_meeting(number=meeting, reason="下雪", **ACTING)
     assert waits(town)
     assert queries.list_demanded_meetings(number, "assembly").get().state == "wanted"
+
     with pytest.raises(Refusal, match="已结束"):
         demands.withdraw_demand_signature(number=number, person=people[0], **ACTING)
 
 
 def test_only_adults_of_the_place_sign_and_each_for_herself(town, people):
     number = start(town, people[0])
-    for other in (person("小孩", town.door, birth_year=2009), person("外村人", town.yx)):
+    for ineligible_person in (person("小孩", town.door, birth_year=2009), person("外村人", town.yx)):
         with pytest.raises(Refusal, match=r"未满 18 周岁|没有表决权"):
-            demands.sign_meeting_demand(number=number, people=[other], of_age=True, **ACTING)
+            demands.sign_meeting_demand(number=number, people=[ineligible_person], of_age=True, **ACTING)
+
     for by in (herself(people[0]), town.stranger):
         with pytest.raises(Http404):
             demands.sign_meeting_demand(number=number, people=[people[1]], by=by, now=NOW)
+
     demands.withdraw_demand_signature(number=number, person=people[0], by=herself(people[0]), now=NOW)
+
     assert Demand.objects.get().state == "closed"
 
 
 def test_only_representatives_demand_their_meeting(town, people):
     body = group(town.gh, "GH:delegates", "delegates", "居民代表")
-    for one in people[:6]:
-        serve(body, person=one)
+    for representative in people[:6]:
+        serve(body, person=representative)
     with pytest.raises(Refusal, match="不是已登记的代表"):
         start(town, people[6], "delegates")
+
     start(town, people[0], "delegates")
+
     assert missing() == {"representatives": 1}
 
 
@@ -94,44 +104,51 @@ def test_owners_count_once_for_each_home_of_their_building(town, people):
 
 
 def test_the_committee_cannot_stop_a_demand(town, people):
-    how = {"number": start(town, people[0]), "reason": "辱骂他人", "now": NOW}
+    arguments = {"number": start(town, people[0]), "reason": "辱骂他人", "now": NOW}
     with pytest.raises(Http404):
-        demands.stop_meeting_demand(by=town.secretary, **how)
-    demands.stop_meeting_demand(by=viewer("office", town.street), **how)
-    assert "加装电梯" not in Client().get(f"/demands/{how['number']}/").text
+        demands.stop_meeting_demand(by=town.secretary, **arguments)
+    demands.stop_meeting_demand(by=viewer("office", town.street), **arguments)
+
+    assert "加装电梯" not in Client().get(f"/demands/{arguments['number']}/").text
 
 
 def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
     address = f"/demands/{start(town, people[0])}/"
     worker = client("worker", town.gh)
+
     assert worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"}).status_code == 422
     assert missing()["adults"] == 2
     assert "新登记 1 人" in worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True).text
-    public = Client().get(address).text
-    assert "按成年居民计：还差 1 个签名" in public
-    assert "王乙" not in public
+
+    public_page = Client().get(address).text
+    assert "按成年居民计：还差 1 个签名" in public_page
+    assert "王乙" not in public_page
     assert Client().post(address, {"do": "sheet", "names": "王丙"}).status_code == 404
 
 
 def test_verify_accepts_an_erased_signer_and_finds_a_changed_count(town, people):
     number = start(town, people[0])
+
     assert personal_data.find_personal_data_store("governance").erase(people[0], town.secretary, NOW).gone == 1
-    before = Demand.objects.get()
+
+    original_demand = Demand.objects.get()
     Demand.objects.update(counts=[])
-    assert [one.where for one in checks.run_integrity_checks()] == [number]
-    before.save()
+    assert [finding.where for finding in checks.run_integrity_checks()] == [number]
+
+    original_demand.save()
 
 
 def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_days(town, people):
     number = start(town, people[0])
     assert Demand.objects.get().support == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 1, 11, 2)]
+
     demands.sign_meeting_demand(number=number, people=[people[2]], by=SYSTEM, now=later(days=2))
     demand = Demand.objects.get()
     assert (missing(), demand.state, demand.due_on) == ({"adults": 1, "households": 0}, "reached", date(2026, 12, 26))
 
 
 def test_a_village_counts_adults_only(town):
-    villagers = [person(f"村民{n:02}", town.at(f"6-{101 + n // 6}", town.yx)) for n in range(11)]
+    villagers = [person(f"村民{index:02}", town.at(f"6-{101 + index // 6}", town.yx)) for index in range(11)]
     demand = demands.start_meeting_demand(place=town.yx, body="assembly", topic="修路", person=villagers[0], **ACTING)
     assert (demand.support, demand.state) == ([DemandSupport("adults", 1, 11, 2)], "open")
 
@@ -143,15 +160,17 @@ def test_a_signer_counts_until_the_day_she_leaves_and_without_a_door_for_no_hous
         list(queries.count_valid_demand_signatures(Demand.objects.get(), day))
         for day in (date(2026, 11, 30), date(2026, 12, 1))
     )
+
     assert before == [DemandSupport("adults", 2, 22, 3), DemandSupport("households", 1, 11, 2)]
     assert after == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 0, 10, 1)]
 
 
 def test_a_third_of_the_representatives_demand_an_assembly(town, people):
     body = group(town.gh, "GH:delegates", "delegates", "居民代表")
-    for one in people[1:5]:
-        serve(body, person=one)
+    for representative in people[1:5]:
+        serve(body, person=representative)
     demands.sign_meeting_demand(number=start(town, people[0]), people=[people[1]], **ACTING)
+
     assert Demand.objects.get().support[-1] == DemandSupport("representatives", 1, 4, 2)
 
 

@@ -1,4 +1,4 @@
-"""A secretary changes a figure for her own community, with its source and day."""
+"""A secretary changes a figure for their own community, with its source and start date."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ SOURCE = "省实施办法第 9 条"
 
 
 def differ(town, days=0, source=SOURCE, **figures):
-    how = {"code": "assembly", "place": town.gh, "by": town.secretary, "now": NOW}
-    return override_procedure_locally(figures=figures, starts_on=TODAY + timedelta(days), source=source, **how)
+    arguments = {"code": "assembly", "place": town.gh, "by": town.secretary, "now": NOW}
+    return override_procedure_locally(figures=figures, starts_on=TODAY + timedelta(days), source=source, **arguments)
 
 
 def street(town, days=0, **figures):
-    how = {"code": "assembly", "source": "街道办法", "by": viewer("office", town.street), "now": NOW}
-    return create_procedure_version(figures=figures, starts_on=TODAY + timedelta(days), **how)
+    arguments = {"code": "assembly", "source": "街道办法", "by": viewer("office", town.street), "now": NOW}
+    return create_procedure_version(figures=figures, starts_on=TODAY + timedelta(days), **arguments)
 
 
 def held(town, days=0):
@@ -42,23 +42,27 @@ def test_her_figure_holds_in_her_community_from_its_day(town):
 
 
 def test_she_changes_nothing_elsewhere(town):
-    how = {"code": "council", "figures": {"notice_days": 5}, "starts_on": TODAY, "source": SOURCE, "now": NOW}
+    arguments = {"code": "council", "figures": {"notice_days": 5}, "starts_on": TODAY, "source": SOURCE, "now": NOW}
     for place, by in ((town.street, town.secretary), (town.street, viewer("office", town.street))):
         with pytest.raises(Http404):
-            override_procedure_locally(place=place, by=by, **how)
+            override_procedure_locally(place=place, by=by, **arguments)
     with pytest.raises(Http404):
-        override_procedure_locally(place=town.gh, by=viewer("worker", town.gh), **how)
+        override_procedure_locally(place=town.gh, by=viewer("worker", town.gh), **arguments)
 
 
 def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
     with pytest.raises(Refusal, match="第 26 条规定“提前 10 天张贴”"):
         differ(town, notice_days=9)
+
     with pytest.raises(Refusal, match="委托参会"):
         differ(town, proxies=1)
+
     differ(town, notice_days=12, summary_days=10)
     street(town, 3, notice_days=14, posting_days=20)
+
     assert [held(town, days).notice_days for days in (2, 3)] == [12, 14]
     assert (held(town, 3).posting_days, held(town, 3).summary_days) == (20, 10)
+
     with pytest.raises(Refusal, match="街道办法"):
         differ(town, 3, notice_days=13)
 
@@ -66,7 +70,9 @@ def test_a_binding_figure_is_no_laxer_than_the_law_or_the_sub_district(town):
 def test_each_figure_keeps_its_source_and_can_be_taken_back(town):
     differ(town, summary_days=10)
     differ(town, 1, source="居民公约", notice_days=12)
+
     assert [held(town, 1).source(name) for name in ("summary_days", "notice_days")] == [SOURCE, "居民公约"]
+
     differ(town, 2, summary_days=7)
     street(town, 3, summary_days=5)
     assert (held(town, 3).summary_days, held(town, 3).notice_days) == (5, 12)
@@ -79,23 +85,30 @@ def test_a_source_cannot_pass_for_the_law_or_be_left_out(town, source):
 
 
 def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
-    how = {"by": town.secretary, "now": NOW}
-    old = actions.create_meeting(procedure="assembly", title="旧会", place=town.gh, **how)
-    actions.call_meeting(number=old.thread.number, starts_at=later(days=11), room="礼堂", **how)
+    arguments = {"by": town.secretary, "now": NOW}
+    old_meeting = actions.create_meeting(procedure="assembly", title="旧会", place=town.gh, **arguments)
+    actions.call_meeting(number=old_meeting.thread.number, starts_at=later(days=11), room="礼堂", **arguments)
     form = ProcedureForm(procedure=held(town))
-    typed = {one.name: one.value() for one in form} | {"notice_days": "１５", "starts_on": TODAY, "source": SOURCE}
+    form_values = {field.name: field.value() for field in form} | {
+        "notice_days": "１５",
+        "starts_on": TODAY,
+        "source": SOURCE,
+    }
     with time_machine.travel(NOW):
         desk = client("secretary", town.gh)
         address = f"/desk/procedures/assembly/{town.gh.code}/"
+
         assert address in desk.get("/procedures/assembly/").text
         assert desk.get(address.replace("assembly", "village_assembly")).status_code == 404
-        assert SOURCE in desk.post(address, typed, follow=True).text
-        new = actions.create_meeting(procedure="assembly", title="新会", place=town.gh, **how)
-        call = {"way": "assembly", "title": "新会", "room": "礼堂", "starts_at": f"{TODAY + timedelta(14)} 19:00"}
-        assert "通知期还差 1 天" in desk.post(f"/desk/meetings/{new.thread.number}/call/", call).text
-        common = Client().get("/procedures/assembly/").text
-        assert SOURCE not in common
-        assert f"?place={town.gh.code}" in common
-        assert SOURCE in Client().get(f"/procedures/assembly/?meeting={new.thread.number}").text
-        assert SOURCE not in Client().get(f"/procedures/assembly/?meeting={old.thread.number}").text
-    assert queries.load_meeting_state(old).procedure.notice_days == 10
+        assert SOURCE in desk.post(address, form_values, follow=True).text
+
+        new_meeting = actions.create_meeting(procedure="assembly", title="新会", place=town.gh, **arguments)
+        call_form = {"way": "assembly", "title": "新会", "room": "礼堂", "starts_at": f"{TODAY + timedelta(14)} 19:00"}
+        assert "通知期还差 1 天" in desk.post(f"/desk/meetings/{new_meeting.thread.number}/call/", call_form).text
+
+        general_page = Client().get("/procedures/assembly/").text
+        assert SOURCE not in general_page
+        assert f"?place={town.gh.code}" in general_page
+        assert SOURCE in Client().get(f"/procedures/assembly/?meeting={new_meeting.thread.number}").text
+        assert SOURCE not in Client().get(f"/procedures/assembly/?meeting={old_meeting.thread.number}").text
+    assert queries.load_meeting_state(old_meeting).procedure.notice_days == 10

@@ -15,8 +15,8 @@ from tests.core.street_setup import NOW, TODAY, client, later
 DAY = timedelta(days=1)
 
 
-def grant(place, **more):
-    facts = {"subjects": ["everybody"], "record": "记录本第 3 页", "starts_on": TODAY, "ends_on": TODAY} | more
+def grant(place, **overrides):
+    facts = {"subjects": ["everybody"], "record": "记录本第 3 页", "starts_on": TODAY, "ends_on": TODAY} | overrides
     return mandates.record_mandate(place=place, **facts, **ACTING)
 
 
@@ -34,16 +34,18 @@ def test_a_mandate_has_to_cover_subject_place_and_day(town):
     grant(town.gh, starts_on=TODAY - DAY, ends_on=TODAY - DAY)
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
+
     grant(town.gh)
-    own = sitting.resolve()
+    own_resolution = sitting.resolve()
     with pytest.raises(Refusal, match="不是本地"):
-        grant(town.gh, record=f"见{own}号决议")
+        grant(town.gh, record=f"见{own_resolution}号决议")
 
 
 def test_a_mandate_ends_with_its_resolution(town):
     assembly = Sitting(town.gh, "assembly", "resident", 2).open()
     with pytest.raises(Refusal, match="党组织"):
         assembly.move()
+
     resolution = discussed(assembly).resolve()
     grant(town.gh, record=resolution)
     sitting = discussed(Sitting(town.gh, "delegates", "representative", 4).open())
@@ -61,18 +63,20 @@ def test_impossible_mandates_of_a_village_are_refused(town, wrong):
 
 
 def test_the_meetings_page_leads_to_what_is_missing(town):
-    keep = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 2).number}/"
+    manage_url = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 2).number}/"
     secretary = client("secretary", town.gh)
-    address = f"{keep}items/1/subject/"
-    assert address in secretary.get(keep).text
+    address = f"{manage_url}items/1/subject/"
+
+    assert address in secretary.get(manage_url).text
     assert secretary.post(address, {"subject": "charter", "party_record": "支委会"}).status_code == 422
     assert secretary.post(address, {"subject": "everyday"}).status_code == 302
-    assert "请登记研究日期" not in secretary.get(keep).text
+    assert "请登记研究日期" not in secretary.get(manage_url).text
 
 
 def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(town):
     with pytest.raises(Refusal, match="不能晚于今天"):
         grant(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
+
     sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
     mandates.set_agenda_item_topic_category(
         order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how
@@ -81,5 +85,7 @@ def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(to
     sitting.how["now"] = NOW
     with pytest.raises(Refusal, match="授权"):
         sitting.move()
+
     grant(town.gh, starts_on=TODAY - DAY)
+
     assert sitting.move().state == "closed"

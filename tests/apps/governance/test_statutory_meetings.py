@@ -28,25 +28,33 @@ from tests.engines.typeset.pdf_text import text_of
 
 def test_owners_need_the_majority_of_the_area_too(town):
     sitting = Sitting(town.gh, "owners", "owner", 3, particulars=CallDetails(part=town.three, area=30_000)).open()
+
     assert sitting.row.invitations.get().unit == town.committee
+
     motion = sitting.move()
-    for area, agreed in ((0, 0), (30_001, 20_000), (30_000, 30_000), (30_000, 0)):
+    for area, agreeing_area in ((0, 0), (30_001, 20_000), (30_000, 30_000), (30_000, 0)):
         with pytest.raises(Refusal, match="面积"):
             floor.record_vote_count(
-                motion=motion.uuid, counts=[ChannelCount("hand", 2, 1, 0, area=area, area_yes=agreed)], **sitting.how
+                motion=motion.uuid,
+                counts=[ChannelCount("hand", 2, 1, 0, area=area, area_yes=agreeing_area)],
+                **sitting.how,
             )
+
     counts = [ChannelCount("hand", 2, 1, 0, area=30_000, area_yes=15_000)]
     assert floor.record_vote_count(motion=motion.uuid, counts=counts, **sitting.how).state != "passed"
-    typed = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
+
+    correction = {"hand_yes": 2, "hand_no": 1, "area": "300", "area_yes": "150.01", "reason": "加错了", "based_on": 0}
     with time_machine.travel(later(minutes=5)):
-        client("secretary", town.gh).post(f"/desk/meetings/{sitting.number}/count/{motion.uuid}/", typed)
+        client("secretary", town.gh).post(f"/desk/meetings/{sitting.number}/count/{motion.uuid}/", correction)
+
     motion.refresh_from_db()
     assert motion.state == "passed"
 
 
 def test_an_area_is_read_as_people_write_it():
     field = AreaField()
-    assert {field.clean(one) for one in ("12,000.5", "１２０００．５㎡", "12000.50 平方米")} == {1_200_050}
+    assert {field.clean(text) for text in ("12,000.5", "１２０００．５㎡", "12000.50 平方米")} == {1_200_050}
+
     with pytest.raises(ValidationError, match="平方米数"):
         field.clean("120,5")
 
@@ -54,22 +62,24 @@ def test_an_area_is_read_as_people_write_it():
 def test_the_result_of_a_talk_says_how_long_it_hangs(town):
     sitting = Sitting(town.gh, "talk", "resident", 1).open()
     sitting.close()
+
     assert "张贴期限至少15天" in "".join(
         text_of(Client().get(f"/meetings/{sitting.number}/paper/result.pdf").content).split()
     )
 
 
 def test_short_notice_needs_a_reason(town):
-    how = {
+    arguments = {
         "number": actions.create_meeting(procedure="assembly", title="抢修", place=town.gh, **ACTING).thread.number,
         **ACTING,
     }
-    actions.add_agenda_item(title="抢修", **how)
-    actions.call_meeting(starts_at=later(days=9), room="礼堂", **how)
+    actions.add_agenda_item(title="抢修", **arguments)
+    actions.call_meeting(starts_at=later(days=9), room="礼堂", **arguments)
     with pytest.raises(Refusal, match="通知期还差 1 天"):
-        actions.record_notice_posted(posted_at=NOW, where="公开栏", **how)
-    actions.call_meeting(starts_at=later(days=1), room="礼堂", particulars=CallDetails(urgent="围墙要倒"), **how)
-    actions.record_notice_posted(posted_at=NOW, where="公开栏", **how)
+        actions.record_notice_posted(posted_at=NOW, where="公开栏", **arguments)
+
+    actions.call_meeting(starts_at=later(days=1), room="礼堂", particulars=CallDetails(urgent="围墙要倒"), **arguments)
+    actions.record_notice_posted(posted_at=NOW, where="公开栏", **arguments)
 
 
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
@@ -79,29 +89,34 @@ def test_a_child_attends_an_assembly_only_as_a_guest(town):
         actions.add_to_meeting_roll(
             lines=[actions.NewRollLine("resident", name="小孩")], **sitting.how | {"by": town.secretary}
         )
+
     with pytest.raises(Refusal, match="未满 18"):
         actions.sign_in_attendee(person=child, **sitting.how)
+
     actions.sign_in_attendee(person=child, capacity="guest", **sitting.how)
 
 
 def test_a_list_shorter_than_the_register_is_pointed_out(town):
-    keep = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/"
+    manage_url = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/"
     secretary = client("secretary", town.gh)
     person("王甲", town.door)
-    assert "按居民档案应到" not in secretary.get(keep).text
+
+    assert "按居民档案应到" not in secretary.get(manage_url).text
+
     person("王乙", town.door)
-    assert "按居民档案应到 2" in secretary.get(keep).text
-    assert "按居民档案应到 2" in secretary.get(f"{keep}room/").text
+    assert "按居民档案应到 2" in secretary.get(manage_url).text
+    assert "按居民档案应到 2" in secretary.get(f"{manage_url}room/").text
 
 
 def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
-    old = replace(SHIPPED["assembly"], edition=0, notice_days=3, posting_days=7, powers="", sources={})
-    ProcedureVersion.objects.filter(code="assembly").update(**build_procedure_columns(old))
+    old_procedure = replace(SHIPPED["assembly"], edition=0, notice_days=3, posting_days=7, powers="", sources={})
+    ProcedureVersion.objects.filter(code="assembly").update(**build_procedure_columns(old_procedure))
     sitting = Sitting(town.gh, "assembly", "resident", 2)
     with time_machine.travel(NOW):
         procedure_upgrade.install_shipped_procedures(using="default")
     assert get_procedure_in_force("assembly", TODAY).posting_days == 15
-    local = {
+
+    version_args = {
         "code": "assembly",
         "starts_on": later(days=1).date(),
         "source": "省办法第 9 条",
@@ -109,17 +124,22 @@ def test_meetings_keep_their_rules_through_an_upgrade_and_a_local_change(town):
         "now": NOW,
     }
     with pytest.raises(Refusal, match="不得放宽"):
-        create_procedure_version(figures={"notice_days": 9}, **local)
-    assert create_procedure_version(figures={"notice_days": 11}, **local).source("notice_days") == local["source"]
+        create_procedure_version(figures={"notice_days": 9}, **version_args)
+    assert (
+        create_procedure_version(figures={"notice_days": 11}, **version_args).source("notice_days")
+        == version_args["source"]
+    )
+
     sitting.open().resolve()
-    assert queries.load_meeting_state(sitting.row).procedure == old
+    assert queries.load_meeting_state(sitting.row).procedure == old_procedure
 
 
 def test_a_committee_member_is_offered_once_and_counts(town):
     sitting = Sitting(town.gh, "delegates", "representative", 4)
-    [comer] = find_people_to_sign_in("俞主任", sitting.row, town.secretary, NOW)
-    actions.sign_in_attendee(office=comer.office, **sitting.how)
+    [offered_person] = find_people_to_sign_in("俞主任", sitting.row, town.secretary, NOW)
+    actions.sign_in_attendee(office=offered_person.office, **sitting.how)
     state = queries.load_meeting_state(sitting.row)
+
     assert compute_headcount_at(state.procedure, state, NOW).counted == 1
 
 
@@ -128,8 +148,8 @@ def test_a_committee_member_is_offered_once_and_counts(town):
     [(9, {}, "wanted"), (10, {}, "noticed"), (1, {"urgent": "围墙要倒"}, "noticed"), (9, {"posted": "on"}, "noticed")],
 )
 def test_an_assembly_called_too_late_is_not_announced(town, days, more, state):
-    row = actions.create_meeting(procedure="assembly", title="年会", place=town.gh, **ACTING)
-    typed = {
+    meeting = actions.create_meeting(procedure="assembly", title="年会", place=town.gh, **ACTING)
+    form_values = {
         "way": "assembly",
         "title": "年会",
         "room": "礼堂",
@@ -137,18 +157,26 @@ def test_an_assembly_called_too_late_is_not_announced(town, days, more, state):
         **more,
     }
     with time_machine.travel(NOW):
-        client("secretary", town.gh).post(f"/desk/meetings/{row.thread.number}/call/", typed)
-    row.refresh_from_db()
-    assert row.state == state
+        client("secretary", town.gh).post(f"/desk/meetings/{meeting.thread.number}/call/", form_values)
+
+    meeting.refresh_from_db()
+
+    assert meeting.state == state
 
 
 def test_a_mistyped_local_figure_or_day_is_corrected_until_a_meeting_follows_it(town):
-    local = {"code": "assembly", "source": "省办法", "by": viewer("office", town.street), "now": NOW}
-    create_procedure_version(figures={"notice_days": 51}, starts_on=TODAY + timedelta(3650), **local)
-    create_procedure_version(figures={}, starts_on=TODAY, **local)
-    create_procedure_version(figures={"notice_days": 15}, starts_on=TODAY, **local)
-    assert [get_procedure_in_force("assembly", TODAY + timedelta(n)).notice_days for n in (-1, 0, 4000)] == [10, 15, 15]
-    assert [one.code for one in queries.list_procedures_in_force(TODAY)].count("assembly") == 1
+    version_args = {"code": "assembly", "source": "省办法", "by": viewer("office", town.street), "now": NOW}
+    create_procedure_version(figures={"notice_days": 51}, starts_on=TODAY + timedelta(3650), **version_args)
+    create_procedure_version(figures={}, starts_on=TODAY, **version_args)
+    create_procedure_version(figures={"notice_days": 15}, starts_on=TODAY, **version_args)
+
+    assert [get_procedure_in_force("assembly", TODAY + timedelta(days)).notice_days for days in (-1, 0, 4000)] == [
+        10,
+        15,
+        15,
+    ]
+    assert [procedure.code for procedure in queries.list_procedures_in_force(TODAY)].count("assembly") == 1
+
     Sitting(town.gh, "assembly", "resident", 1)
     with pytest.raises(Refusal, match="须晚于该日"):
-        create_procedure_version(figures={"notice_days": 12}, starts_on=TODAY, **local)
+        create_procedure_version(figures={"notice_days": 12}, starts_on=TODAY, **version_args)

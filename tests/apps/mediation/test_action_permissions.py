@@ -37,12 +37,14 @@ def test_a_case(s: Scene) -> None:
     s.party("family", s.person("王小芳", s.world.door))
     dispute = {"place": s.world.gh, "first": wang, "second": li, "text": "楼上漏水", "mediator": "老周", "by": s.worker}
     number = s.do(actions.open_mediation_case, **dispute).thread.number
+
     do = partial(s.do, number=number, by=s.worker)
     do(actions.add_mediation_party, who="楼下的租客")
     do(actions.change_mediator, mediator="老严")
     do(actions.record_party_consent, party=1, answer="public")
     for party in everybody[1:]:
         actions.record_party_consent(number=number, party=party, answer="public", by=s.worker, now=s.now)
+
     do(actions.open_public_mediation_meeting, by=s.secretary)
     do(actions.record_mediation_session, on=s.today, text="各让一步")
     do(actions.draft_mediation_agreement, text="楼上修水管", perform_by=s.today)

@@ -63,15 +63,20 @@ def due(how):
 def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):
     drafted(how)
     copies = paper.build_agreement_copies(queries.load_case_file(**how), TODAY)
-    assert [one.standing for one in copies] == [
+
+    assert [copy.standing for copy in copies] == [
         f"第 1 稿 · {name} 保存" for name in ("王桂芳", "装修公司", "调解委员会")
     ]
+
     for _press in range(2):
         actions.record_agreement_signing(**SIGNED, key="once", **how)
+
     actions.record_agreement_delivery(parties=[1], **how)
     assert due(how) == [TODAY]
+
     actions.record_agreement_delivery(parties=[2], **how)
     assert due(how) == [DUE]
+
     actions.record_agreement_follow_up(kept=True, text="修好了", **how)
     assert not due(how)
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
@@ -86,6 +91,7 @@ def test_a_session_may_lie_366_days_back_and_no_more(how):
     with pytest.raises(Refusal, match="至今天之间"):
         actions.record_mediation_session(on=TODAY - timedelta(days=367), text="去年谈过", **how)
     actions.record_mediation_session(on=TODAY - timedelta(days=366), text="去年谈过", **how)
+
     assert queries.load_case_file(**how).get_latest_note("session") == "去年谈过"
 
 
@@ -94,6 +100,7 @@ def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
     actions.draft_mediation_agreement(text="再赔三百元", perform_by=DUE, **how)
     with pytest.raises(Refusal, match="协议已修改"):
         actions.record_agreement_signing(**SIGNED, **how)
+
     actions.change_mediator(mediator="老平", **how)
     with pytest.raises(Refusal, match="待各方同意"):
         actions.record_agreement_signing(**SIGNED | {"draft": 2}, **how)
@@ -101,37 +108,43 @@ def test_a_changed_agreement_or_mediator_needs_a_new_yes(how):
 
 def test_a_party_reads_and_answers_only_her_own_part(town, how, wang):
     drafted(how)
-    own = how | {"by": herself(wang)}
-    assert [one.kind for one in queries.load_case_file(**own).notes] == ["dispute", "terms"]
-    for other in (town.stranger, herself(person("邻居", town.door))):
+    as_party = how | {"by": herself(wang)}
+
+    assert [note.kind for note in queries.load_case_file(**as_party).notes] == ["dispute", "terms"]
+
+    for outsider in (town.stranger, herself(person("邻居", town.door))):
         with pytest.raises(Http404):
-            queries.load_case_file(**how | {"by": other})
+            queries.load_case_file(**how | {"by": outsider})
+
     with pytest.raises(Http404):
-        actions.record_party_consent(party=2, answer="no", **own)
-    actions.record_party_consent(party=1, answer="no", **own)
-    assert list(paper.list_printable_documents(queries.load_case_file(**own))) == ["ending"]
+        actions.record_party_consent(party=2, answer="no", **as_party)
+
+    actions.record_party_consent(party=1, answer="no", **as_party)
+    assert list(paper.list_printable_documents(queries.load_case_file(**as_party))) == ["ending"]
     assert personal_data.find_personal_data_store("mediation").erase(wang, how["by"], NOW).gone == 1
     assert not queries.load_case_file(**how).get_latest_note("dispute")
 
 
 def test_a_party_or_her_household_neither_mediates_nor_keeps_the_file(town, how, wang):
-    for one in (wang, person("王家属", town.door)):
+    for recused_person in (wang, person("王家属", town.door)):
         with pytest.raises(Refusal, match="不能担任调解员"):
-            actions.change_mediator(mediator=f"老和、{one.name}", **how)
+            actions.change_mediator(mediator=f"老和、{recused_person.name}", **how)
         with pytest.raises(Http404):
-            actions.end_mediation(text="算了", **how | {"by": replace(town.worker, person=str(one.uuid))})
+            actions.end_mediation(text="算了", **how | {"by": replace(town.worker, person=str(recused_person.uuid))})
 
 
 def test_a_public_sitting_needs_and_follows_everybodys_yes(how):
     actions.record_party_consent(party=1, answer="public", **how)
     with pytest.raises(Refusal, match="各方均同意公开"):
         actions.open_public_mediation_meeting(**how)
+
     drafted(how, "public")
     actions.open_public_mediation_meeting(**how)
     meetings.call_meeting(
         number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
     )
     actions.record_party_consent(party=2, answer="private", **how)
+
     assert Case.objects.get().meeting.state == "cancelled"
 
 
@@ -142,23 +155,27 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     li = person("李建国", town.door, phone="00000001002")
     acting = {"by": town.secretary, "now": NOW}
     case = actions.open_mediation_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
-    how = {"number": case.thread.number, **acting}
-    drafted(how, "public")
-    actions.open_public_mediation_meeting(**how)
+    case_args = {"number": case.thread.number, **acting}
+    drafted(case_args, "public")
+    actions.open_public_mediation_meeting(**case_args)
     meetings.call_meeting(
         number=Case.objects.get().meeting.thread.number, starts_at=later(days=2), room="二楼", **ACTING
     )
     ring(wang, NOW)
     assert tasks() == []
+
     record_departure(person=li, died=True, **acting)
-    assert tasks() == [how["number"]]
+    assert tasks() == [case_args["number"]]
     (warning,) = ring(wang, NOW)
     assert warning.endswith("的会议可能无法举行，出发前请先致电社区确认。")
+
     undo_departure(person=li, **acting)
     assert (tasks(), ring(wang, NOW)) == ([], ["此前“会议可能无法举行”的通知有误，请以会议通知为准。"])
+
     record_departure(person=li, **acting)
-    assert tasks() == [how["number"]]
-    actions.record_mediation_session(on=TODAY, text="电话里说还来", **how | {"now": later(hours=1)})
+    assert tasks() == [case_args["number"]]
+
+    actions.record_mediation_session(on=TODAY, text="电话里说还来", **case_args | {"now": later(hours=1)})
     assert tasks() == []
 
 
@@ -166,28 +183,38 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     number = meetings.create_meeting(procedure="mediation", title="协调", place=town.gh, **ACTING).thread.number
     with pytest.raises(Refusal, match="须各方同意"):
         meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
+
     secretary = client("secretary", town.gh)
     address = f"/desk/mediation/new/?meeting={number}"
+
     assert address in secretary.get(f"/desk/meetings/{number}/call/").text
-    typed = {"first": "王桂芳", "second": "王桂芳", "text": "漏水", "mediator": "老和", "place": town.gh.path}
-    assert secretary.post(address, typed).status_code == 422
-    case = secretary.post(address, typed | {"second": "装修公司（不在册）"})["Location"]
-    assert [(one.person, one.name) for one in Party.objects.all()] == [(wang, "王桂芳"), (None, "装修公司")]
+
+    form_values = {"first": "王桂芳", "second": "王桂芳", "text": "漏水", "mediator": "老和", "place": town.gh.path}
+    assert secretary.post(address, form_values).status_code == 422
+
+    case_url = secretary.post(address, form_values | {"second": "装修公司（不在册）"})["Location"]
+    assert [(saved_party.person, saved_party.name) for saved_party in Party.objects.all()] == [
+        (wang, "王桂芳"),
+        (None, "装修公司"),
+    ]
+
     for party in (1, 2):
-        secretary.post(case, {"do": "party_answered", "party": party, "answer": "public"})
+        secretary.post(case_url, {"do": "party_answered", "party": party, "answer": "public"})
+
     meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
 
 
 def test_a_party_is_led_to_her_case_while_it_runs(town, how, wang):
     assert [case.thread.number for case in queries.list_own_open_mediations(herself(wang))] == [how["number"]]
     assert not queries.list_own_open_mediations(herself(person("王小明", town.door)))
+
     actions.record_party_consent(party=1, answer="no", **how)
     assert not queries.list_own_open_mediations(herself(wang))
 
 
 def test_a_worker_is_led_from_step_to_step(town, how):
     secretary = client("secretary", town.gh)
-    page = f"/mediation/{how['number']}/"
+    url = f"/mediation/{how['number']}/"
     today = timezone.localdate()
     steps = (
         ("登记答复", {"party": 1, "answer": "private"}),
@@ -198,23 +225,25 @@ def test_a_worker_is_led_from_step_to_step(town, how):
         ("登记送达", {"parties": [1, 2]}),
         ("登记回访", {"kept": "yes", "text": "修好了"}),
     )
-    for expected, typed in steps:
-        label, address = read_filled_button(secretary.get(page).text)
+    for expected, form_values in steps:
+        label, address = read_filled_button(secretary.get(url).text)
         assert (label, secretary.get(address).status_code) == (expected, 200)
-        assert secretary.post(address, typed).url == page
-    shown = secretary.get(page).text
-    assert read_filled_button(shown) is None
-    assert shown.index("修好了") < shown.index("重做防水") < shown.index("双方都到了")
+        assert secretary.post(address, form_values).url == url
+
+    final_page = secretary.get(url).text
+
+    assert read_filled_button(final_page) is None
+    assert final_page.index("修好了") < final_page.index("重做防水") < final_page.index("双方都到了")
 
 
 def test_a_new_deadline_keeps_a_colleagues_terms(town, how):
     drafted(how)
     secretary = client("secretary", town.gh)
     url = f"/mediation/{how['number']}/?do=agreement_drafted"
-    stale = Page(secretary, url)
+    stale_form = Page(secretary, url)
     Page(secretary, url).submit(text="重做防水，另赔八百元")
 
-    stale.submit(perform_by=str(DUE + timedelta(days=1)))
+    stale_form.submit(perform_by=str(DUE + timedelta(days=1)))
 
     file = queries.load_case_file(how["number"], town.secretary, NOW)
     assert file.get_latest_note(Note.Kind.TERMS) == "重做防水，另赔八百元"
@@ -225,6 +254,7 @@ def test_the_list_finds_a_party_and_its_export_names_none(town, how):
     secretary = client("secretary", town.gh)
     assert [row[1] for row in read_rows(secretary.get("/mediation/?q=装修").text)] == ["待各方同意"]
     assert read_rows(secretary.get("/mediation/?show=closed").text) == []
+
     table = secretary.get("/mediation/?save=csv").content.decode()
     assert (how["number"] in table, "王桂芳" in table) == (True, False)
 
@@ -233,29 +263,37 @@ def test_the_list_finds_a_party_and_its_export_names_none(town, how):
 def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town, wang, typed):
     secretary = client("secretary", town.gh)
     form = {"first": "王桂芳", "second": typed, "text": "漏水", "mediator": "老和", "place": town.gh.path}
+
     assert "<small>来宾</small>" in secretary.post("/desk/mediation/new/", form, follow=True).text
+
     party = Party.objects.get(order=2)
     now = timezone.now()
     assert (str(party), party.person.guest) == ("马兰", True)
     assert "马兰" in secretary.get("/desk/told/").text
     assert ring(party.person, now) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
-    how = {"number": party.case.thread.number, "by": town.secretary, "now": now}
+
+    arguments = {"number": party.case.thread.number, "by": town.secretary, "now": now}
     for order in (1, 2):
-        actions.record_party_consent(party=order, answer="public", **how)
-    actions.open_public_mediation_meeting(**how)
-    how["number"] = Case.objects.get().meeting.thread.number
+        actions.record_party_consent(party=order, answer="public", **arguments)
+
+    actions.open_public_mediation_meeting(**arguments)
+    arguments["number"] = Case.objects.get().meeting.thread.number
     for place in ("二楼", "三楼"):
-        meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **how)
+        meetings.call_meeting(starts_at=now + timedelta(days=9), room=place, **arguments)
         assert f"在{place}召开“协调会”" in ring(party.person, now)[-1]
 
 
 def test_nobody_is_rung_with_a_step_that_is_over(how, wang):
     actions.change_mediator(mediator="老平", **how)
+
     assert waiting_for(wang, NOW) == ["社区拟为您调解一起纠纷，请告知我们您是否同意。"]
+
     actions.record_party_consent(party=1, answer="private", **how)
     assert waiting_for(wang, NOW) == []
+
     actions.record_party_consent(party=2, answer="private", **how)
     assert waiting_for(wang, NOW) == ["各方均已同意调解，调解员将与您约定时间。"]
+
     actions.record_mediation_session(on=TODAY, text="谈过了", **how)
     assert waiting_for(wang, NOW) == []
 
@@ -268,13 +306,16 @@ def test_a_party_is_not_asked_to_agree_after_the_other_has_refused(how, wang):
 def test_a_party_without_a_telephone_is_a_task_when_the_sitting_moves_and_becomes_no_guest(town, how):
     for order in (1, 2):
         actions.record_party_consent(party=order, answer="public", **how)
+
     actions.open_public_mediation_meeting(**how)
-    sitting = how | {"number": Case.objects.get().meeting.thread.number}
+    meeting_args = how | {"number": Case.objects.get().meeting.thread.number}
     for place in ("二楼", "三楼"):
         ring_everybody(NOW)
-        meetings.call_meeting(starts_at=NOW + timedelta(days=9), room=place, **sitting)
+        meetings.call_meeting(starts_at=NOW + timedelta(days=9), room=place, **meeting_args)
         assert f"在{place}召开“协调会”" in dict(read_call_list(town.secretary, NOW))["装修公司"]
+
     tasks = records_tasks.list_open_tasks(town.secretary, now=NOW, only="notifications.unreachable")
+
     assert [task.text for task in tasks] == [""]
     assert not Notification.objects.filter(text__contains="装修公司").exists()
     assert Party.objects.get(order=2).person is None
@@ -287,4 +328,5 @@ def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town,
             actions.record_party_consent(party=1, answer="no", key="once", **how)
         else:
             actions.end_mediation(text="谈不拢", key="once", **how)
+
     assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解已终止") == 1

@@ -56,9 +56,9 @@ UNCHECKED = {
 def test_facilities(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     path = s.world.gh.path
-    said = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.at(600))
-    facility = do(facilities.add_facility, said=said)
-    do(facilities.update_facility, facility=facility, said=replace(said, phone="000-1234"))
+    details = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.at(600))
+    facility = do(facilities.add_facility, said=details)
+    do(facilities.update_facility, facility=facility, said=replace(details, phone="000-1234"))
     do(positions.set_facility_position, facility=facility, point=None)
     do(positions.set_building_position, building=s.world.door.parent, point=(street_map.LON, street_map.LAT))
     do(errands.add_facility_errand, facility=facility, name="配药", papers="医保卡")
@@ -68,11 +68,12 @@ def test_facilities(s: Scene) -> None:
     do(error_reports.record_facility_error_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
     do(facilities.reopen_facility, facility=facility)
-    moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
-    do(facilities.update_facility, facility=facility, **moved, by=s.clerk)
+    move_args = {"said": replace(details, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
+    do(facilities.update_facility, facility=facility, **move_args, by=s.clerk)
 
     market = Facility(need="market", name="菜场", place_path=path, starts_on=s.today, **street_map.at(400))
     do(facilities.import_facilities, rows=[market], source="地图", place_path=path)
+
     do(
         home_services.end_home_service,
         row=do(home_services.add_home_service, place=s.world.gh, name="王师傅", does="上门理发", source="本人说的"),
@@ -93,9 +94,13 @@ def test_ways_and_studies(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     place = s.world.gh
     point = tuple(street_map.at(600).values())
-    corners = [{"id": n, "lon7": street_map.LON + n * 600 * street_map.METRE, "lat7": street_map.LAT} for n in (1, 2)]
-    raw = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
-    do(path_network.save_walking_network, raw=raw, source="走过一遍", credit="", place=place)
+    corners = [
+        {"id": corner_id, "lon7": street_map.LON + corner_id * 600 * street_map.METRE, "lat7": street_map.LAT}
+        for corner_id in (1, 2)
+    ]
+    network = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
+    do(path_network.save_walking_network, raw=network, source="走过一遍", credit="", place=place)
+
     street_map.build(place)
     do(
         map_corrections.end_map_correction,
@@ -103,13 +108,14 @@ def test_ways_and_studies(s: Scene) -> None:
             map_corrections.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"
         ),
     )
+
     do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
     study = do(
         siting.request_community_centre_room_plan,
         asked=RoomPlanQuestion(500, point, tuple((code, MAY) for code in ROOMS)),
         place=place,
     )
-    Thread.objects.filter(pk=study.thread_id).update(state=FOUND)  # spares the reckoning
+    Thread.objects.filter(pk=study.thread_id).update(state=FOUND)  # skips the slow computation
     do(siting.publish_siting_study, number=study.thread.number, by=s.secretary)
 
 
@@ -126,9 +132,9 @@ def test_map_files(s: Scene) -> None:
     do = partial(s.do, by=s.steward)
     place = s.world.street
     street_map.survey()
-    row = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
-    do(map_files.reclip_map_file, row=row, where="东湖", radius_km=2)
-    MapFile.objects.update(state=MapFile.READY, data=Survey.objects.get().data)  # spares the reading
-    do(map_files.activate_uploaded_map, row=row)
+    map_file = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
+    do(map_files.reclip_map_file, row=map_file, where="东湖", radius_km=2)
+    MapFile.objects.update(state=MapFile.READY, data=Survey.objects.get().data)  # skips parsing the file
+    do(map_files.activate_uploaded_map, row=map_file)
     do(map_files.revert_to_previous_map, survey=Survey.objects.latest("pk").pk, place=place)
-    do(map_files.delete_map_file, row=row)
+    do(map_files.delete_map_file, row=map_file)

@@ -24,10 +24,10 @@ def worker() -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def send(client: Client, kind: str, *spot: int, seen: str = "no", **more: str):
+def send(client: Client, kind: str, *spot: int, seen: str = "no", **extra_fields: str):
     points = format_map_points([tuple(street_map.at(*spot).values())])
-    data = {"community": "GH", "source": "去看过", "points": points, "seen": seen, **more}
-    return client.post(reverse("nearby:mark", args=[kind]), data)
+    form_values = {"community": "GH", "source": "去看过", "points": points, "seen": seen, **extra_fields}
+    return client.post(reverse("nearby:mark", args=[kind]), form_values)
 
 
 def changes(answer) -> dict[str, tuple[int, int]]:
@@ -35,17 +35,18 @@ def changes(answer) -> dict[str, tuple[int, int]]:
 
 
 def test_works_beyond_the_crossing_take_nothing_away(worker: Client) -> None:
-    answer = send(worker, "closed", 2000)
-    assert changes(answer) == {}
-    assert "桂花路将有 2408 米无法通行" in answer.text
+    response = send(worker, "closed", 2000)
+
+    assert changes(response) == {}
+    assert "桂花路将有 2408 米无法通行" in response.text
     assert not WayEdit.objects.exists()
-    assert send(worker, "closed", 2000, seen=answer.context["seen"]).status_code == 302
+    assert send(worker, "closed", 2000, seen=response.context["seen"]).status_code == 302
     assert WayEdit.objects.get().kind == "closed"
 
 
 def test_a_point_moved_after_the_preview_is_previewed_again(worker: Client) -> None:
-    seen = send(worker, "closed", 2000).context["seen"]
-    assert changes(send(worker, "closed", 600, 20, seen=seen)) == {"pharmacy": (0, 2)}
+    preview_token = send(worker, "closed", 2000).context["seen"]
+    assert changes(send(worker, "closed", 600, 20, seen=preview_token)) == {"pharmacy": (0, 2)}
     assert not WayEdit.objects.exists()
 
 
@@ -56,30 +57,36 @@ def test_a_gate_is_tried_while_shut_and_a_ramp_with_a_wheelchair(worker: Client)
 
 
 def test_a_mark_far_from_any_way_is_refused(worker: Client) -> None:
-    answer = send(worker, "closed", 2000, 500)
-    assert (answer.status_code, "离道路太远" in answer.text, "去看过" in answer.text) == (422, True, True)
+    response = send(worker, "closed", 2000, 500)
+    assert (response.status_code, "离道路太远" in response.text, "去看过" in response.text) == (422, True, True)
 
 
 def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
     house = Place.objects.filter(kind=Kind.BUILDING, lon_e7__isnull=False).earliest("path")
     point = format_map_points([(house.lon_e7, house.lat_e7)])
-    there = reverse("nearby:mark", args=["path"])
-    said = {"community": "GH", "source": "去看过", "zoom": "same"}
-    shown = worker.post(there, {**said, "points": f"{house.code}幢；{point}"})
-    assert shown.context["form"]["points"].value() == f"{point}; {point}"
-    assert shown.context["placing"].at == point
+    url = reverse("nearby:mark", args=["path"])
+    form_values = {"community": "GH", "source": "去看过", "zoom": "same"}
+    response = worker.post(url, {**form_values, "points": f"{house.code}幢；{point}"})
+
+    assert response.context["form"]["points"].value() == f"{point}; {point}"
+    assert response.context["placing"].at == point
+
     for zoom in ("same", ""):
-        missed = worker.post(there, {**said, "points": "98 12", "zoom": zoom})
-        assert "未找到 98 幢" in missed.text
-        assert missed.context["form"]["points"].value() == "98 12"
+        not_found_response = worker.post(url, {**form_values, "points": "98 12", "zoom": zoom})
+        assert "未找到 98 幢" in not_found_response.text
+        assert not_found_response.context["form"]["points"].value() == "98 12"
 
 
 def test_enter_on_the_map_puts_no_point_into_its_corner(worker: Client) -> None:
-    shown = worker.post(reverse("nearby:mark", args=["gate"]), {"community": "GH", "spot560.x": "0", "spot560.y": "0"})
-    assert shown.context["placing"].points == []
+    response = worker.post(
+        reverse("nearby:mark", args=["gate"]), {"community": "GH", "spot560.x": "0", "spot560.y": "0"}
+    )
+    assert response.context["placing"].points == []
 
 
 def test_a_raised_or_circled_digit_is_no_width_of_the_map(worker: Client) -> None:
-    asked = {"at": format_map_points([tuple(street_map.at(0, 0).values())])}
-    answers = [worker.get(reverse("nearby:map"), {**asked, "half": half}).status_code for half in ("200", "²", "①")]
-    assert answers == [200, 404, 404]
+    query = {"at": format_map_points([tuple(street_map.at(0, 0).values())])}
+    status_codes = [
+        worker.get(reverse("nearby:map"), {**query, "half": half}).status_code for half in ("200", "²", "①")
+    ]
+    assert status_codes == [200, 404, 404]

@@ -24,8 +24,8 @@ def worker() -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def at(name: str, *more: object) -> str:
-    return reverse(f"nearby:{name}", args=[Facility.objects.get(need="market").uuid, *more])
+def at(name: str, *url_args: object) -> str:
+    return reverse(f"nearby:{name}", args=[Facility.objects.get(need="market").uuid, *url_args])
 
 
 def next_step(client: Client) -> str:
@@ -34,46 +34,63 @@ def next_step(client: Client) -> str:
 
 def test_a_reported_mistake_is_the_next_step_until_it_is_checked(worker: Client) -> None:
     assert next_step(worker) == "编辑设施"
+
     Client().post(at("facility"), {"what": "hours", "words": "中午关着门", "key": "a"})
     assert next_step(worker) == "核实报错"
-    listed = worker.get(reverse("nearby:facilities"), {"view": "reported"}).context["page"]
-    assert [row.need for row in listed] == ["market"]
+
+    reported_facilities = worker.get(reverse("nearby:facilities"), {"view": "reported"}).context["page"]
+    assert [facility.need for facility in reported_facilities] == ["market"]
     assert worker.post(at("looked"), {"right": "0"}).status_code == 302
     assert Report.objects.get().right is False
+
     history = worker.get(at("keep")).context["history"]()
-    assert [(item.title, item.text) for item in history[:2]] == [
+    assert [(event.title, event.text) for event in history[:2]] == [
         ("现场核实", "情况不属实"),
         ("居民报错", "开放时间有误"),
     ]
-    assert [bool(item.who) for item in history[:2]] == [True, False], "staff are named, residents are not"
+    assert [bool(event.who) for event in history[:2]] == [True, False], "staff are named, residents are not"
     assert next_step(worker) == "编辑设施"
 
 
 def test_a_facility_closed_by_mistake_is_reopened(worker: Client) -> None:
     assert worker.post(at("close")).status_code == 302
     assert next_step(worker) == "恢复启用"
+
     worker.post(at("keep"), {"do": "reopen"})
     assert Facility.objects.get(need="market").ends_on is None
 
 
 def test_an_edit_over_a_colleagues_is_saved_at_the_second_press(worker: Client) -> None:
     form = worker.get(at("keep"), {"do": "edit"}).context["form"]
-    sent = {field.name: field.value() or "" for field in form}
-    assert worker.post(at("keep"), sent | {"name": "早市"}).status_code == 302
-    late = worker.post(at("keep"), sent | {"name": "晚市"})
-    assert (late.status_code, Facility.objects.get(need="market").name) == (422, "早市")
-    worker.post(at("keep"), sent | {"name": "晚市", "based_on": late.context["form"]["based_on"].value()})
+    form_values = {field.name: field.value() or "" for field in form}
+
+    assert worker.post(at("keep"), form_values | {"name": "早市"}).status_code == 302
+
+    stale_response = worker.post(at("keep"), form_values | {"name": "晚市"})
+    assert (stale_response.status_code, Facility.objects.get(need="market").name) == (422, "早市")
+
+    worker.post(
+        at("keep"), form_values | {"name": "晚市", "based_on": stale_response.context["form"]["based_on"].value()}
+    )
     assert Facility.objects.get(need="market").name == "晚市"
 
 
 def test_opening_the_page_of_a_deletion_deletes_nothing(worker: Client) -> None:
     worker.post(at("add_errand"), {"name": "办菜篮子卡", "key": "a"})
     address = at("drop_errand", Errand.objects.get().uuid)
+
     assert ("办菜篮子卡" in worker.get(address).text, Errand.objects.count()) == (True, 1)
     assert (worker.post(address).status_code, Errand.objects.count()) == (302, 0)
 
 
 def test_a_home_service_is_added_without_naming_the_action(worker: Client) -> None:
-    sent = {"name": "王师傅", "does": "理发", "phone": "000-12345678", "community": "GH", "source": "问过", "key": "a"}
-    assert worker.post(reverse("nearby:coming"), sent).status_code == 302
+    form_values = {
+        "name": "王师傅",
+        "does": "理发",
+        "phone": "000-12345678",
+        "community": "GH",
+        "source": "问过",
+        "key": "a",
+    }
+    assert worker.post(reverse("nearby:coming"), form_values).status_code == 302
     assert HomeService.objects.get().place_path == "BG/GH/"

@@ -24,59 +24,73 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def known() -> WalkingTimes:
-    """Building 3 with two people; the pharmacy up the stairs lies 125 m away for a bird."""
+    """Wheelchair times for building 3, with two residents; the pharmacy up the stairs is 125 m away in a straight
+    line.
+    """
     cache.clear()
     street_map.build(build().gh)
-    found = load_walking_map(NOON)
-    assert found
-    return walking_times.compute_walking_times(found, "wheelchair")
+    walking_map = load_walking_map(NOON)
+
+    assert walking_map
+
+    return walking_times.compute_walking_times(walking_map, "wheelchair")
 
 
 def test_everybody_is_counted_once(known: WalkingTimes) -> None:
-    mine = population.count_residents_by_building(known.ground, NOON)
-    assert mine.sum() == 2
-    told = {
-        lack.need.code: (lack.people, lack.total) for lack in count_unserved_people_per_service(known, mine, ["BG/GH/"])
+    residents = population.count_residents_by_building(known.ground, NOON)
+
+    assert residents.sum() == 2
+
+    unserved = {
+        lack.need.code: (lack.people, lack.total)
+        for lack in count_unserved_people_per_service(known, residents, ["BG/GH/"])
     }
-    assert told["market"] == (0, 2)
-    assert told["pharmacy"] == told["clinic"] == (2, 2)
-    assert {lack.total for lack in count_unserved_people_per_service(known, mine, ["BG/YX/"])} == {0}
+    assert unserved["market"] == (0, 2)
+    assert unserved["pharmacy"] == unserved["clinic"] == (2, 2)
+    assert {lack.total for lack in count_unserved_people_per_service(known, residents, ["BG/YX/"])} == {0}
 
 
 def test_a_way_round_the_stairs_would_help_both(known: WalkingTimes) -> None:
-    mine = population.count_residents_by_building(known.ground, NOON)
-    (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
+    residents = population.count_residents_by_building(known.ground, NOON)
+    (gap,) = find_service_gaps(known, residents, ["BG/GH/"], "pharmacy")
+
     assert (gap.part, gap.people, gap.old, gap.nearest, gap.straight_m) == ("BG/GH/", 2, 1, None, 125)
-    gate = wall_gates.simulate_new_wall_gate(known, mine, gap, "pharmacy")
+
+    gate = wall_gates.simulate_new_wall_gate(known, residents, gap, "pharmacy")
     assert gate
     assert (gate.people, gate.gains) == (2, 2)
-    (far,) = find_service_gaps(known, mine, ["BG/GH/"], "clinic")
-    assert wall_gates.simulate_new_wall_gate(known, mine, far, "clinic") is None
+
+    (clinic_gap,) = find_service_gaps(known, residents, ["BG/GH/"], "clinic")
+    assert wall_gates.simulate_new_wall_gate(known, residents, clinic_gap, "clinic") is None
 
 
 def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
     """The trial and the map with the path drawn on it agree."""
-    mine = population.count_residents_by_building(known.ground, NOON)
-    (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
-    gate = wall_gates.simulate_new_wall_gate(known, mine, gap, "pharmacy")
+    residents = population.count_residents_by_building(known.ground, NOON)
+    (gap,) = find_service_gaps(known, residents, ["BG/GH/"], "pharmacy")
+    gate = wall_gates.simulate_new_wall_gate(known, residents, gap, "pharmacy")
+
     assert gate
+
     ends = [known.ground.doors.take([gate.building]), known.ground.places.take([gate.facility])]
     course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
     walking_network.WayEdit.objects.create(
         kind="path", place_path="BG/GH/", points=str(course), source="试", starts_on=NOON.date(), set_at=NOON
     )
     walking_network.invalidate_walking_map()
-    after = load_walking_map(NOON)
-    assert after
-    again = walking_times.compute_walking_times(after, "wheelchair")
-    served = [need.code for need in after.needs].index("pharmacy")
-    assert 0 < again.doors[0][after.number["BG/GH/3/"], served] <= 600
+    updated_map = load_walking_map(NOON)
+    assert updated_map
+
+    updated_times = walking_times.compute_walking_times(updated_map, "wheelchair")
+    pharmacy_index = [need.code for need in updated_map.needs].index("pharmacy")
+    assert 0 < updated_times.doors[0][updated_map.number["BG/GH/3/"], pharmacy_index] <= 600
 
 
 def test_needs_for_one_person_are_two_whole_numbers(known: WalkingTimes) -> None:
-    mine = population.count_residents_by_building(known.ground, NOON).sum(axis=1)
-    served = count_reachable_service_types(known)
-    whole = compute_walking_coverage(served, mine)
-    assert (whole.needs, whole.people, whole.text) == (2, 2, "1.0")
-    assert compute_community_coverage(known, served, mine, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
-    assert np.array_equal(served[mine > 0], [1])
+    residents = population.count_residents_by_building(known.ground, NOON).sum(axis=1)
+    served_counts = count_reachable_service_types(known)
+    coverage = compute_walking_coverage(served_counts, residents)
+
+    assert (coverage.needs, coverage.people, coverage.text) == (2, 2, "1.0")
+    assert compute_community_coverage(known, served_counts, residents, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
+    assert np.array_equal(served_counts[residents > 0], [1])

@@ -1,4 +1,4 @@
-"""What happens to the map stands in the register, moves the minutes at once, and is checked at night."""
+"""Changes to the map are entered in the register, change walking times at once, and are verified nightly."""
 
 from __future__ import annotations
 
@@ -32,45 +32,53 @@ SHOP = FacilityDetails(
 
 @pytest.fixture
 def world() -> World:
-    made = build()
-    street_map.build(made.gh)
-    return made
+    new_world = build()
+    street_map.build(new_world.gh)
+    return new_world
 
 
 def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
-    known = load_walking_map(later(days=days))
-    assert known
-    found = walking_times.list_nearest_facilities(
-        walking_times.compute_walking_times(known, pace), known.number["BG/GH/3/"]
+    walking_map = load_walking_map(later(days=days))
+
+    assert walking_map
+
+    nearest_facilities = walking_times.list_nearest_facilities(
+        walking_times.compute_walking_times(walking_map, pace), walking_map.number["BG/GH/3/"]
     )
-    return next((one.minutes for one in found if one.need.code == need and one.facility), None)
+    return next(
+        (nearest.minutes for nearest in nearest_facilities if nearest.need.code == need and nearest.facility), None
+    )
 
 
 def told() -> list[str]:
     return [
-        entry_text.describe_map_or_facility_entry(line)[0]
-        for line in load_thread_entries(Thread.objects.get(kind="circle"))
+        entry_text.describe_map_or_facility_entry(entry)[0]
+        for entry in load_thread_entries(Thread.objects.get(kind="circle"))
     ]
 
 
 def findings() -> list[str]:
-    return [step.what for step in own_checks._verify_facilities() if not isinstance(step, int)]
+    return [outcome.what for outcome in own_checks._verify_facilities() if not isinstance(outcome, int)]
 
 
 def test_a_new_shop_changes_the_minutes_until_it_closes(world: World) -> None:
     assert minutes("market") == 3
-    row = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
-    assert facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once") == row
-    assert (row.hours, minutes("market")) == ("Mo-Su 06:00-18:00", 1)
-    based_on = compute_facility_version(row)
-    facilities.update_facility(facility=row, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
+
+    shop = facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once")
+    assert facilities.add_facility(said=SHOP, by=world.worker, now=NOON, key="once") == shop
+    assert (shop.hours, minutes("market")) == ("Mo-Su 06:00-18:00", 1)
+
+    based_on = compute_facility_version(shop)
+    facilities.update_facility(facility=shop, said=replace(SHOP, name="小菜店"), by=world.worker, now=NOON)
     with pytest.raises(Changed):
-        facilities.update_facility(facility=row, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
-    facilities.close_facility(facility=row, by=world.worker, now=later(days=3))
+        facilities.update_facility(facility=shop, said=SHOP, by=world.worker, now=NOON, based_on=based_on)
+
+    facilities.close_facility(facility=shop, by=world.worker, now=later(days=3))
     assert (minutes("market", days=2), minutes("market", days=3)) == (1, 3)
     assert told() == ["地图已新增设施：新菜店", "已更新小菜店的信息", "小菜店已停用"]
     assert not findings()
-    Facility.objects.filter(pk=row.pk).update(hours="Mo-Su 00:00-24:00")
+
+    Facility.objects.filter(pk=shop.pk).update(hours="Mo-Su 00:00-24:00")
     assert findings() == ["设施信息与台账不一致"]
 
 
@@ -94,6 +102,7 @@ def test_the_map_is_changed_by_those_who_work_there(world: World) -> None:
 
 def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: World) -> None:
     assert minutes("pharmacy", "wheelchair") is None
+
     stairs = street_map.at(600, 20)
     ramp = map_corrections.add_map_correction(
         kind="ramp",
@@ -104,6 +113,7 @@ def test_what_is_marked_on_the_ways_counts_at_once_and_can_be_taken_off(world: W
         now=NOON,
     )
     assert minutes("pharmacy", "wheelchair") == 4
+
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     map_corrections.end_map_correction(row=ramp, by=world.worker, now=later(days=1))
     assert (minutes("pharmacy", "wheelchair"), minutes("pharmacy", "wheelchair", days=1)) == (4, None)
@@ -114,10 +124,14 @@ def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> No
     shop = Facility.objects.get(need="market")
     for _twice in range(2):
         error_reports.report_facility_error(facility=shop, what="closed", words="", by=ANONYMOUS, now=NOON)
+
     error_reports.report_facility_error(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
+
     assert Report.objects.count() == 2
+
     with pytest.raises(Http404):
         error_reports.record_facility_error_check(facility=shop, right=True, by=world.stranger, now=NOON)
+
     error_reports.record_facility_error_check(facility=shop, right=False, by=world.worker, now=later(days=1))
     assert set(Report.objects.values_list("right", "words")) == {(False, "")}
     assert told()[-1] == "已现场核实桂花菜场，情况不属实"
@@ -125,16 +139,18 @@ def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> No
 
 
 def test_errands_are_listed_with_their_papers(world: World) -> None:
-    shop = Facility.objects.get(need="clinic")
-    errands.add_facility_errand(facility=shop, name="配药", papers="身份证\n医保卡\n", by=world.worker, now=NOON)
-    errand = shop.errands.get()
+    clinic = Facility.objects.get(need="clinic")
+    errands.add_facility_errand(facility=clinic, name="配药", papers="身份证\n医保卡\n", by=world.worker, now=NOON)
+    errand = clinic.errands.get()
+
     assert errand.to_bring == ["身份证", "医保卡"]
+
     errands.remove_facility_errand(errand=errand, by=world.worker, now=NOON)
     assert told() == ["卫生服务站新增办事项目：配药", "卫生服务站不再办理：配药"]
 
 
 def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: World) -> None:
-    row = home_services.add_home_service(
+    home_service = home_services.add_home_service(
         place=Place.objects.get(path="BG/GH/"),
         name="王师傅",
         does="理发",
@@ -143,16 +159,18 @@ def test_who_comes_to_the_house_is_found_and_forgotten_by_her_number(world: Worl
         by=world.worker,
         now=NOON,
     )
-    part = personal_data.find_personal_data_store("nearby")
-    assert part
-    assert [line.text for line in part.lines(world.wang)] == ["王师傅：理发"]
-    assert part.erase(world.wang, world.clerk, NOON).gone == 1
-    assert not HomeService.objects.filter(pk=row.pk).exists()
+    store = personal_data.find_personal_data_store("nearby")
+
+    assert store
+    assert [line.text for line in store.lines(world.wang)] == ["王师傅：理发"]
+    assert store.erase(world.wang, world.clerk, NOON).gone == 1
+    assert not HomeService.objects.filter(pk=home_service.pk).exists()
     assert "王师傅" not in "".join(Entry.objects.values_list("payload", flat=True))
 
 
 def test_a_year_ago_there_was_less(world: World) -> None:
     facilities.add_facility(said=SHOP, by=world.worker, now=NOON)
-    before = load_walking_map(NOON, day=NOON.date() - timedelta(days=1))
-    assert before
-    assert "新菜店" not in {row.name for row in before.facilities}
+    earlier_map = load_walking_map(NOON, day=NOON.date() - timedelta(days=1))
+
+    assert earlier_map
+    assert "新菜店" not in {facility.name for facility in earlier_map.facilities}

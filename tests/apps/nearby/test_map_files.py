@@ -34,10 +34,12 @@ pytestmark = pytest.mark.django_db
 def write_towns(*towns: tuple[str, float]) -> bytes:
     """An export with one road in each town, at latitude 30 and the given longitude."""
     nodes = ways = ""
-    for n, (name, lon) in enumerate(towns, 1):
-        nodes += f'<node id="{n}1" lat="30" lon="{lon}"><tag k="place" v="town"/><tag k="name" v="{name}镇"/></node>'
-        nodes += f'<node id="{n}2" lat="30.001" lon="{lon + 0.005}"/>'
-        ways += f'<way id="{n}"><nd ref="{n}1"/><nd ref="{n}2"/><tag k="highway" v="path"/>'
+    for town_id, (name, lon) in enumerate(towns, 1):
+        nodes += (
+            f'<node id="{town_id}1" lat="30" lon="{lon}"><tag k="place" v="town"/><tag k="name" v="{name}镇"/></node>'
+        )
+        nodes += f'<node id="{town_id}2" lat="30.001" lon="{lon + 0.005}"/>'
+        ways += f'<way id="{town_id}"><nd ref="{town_id}1"/><nd ref="{town_id}2"/><tag k="highway" v="path"/>'
         ways += f'<tag k="name" v="{name}路"/></way>'
     return f'<?xml version="1.0" encoding="UTF-8"?>\n<osm version="0.6">{nodes}{ways}</osm>'.encode()
 
@@ -49,10 +51,10 @@ PROVINCE = write_towns(("东湖", 120.0), ("西山", 121.0))
 @pytest.fixture
 def world() -> World:
     cache.clear()
-    made = build()
+    new_world = build()
     Place.objects.update(lat_e7=None, lon_e7=None)
     walking_network.invalidate_walking_map()
-    return made
+    return new_world
 
 
 @pytest.fixture
@@ -65,11 +67,17 @@ def work() -> None:
         pass
 
 
-def upload(client: Client, data: bytes, key: str = "a", **more: str) -> HttpResponse:
-    sent = {"do": "upload", "file": SimpleUploadedFile("map", data), "radius_km": "3", "key": key, **more}
-    answer = client.post(reverse("nearby:maps"), sent)
+def upload(client: Client, data: bytes, key: str = "a", **extra_fields: str) -> HttpResponse:
+    form_values = {
+        "do": "upload",
+        "file": SimpleUploadedFile("map", data),
+        "radius_km": "3",
+        "key": key,
+        **extra_fields,
+    }
+    response = client.post(reverse("nearby:maps"), form_values)
     work()
-    return answer
+    return response
 
 
 def address() -> str:
@@ -77,19 +85,21 @@ def address() -> str:
 
 
 def list_roads() -> list[str]:
-    raw = walking_network.deserialize_walking_network(bytes(MapFile.objects.latest("pk").data))
-    return [raw.names[at] for at in raw.name]
+    network = walking_network.deserialize_walking_network(bytes(MapFile.objects.latest("pk").data))
+    return [network.names[name_index] for name_index in network.name]
 
 
 def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Client) -> None:
     assert "/jobs/" in upload(office, SMALL)["Location"]
     assert ("东湖路" in office.get(address()).text, walking_network.load_walking_map(timezone.now())) == (True, None)
     assert office.post(address(), {"do": "adopt", "seen": "0"}).status_code == 422, "not the preview she saw"
+
     for _press in range(2):
         assert office.post(address(), {"do": "adopt", "seen": "1"}).status_code == 302
     assert walking_network.load_walking_map(timezone.now()).credit == "© OpenStreetMap contributors"
-    taken_back = {"do": "take_back", "seen": Survey.objects.get().pk}
-    assert [office.post(reverse("nearby:maps"), taken_back).status_code for _press in range(2)] == [302, 422]
+
+    revert_form = {"do": "take_back", "seen": Survey.objects.get().pk}
+    assert [office.post(reverse("nearby:maps"), revert_form).status_code for _press in range(2)] == [302, 422]
     assert walking_network.load_walking_map(timezone.now()) is None
     assert not list(checks.run_integrity_checks())
 
@@ -97,7 +107,9 @@ def test_a_map_counts_only_after_its_preview_and_can_be_taken_back(office: Clien
 def test_a_map_from_the_command_line_can_be_taken_back_and_adopted_again(office: Client) -> None:
     street_map.survey()
     office.post(reverse("nearby:maps"), {"do": "take_back", "seen": Survey.objects.get().pk})
+
     assert '<svg class="sketch"' in office.get(address()).text
+
     office.post(address(), {"do": "adopt", "seen": "0"})
     assert list(Survey.objects.values_list("source", "ways")) == [("走过一遍", 3)]
 
@@ -112,13 +124,17 @@ def test_packed_files_are_read(office: Client, pack: object) -> None:
 def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path: Path, ending: str) -> None:
     (tmp_path / "a.osm").write_bytes(SMALL)
     with osmium.SimpleWriter(str(tmp_path / f"b.{ending}")) as writer:
-        for item in osmium.FileProcessor(str(tmp_path / "a.osm")):
-            writer.add(item)
-    data = (tmp_path / f"b.{ending}").read_bytes()
-    upload(office, data)
+        for osm_object in osmium.FileProcessor(str(tmp_path / "a.osm")):
+            writer.add(osm_object)
+
+    content = (tmp_path / f"b.{ending}").read_bytes()
+    upload(office, content)
+
     assert list_roads() == ["东湖路"]
+
     assert (
-        "未下载完成" in office.get(upload(office, data[:-7] if "pbf" in ending else SMALL[:-9], "b")["Location"]).text
+        "未下载完成"
+        in office.get(upload(office, content[:-7] if "pbf" in ending else SMALL[:-9], "b")["Location"]).text
     )
 
 
@@ -137,29 +153,35 @@ def test_other_formats_are_read_and_a_cut_one_is_named(office: Client, tmp_path:
     ids=range(8),
 )
 def test_a_wrong_file_is_named_at_once(office: Client, data: bytes, cause: str) -> None:
-    answer = upload(office, data)
-    assert (answer.status_code, MapFile.objects.count()) == (422, 0)
-    assert cause in answer.context["form"].errors["file"][0]
+    response = upload(office, data)
+    assert (response.status_code, MapFile.objects.count()) == (422, 0)
+    assert cause in response.context["form"].errors["file"][0]
 
 
 def test_the_limit_is_200_megabytes(office: Client) -> None:
     url = f"{reverse('nearby:maps')}?do=upload"
+
     assert office.post(url, {"radius_km": "3"}, CONTENT_LENGTH=str(2**30), follow=False)["Location"] == url
     assert "不能超过 200 MB" in str(list(office.get(url).context["messages"]))
     assert upload(office, SMALL + b" " * 50 * 2**20).status_code == 302, "more than other forms take"
+
     MapFile.objects.get()
     assert office.post(address(), {"do": "delete"}).status_code == 302
 
 
 def test_a_province_asks_where_the_street_is(office: Client) -> None:
     upload(office, PROVINCE)
+
     assert "文件中的地名有：东湖镇、西山镇" in office.get(address()).text
+
     office.post(address(), {"do": "clip", "where": "西山", "radius_km": "3"})
     work()
     assert list_roads() == ["西山路"]
-    point = {"do": "clip", "where": "30.0，120.0", "radius_km": "3"}
-    assert office.post(address(), point).status_code == 422, "whose coordinates?"
-    office.post(address(), point | {"coordinates": "gcj02"})
+
+    clip_form = {"do": "clip", "where": "30.0，120.0", "radius_km": "3"}
+    assert office.post(address(), clip_form).status_code == 422, "whose coordinates?"
+
+    office.post(address(), clip_form | {"coordinates": "gcj02"})
     work()
     assert (list_roads(), MapFile.objects.get().where[:7]) == (["东湖路"], "119.995")
 
@@ -167,10 +189,13 @@ def test_a_province_asks_where_the_street_is(office: Client) -> None:
 def test_the_street_is_found_by_its_name_or_its_buildings(world: World, office: Client) -> None:
     Place.objects.filter(pk=world.street.pk).update(name="西山街道")
     upload(office, PROVINCE)
+
     assert list_roads() == ["西山路"]
+
     street_map.house(world.gh, "3", 100)
     upload(office, PROVINCE, "b")
     assert list_roads() == ["东湖路"]
+
     upload(office, write_towns(("西山", 121.0)), "c")
     assert "请检查下载的区域" in office.get(address()).text
 
@@ -180,7 +205,9 @@ def test_the_file_goes_after_a_day_and_the_preview_stays(office: Client) -> None
     name = MapFile.objects.get().stored_as
     now = storage.list_files(name)[0].modified
     staging.delete_expired_uploads(now=now + timedelta(hours=23))
+
     assert storage.read_file(name) == SMALL
+
     staging.delete_expired_uploads(now=now + timedelta(hours=25))
     assert "请重新上传" in office.post(address(), {"do": "clip", "radius_km": "5"}).text
     assert "东湖路" in office.get(address()).text

@@ -36,24 +36,28 @@ def address(row: Place | Facility) -> str:
 def test_one_after_another_by_pointing(worker: Client) -> None:
     home = Place.objects.get(path="BG/GH/3/")
     library = Facility.objects.get()
+
     assert worker.get(reverse("nearby:place")).context["row"] == home
     assert worker.post(address(home), VIEW).status_code == 422, "nothing was pointed at"
+
     pin = worker.post(address(home), VIEW | {"spot560.x": "560", "spot560.y": "280"}).context["placing"].text
-    saved = worker.post(address(home), VIEW | {"points": pin}, follow=True)
+    response = worker.post(address(home), VIEW | {"points": pin}, follow=True)
     home.refresh_from_db()
     assert (round(home.lon_e7, -3), home.lat_e7) == (1200052000, 300000000), "500 metres east"
-    assert (saved.context["row"], saved.context["placing"].at, saved.context["waiting"]) == (library, pin, 1)
+    assert (response.context["row"], response.context["placing"].at, response.context["waiting"]) == (library, pin, 1)
+
     worker.post(address(library), VIEW | {"points": pin})
     assert Facility.objects.get().point == (home.lon_e7, home.lat_e7)
     assert "类步行十分钟可达" in Client().get(reverse("nearby:building", args=[home.uuid])).text
+
     worker.post(address(library), VIEW | {"points": pin, "clear": "1"})
     assert Facility.objects.get().point is None
     assert not list(checks.run_integrity_checks())
 
 
 def test_the_keyboard_moves_the_pin(worker: Client) -> None:
-    moved = worker.post(address(Facility.objects.get()), VIEW | {"move": "north"}).context["placing"]
-    assert [(lon, round(lat, -3)) for lon, lat in moved.points] == [(1200000000, 300009000)], "100 metres north"
+    placing = worker.post(address(Facility.objects.get()), VIEW | {"move": "north"}).context["placing"]
+    assert [(lon, round(lat, -3)) for lon, lat in placing.points] == [(1200000000, 300009000)], "100 metres north"
     assert Facility.objects.get().point is None, "nothing is stored before saving"
 
 

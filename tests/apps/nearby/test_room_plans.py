@@ -1,4 +1,4 @@
-"""What goes into a centre: rooms that serve those who can walk there, and who checks it again."""
+"""Room plans for a community centre: rooms serve those who can walk there, and the plan is verified again."""
 
 from __future__ import annotations
 
@@ -34,28 +34,31 @@ WISHES = tuple((code, MAY) for code in ROOMS)
 def world() -> World:
     """Two hundred old people and forty pupils beside the centre, as many again an hour away."""
     cache.clear()
-    made = build()
-    street_map.build(made.gh)
+    new_world = build()
+    street_map.build(new_world.gh)
     for number, east in (("21", 2100), ("22", 9000)):
-        home = street_map.house(made.gh, number, east)
+        home = street_map.house(new_world.gh, number, east)
         household = Household.objects.create(door=home)
-        born = [1950] * 200 + [2015] * 40
+        birth_years = [1950] * 200 + [2015] * 40
         Person.objects.bulk_create(
             Person(
                 name="某人", name_key="某人", household=household, place=home,
                 place_path=home.path, birth_year=year, added_at=NOON,
             )
-            for year in born
+            for year in birth_years
         )  # fmt: skip
+
     walking_network.invalidate_walking_map()
-    return made
+    return new_world
 
 
 def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
     study = siting.request_community_centre_room_plan(asked=asked, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
+
     assert job
     assert (job.state, job.failure) == ("done", "")
+
     study.refresh_from_db()
     return study
 
@@ -63,16 +66,19 @@ def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
 @pytest.mark.django_db
 def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> None:
     study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
-    found = json.loads(study.answer)
-    assert found["comers"] >= 240
-    assert found["comers"] < 480, "nobody walks an hour to a reading room"
-    assert (found["value"], found["proven"]) == (0, True)
-    assert sum(found["area"].values()) <= found["usable"] == 3500
-    in_the_hall = {(code, slot) for code, slot, _area, _people in found["open"] if ROOMS[code].share == "hall"}
-    assert {("canteen", 0), ("dancing", 2)} <= in_the_hall
-    page = build_siting_study_context(study, NOON, everybody=True)
-    assert len(page["walls"][0]["slots"]) == len(SLOTS)
-    assert [entry_text.describe_map_or_facility_entry(line)[0] for line in load_thread_entries(study.thread)][
+    answer = json.loads(study.answer)
+
+    assert answer["comers"] >= 240
+    assert answer["comers"] < 480, "nobody walks an hour to a reading room"
+    assert (answer["value"], answer["proven"]) == (0, True)
+    assert sum(answer["area"].values()) <= answer["usable"] == 3500
+
+    hall_uses = {(code, slot) for code, slot, _area, _people in answer["open"] if ROOMS[code].share == "hall"}
+    assert {("canteen", 0), ("dancing", 2)} <= hall_uses
+
+    context = build_siting_study_context(study, NOON, everybody=True)
+    assert len(context["walls"][0]["slots"]) == len(SLOTS)
+    assert [entry_text.describe_map_or_facility_entry(entry)[0] for entry in load_thread_entries(study.thread)][
         1
     ] == "中心功能测算完成，已证明为最优方案"
 
@@ -80,11 +86,12 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
 @pytest.mark.django_db
 def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
     wishes = tuple((code, {"clinic": FIRST, "nursery": LEFT_OUT, "reading": WANTED}.get(code, MAY)) for code in ROOMS)
-    found = json.loads(worked_out(world, RoomPlanQuestion(200, HERE, wishes)).answer)
-    opened = {code for code, *_more in found["open"]}
-    assert "clinic" in opened
-    assert "nursery" not in opened
-    assert found["value"] > 0
+    answer = json.loads(worked_out(world, RoomPlanQuestion(200, HERE, wishes)).answer)
+    open_rooms = {code for code, *_details in answer["open"]}
+
+    assert "clinic" in open_rooms
+    assert "nursery" not in open_rooms
+    assert answer["value"] > 0
 
 
 @pytest.mark.django_db
@@ -93,15 +100,18 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
         siting.request_community_centre_room_plan(
             asked=RoomPlanQuestion(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON
         )
+
     with pytest.raises(Refusal):
         siting.request_community_centre_room_plan(
             asked=RoomPlanQuestion(500, HERE, ()), place=world.gh, by=world.worker, now=NOON
         )
-    everything = tuple((code, FIRST) for code in ROOMS)
+
+    all_required = tuple((code, FIRST) for code in ROOMS)
     siting.request_community_centre_room_plan(
-        asked=RoomPlanQuestion(200, HERE, everything), place=world.gh, by=world.worker, now=NOON
+        asked=RoomPlanQuestion(200, HERE, all_required), place=world.gh, by=world.worker, now=NOON
     )
     job = run_next_job(lambda: NOON)
+
     assert job
     assert job.refused
     assert "面积不足以容纳" in job.failure
@@ -110,10 +120,12 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
 @pytest.mark.django_db
 def test_the_night_looks_through_the_plan_again(world: World) -> None:
     study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
+
     assert is_stored_siting_study_verified(study)
     assert list(checks._verify_siting_studies()) == [1]
+
     Study.objects.update(proof=bytes(study.proof).replace(b'"centre"', b'"elsewhere"'))
-    assert [step.what for step in checks._verify_siting_studies() if not isinstance(step, int)] == [
+    assert [outcome.what for outcome in checks._verify_siting_studies() if not isinstance(outcome, int)] == [
         "选址证明与台账中的校验码不一致"
     ]
 
@@ -122,19 +134,29 @@ def test_the_night_looks_through_the_plan_again(world: World) -> None:
 def test_from_the_form_to_the_sheet_that_residents_read(world: World, client: Client) -> None:
     office = signed_in("office-1", "office", world.street)
     wishes = {code: str(MAY) for code in ROOMS}
-    sent = {"area_m2": "5000", "place": world.gh.code, "pace": "old", "source": "问卷 GH-2026-000001", "key": "k"}
-    at = f"{HERE[0] / 1e7:.7f},{HERE[1] / 1e7:.7f}"
-    answer = office.post(reverse("nearby:new_centre"), {**sent, **wishes, "points": at})
-    assert answer.status_code == 302
+    form_values = {
+        "area_m2": "5000",
+        "place": world.gh.code,
+        "pace": "old",
+        "source": "问卷 GH-2026-000001",
+        "key": "k",
+    }
+    point = f"{HERE[0] / 1e7:.7f},{HERE[1] / 1e7:.7f}"
+    response = office.post(reverse("nearby:new_centre"), {**form_values, **wishes, "points": point})
+
+    assert response.status_code == 302
+
     run_next_job(timezone.now)
     number = Study.objects.get().thread.number
     assert "房间使用时间表" in office.get(reverse("nearby:study", args=[number])).content.decode()
-    sheet = reverse("nearby:dossier", args=[number])
-    assert client.get(sheet).status_code == 404
+
+    dossier_url = reverse("nearby:dossier", args=[number])
+    assert client.get(dossier_url).status_code == 404
+
     office.post(reverse("nearby:study_show", args=[number]))
-    shown = client.get(sheet, {"check": "1"}).content.decode()
-    assert "问卷 GH-2026-000001" in shown
-    assert "证明成立" in shown
+    dossier_page = client.get(dossier_url, {"check": "1"}).content.decode()
+    assert "问卷 GH-2026-000001" in dossier_page
+    assert "证明成立" in dossier_page
 
 
 @pytest.mark.django_db
@@ -145,7 +167,10 @@ def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     address = reverse("nearby:new_centre")
     page = office.get(address, {"number": number.lower()})
-    taken = [page.context["form"][name].value() for name in ("clinic", "reading", "course", "canteen", "source")]
-    assert taken == [FIRST, WANTED, LEFT_OUT, MAY, number]
+    prefilled_values = [
+        page.context["form"][name].value() for name in ("clinic", "reading", "course", "canteen", "source")
+    ]
+
+    assert prefilled_values == [FIRST, WANTED, LEFT_OUT, MAY, number]
     assert "未导入：乒乓球室" in page.text
     assert office.get(address, {"number": number[:-3]}).context["taking"].errors

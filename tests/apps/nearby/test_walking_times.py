@@ -25,16 +25,16 @@ def home() -> Place:
 
 
 def here() -> WalkingMap:
-    found = load_walking_map(NOON)
-    assert found
-    return found
+    walking_map = load_walking_map(NOON)
+    assert walking_map
+    return walking_map
 
 
-def minutes(pace: str, **when: object) -> dict[str, int]:
-    """Code of every need that is reached -> minutes."""
-    known = walking_times.compute_walking_times(here(), pace, **when)  # type: ignore[arg-type]
-    found = walking_times.list_nearest_facilities(known, here().number["BG/GH/3/"])
-    return {one.need.code: one.minutes for one in found if one.facility}
+def minutes(pace: str, **options: object) -> dict[str, int]:
+    """Return the walking minutes to each need that can be reached, by its code."""
+    times = walking_times.compute_walking_times(here(), pace, **options)  # type: ignore[arg-type]
+    nearest_facilities = walking_times.list_nearest_facilities(times, here().number["BG/GH/3/"])
+    return {nearest.need.code: nearest.minutes for nearest in nearest_facilities if nearest.facility}
 
 
 def test_minutes_are_those_of_the_one_who_walks(home: Place) -> None:
@@ -58,14 +58,16 @@ def test_the_way_is_told_as_a_neighbour_would(home: Place) -> None:
     way = walking_times.find_route_to_nearest_facility(
         walking_times.compute_walking_times(here(), "old"), number, "pharmacy"
     )
+
     assert way
     assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
-    stopped = walking_times.find_route_to_nearest_facility(
+
+    wheelchair_way = walking_times.find_route_to_nearest_facility(
         walking_times.compute_walking_times(here(), "wheelchair"), number, "pharmacy"
     )
-    assert stopped
-    assert stopped.facility is None
-    assert "有台阶，没有坡道" in stopped.route.sentence
+    assert wheelchair_way
+    assert wheelchair_way.facility is None
+    assert "有台阶，没有坡道" in wheelchair_way.route.sentence
 
 
 def test_the_page_says_it_with_few_questions(client: Client, home: Place) -> None:
@@ -78,6 +80,6 @@ def test_the_page_says_it_with_few_questions(client: Client, home: Place) -> Non
 
 
 def test_a_house_is_found_by_its_number(client: Client, home: Place) -> None:
-    found = client.get(reverse("nearby:where"), {"community": "GH", "door": "3幢201"})
-    assert found["Location"] == reverse("nearby:building", args=[home.uuid])
+    response = client.get(reverse("nearby:where"), {"community": "GH", "door": "3幢201"})
+    assert response["Location"] == reverse("nearby:building", args=[home.uuid])
     assert "未找到 77 幢" in client.get(reverse("nearby:where"), {"community": "GH", "door": "77"}).content.decode()

@@ -35,26 +35,27 @@ def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
-def add(client: Client, **more: str) -> Facility:
-    assert client.post(reverse("nearby:new"), READING_ROOM | more).status_code == 302
+def add(client: Client, **overrides: str) -> Facility:
+    assert client.post(reverse("nearby:new"), READING_ROOM | overrides).status_code == 302
     return Facility.objects.latest("pk")
 
 
-def house(name: str, *more: str) -> str:
-    return reverse(f"nearby:{name}", args=[Place.objects.get(path="BG/GH/3/").uuid, *more])
+def house(name: str, *url_args: str) -> str:
+    return reverse(f"nearby:{name}", args=[Place.objects.get(path="BG/GH/3/").uuid, *url_args])
 
 
 def crawl(client: Client, *starts: str) -> dict[str, int]:
     """Follow every link within the app; return the status of each address."""
-    seen = dict[str, int]()
-    waiting = list(starts)
-    while waiting:
-        if (url := waiting.pop()) not in seen:
-            answer = client.get(url, follow=True)
-            seen[url] = answer.status_code
-            if answer["Content-Type"].startswith("text/html"):
-                waiting += re.findall(r'href="((?:/desk)?/nearby/[^"&#]*)"', answer.text)
-    return seen
+    statuses = dict[str, int]()
+    pending_urls = list(starts)
+    while pending_urls:
+        if (url := pending_urls.pop()) not in statuses:
+            response = client.get(url, follow=True)
+            statuses[url] = response.status_code
+            if response["Content-Type"].startswith("text/html"):
+                pending_urls += re.findall(r'href="((?:/desk)?/nearby/[^"&#]*)"', response.text)
+
+    return statuses
 
 
 @pytest.mark.parametrize("mapped", [False, True])
@@ -63,22 +64,27 @@ def test_every_link_opens_while_nothing_is_placed(world: World, mapped: bool) ->
     if mapped:
         street_map.survey()
         walking_network.invalidate_walking_map()
-    row = add(office, hours="每天 9:00-17:00")
+
+    facility = add(office, hours="每天 9:00-17:00")
     starts = [reverse("nearby:overview"), reverse("nearby:standing"), reverse("nearby:gaps", args=["market"])]
     starts += [reverse("nearby:gap", args=["market", world.gh.uuid]), house("building"), house("way", "market")]
-    seen = crawl(office, *starts, reverse("nearby:where") + "?community=GH")
-    assert {reverse("nearby:keep", args=[row.uuid]) + "?do=edit", house("sheet_pdf")} <= set(seen)
-    assert {url: status for url, status in seen.items() if status != 200} == {}
+    statuses = crawl(office, *starts, reverse("nearby:where") + "?community=GH")
+
+    assert {reverse("nearby:keep", args=[facility.uuid]) + "?do=edit", house("sheet_pdf")} <= set(statuses)
+    assert {url: status for url, status in statuses.items() if status != 200} == {}
     assert not [url for url in starts if re.search("均可步行到达|持平|0 人步行", office.get(url, follow=True).text)]
 
 
 def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
-    row = add(worker)
-    record = reverse("nearby:keep", args=[row.uuid])
-    sent = {field.name: field.value() or "" for field in worker.get(record, {"do": "edit"}).context["form"]}
-    assert worker.post(record, sent | {"hours": "每天 9:00-17:00"}).status_code == 302
-    row.refresh_from_db()
-    assert (row.point, row.hours) == (None, "Mo-Su 09:00-17:00")
+    facility = add(worker)
+    record_url = reverse("nearby:keep", args=[facility.uuid])
+    form_values = {field.name: field.value() or "" for field in worker.get(record_url, {"do": "edit"}).context["form"]}
+
+    assert worker.post(record_url, form_values | {"hours": "每天 9:00-17:00"}).status_code == 302
+
+    facility.refresh_from_db()
+    assert (facility.point, facility.hours) == (None, "Mo-Su 09:00-17:00")
+
     for url in (reverse("nearby:where") + "?community=GH", house("building"), house("sheet")):
         page = Client().get(url).text
         assert ("桂花书屋" in page, "地图尚未导入" in page, "分钟" in page) == (True, True, False)
@@ -86,16 +92,19 @@ def test_hours_and_papers_are_kept_without_a_map(worker: Client) -> None:
 
 
 def test_an_edit_without_a_map_keeps_the_point(worker: Client) -> None:
-    row = add(worker, points="120.01,30.02")
-    record = reverse("nearby:keep", args=[row.uuid])
-    sent = {field.name: field.value() or "" for field in worker.get(record, {"do": "edit"}).context["form"]}
-    assert worker.post(record, sent | {"name": "书屋"}).status_code == 302
+    facility = add(worker, points="120.01,30.02")
+    record_url = reverse("nearby:keep", args=[facility.uuid])
+    form_values = {field.name: field.value() or "" for field in worker.get(record_url, {"do": "edit"}).context["form"]}
+
+    assert worker.post(record_url, form_values | {"name": "书屋"}).status_code == 302
     assert Facility.objects.get(name="书屋").point == (1200100000, 300200000)
 
 
 def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Client) -> None:
     street_map.build(world.gh)
+
     assert Client().get(house("sheet")).text.count("附近暂无") == 6
+
     add(worker, need="school", name="桂花小学")
     sheet = Client().get(house("sheet")).text
     assert (sheet.count("附近暂无"), "桂花小学" in sheet, sheet.count("暂无数据")) == (5, True, 1)
@@ -108,17 +117,20 @@ def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> No
     street_map.build(world.gh)
     home = Place.objects.get(path="BG/GH/3/")
     now = timezone.now()
+
     assert "类步行十分钟可达" in Client().get(house("building")).text
+
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
     assert "本楼栋尚未在地图上标注" in Client().get(house("building")).text
+
     set_place_location(place=home, **street_map.at(500, 3000), by=SYSTEM, now=now)
     page = Client().get(house("building")).text
     assert ("尚未录入地图" in page, "范围内暂无设施" in page) == (True, False)
 
 
 def test_other_rooms_are_offered_though_nobody_placed_them(world: World) -> None:
-    far, wanted, near = (
+    far_room, wanted_room, near_room = (
         Facility.objects.create(need="activity", name="活动室", place_path=path, source="看过", starts_on="2020-01-01")
         for path in ("BG/YX/", "BG/GH/", "BG/GH/")
     )
-    assert bookings.list_free_rooms(NOON, later(hours=1), near=wanted) == [near, far]
+    assert bookings.list_free_rooms(NOON, later(hours=1), near=wanted_room) == [near_room, far_room]

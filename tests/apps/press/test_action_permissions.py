@@ -65,33 +65,33 @@ UNCHECKED = {
 )
 def test_articles(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
-    taken = photos.PhotoDetails("新灯", "小周")
+    photo_details = photos.PhotoDetails("新灯", "小周")
     s.party("author", s.worker)
-    uuid = do(articles.create_article, said=STORY, place=s.world.gh).uuid
-    do(articles.update_article_draft, uuid=uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
-    picture = do(photos.add_article_photo, uuid=uuid, data=photo(), taken=taken)
+    article_uuid = do(articles.create_article, said=STORY, place=s.world.gh).uuid
+    do(articles.update_article_draft, uuid=article_uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
+    picture = do(photos.add_article_photo, uuid=article_uuid, data=photo(), taken=photo_details)
     do(photos.update_photo_details, photo=picture, alt="三幢的新灯", credit="小周", focus=(50, 50))
-    do(article_review.submit_article_for_review, uuid=uuid)
-    do(article_review.return_article_to_writer, uuid=uuid, note="再看看")
-    article_review.submit_article_for_review(uuid=uuid, by=s.worker, now=s.now)
-    do(article_review.approve_article, uuid=uuid, by=s.secretary)
+    do(article_review.submit_article_for_review, uuid=article_uuid)
+    do(article_review.return_article_to_writer, uuid=article_uuid, note="再看看")
+    article_review.submit_article_for_review(uuid=article_uuid, by=s.worker, now=s.now)
+    do(article_review.approve_article, uuid=article_uuid, by=s.secretary)
 
     once_published = partial(do, allowed="press.write and press.publish", by=s.secretary)
-    once_published(photos.add_article_photo, uuid=uuid, data=photo("red"), taken=taken)
+    once_published(photos.add_article_photo, uuid=article_uuid, data=photo("red"), taken=photo_details)
     once_published(photos.update_photo_details, photo=picture, alt="新灯", credit="小周", focus=(50, 50))
     do(photos.remove_article_photo, photo=picture)
     version = Article.objects.get().version
-    do(articles.correct_article, uuid=uuid, said=STORY, correction="删了一句", based_on=version, by=s.secretary)
-    do(article_review.withdraw_article, uuid=uuid, why="写错了", by=s.secretary)
+    do(articles.correct_article, uuid=article_uuid, said=STORY, correction="删了一句", based_on=version, by=s.secretary)
+    do(article_review.withdraw_article, uuid=article_uuid, why="写错了", by=s.secretary)
 
-    notice, spare = (
+    notice_uuid, spare_uuid = (
         articles.create_article(said=replace(STORY, kind=kind), place=s.world.gh, by=s.worker, now=s.now).uuid
         for kind in ("notice", "story")
     )
-    article_review.submit_article_for_review(uuid=notice, by=s.worker, now=s.now)
-    do(article_review.publish_urgent_notice, uuid=notice)
-    do(article_review.confirm_published_article, uuid=notice, by=s.secretary)
-    do(article_review.discard_article, uuid=spare)
+    article_review.submit_article_for_review(uuid=notice_uuid, by=s.worker, now=s.now)
+    do(article_review.publish_urgent_notice, uuid=notice_uuid)
+    do(article_review.confirm_published_article, uuid=notice_uuid, by=s.secretary)
+    do(article_review.discard_article, uuid=spare_uuid)
 
 
 @who_may(
@@ -104,22 +104,27 @@ def test_articles(s: Scene) -> None:
 def test_praise(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     s.party("praised", s.world.li)
-    voice = intake.record_voice(
+    voice_number = intake.record_voice(
         words="李师傅常帮忙", channel="counter", place=s.world.gh, **s.system
     ).voice.thread.number
     wording = {"title": "谢谢李师傅", "description": "常帮忙", "category": "other", "klass": "ordinary"}
-    matters.open_matter(number=voice, by=s.worker, now=s.now, **wording)  # its number is public, its words are not
-    uuid = do(praise.create_praise_article, voice=voice, person=s.world.li, said=STORY).uuid
-    do(praise.record_praise_consent, uuid=uuid)
-    do(praise.decline_praise_article, uuid=uuid)
+    matters.open_matter(
+        number=voice_number, by=s.worker, now=s.now, **wording
+    )  # its number is public, its words are not
+    article_uuid = do(praise.create_praise_article, voice=voice_number, person=s.world.li, said=STORY).uuid
+    do(praise.record_praise_consent, uuid=article_uuid)
+    do(praise.decline_praise_article, uuid=article_uuid)
 
 
 def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
-    """The issue as its job leaves it, without the typesetting: one piece, with a photograph of a report."""
+    """Put the issue in the state that its layout job leaves, without typesetting: one piece with a photo."""
     thread = intake.record_voice(words="灯坏了", channel="counter", place=s.world.gh, **s.system).voice.thread
-    file = attachments.create_attachment(thread, photo(), role="after", now=s.now)
-    shot = issue_composition.PiecePhoto(str(file.uuid), "灯", "灯")
-    piece = issue_composition.ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=shot, page=1)
+    attachment = attachments.create_attachment(thread, photo(), role="after", now=s.now)
+    piece_photo = issue_composition.PiecePhoto(str(attachment.uuid), "灯", "灯")
+    piece = issue_composition.ComposedPiece(
+        key="a", section="", title="灯亮了", text=("好。",), photo=piece_photo, page=1
+    )
+
     issue.refresh_from_db()
     issue.content = issue_composition.dump_newspaper_pieces([piece])
     issue.sheet = b"%PDF-1.4 %%EOF"
@@ -146,12 +151,12 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
 )
 def test_the_newspaper(s: Scene) -> None:
     do = partial(s.do, by=s.secretary)
-    shape = issues.IssueSettings(name="桂花情况", day=s.today, pages=2)
+    issue_settings = issues.IssueSettings(name="桂花情况", day=s.today, pages=2)
     term = {"starts_on": s.today, "ends_on": s.today + timedelta(days=300), "readers": "居民", "copies": 500}
     permit = Permit(place=s.world.gh, kind="internal", name="桂花情况", number="001", printer="印刷厂", **term)
     do(permits.create_printing_permit, permit=permit)
-    issue = do(issues.create_newspaper_issue, place=s.world.gh, shape=shape)
-    do(issues.update_newspaper_issue_settings, uuid=issue.uuid, shape=replace(shape, motto="大家办"))
+    issue = do(issues.create_newspaper_issue, place=s.world.gh, shape=issue_settings)
+    do(issues.update_newspaper_issue_settings, uuid=issue.uuid, shape=replace(issue_settings, motto="大家办"))
     slot = Slot.objects.create(issue=issue, key="a", offered="灯亮了", offered_weight=5)
     do(
         issues.update_newspaper_piece_slot,
@@ -204,14 +209,16 @@ def test_methods_identity_and_signs(s: Scene) -> None:
         allowed="press.write and press.publish",
     )
     do(working_methods.withdraw_working_method, number=number)
-    sent = working_method_file.dump_working_method_file(
+
+    method_file = working_method_file.dump_working_method_file(
         [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], made=s.today
     )
     do(
         working_methods.copy_working_method,
-        number=do(working_methods.import_working_method_file, data=sent, place=place).thread.number,
+        number=do(working_methods.import_working_method_file, data=method_file, place=place).thread.number,
         place=place,
     )
+
     do(branding.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=next(iter(MOTIFS)))
     do(home_photo.set_home_photo, place=place, data=photo(), caption="桂花树")
     do(home_photo.remove_home_photo, place=place)

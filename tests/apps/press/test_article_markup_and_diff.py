@@ -1,4 +1,4 @@
-"""Words as they are typed, kept, and compared."""
+"""Article markup: parsing, formatting, storing and comparing."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ SIGNS = st.sampled_from(
 
 
 def test_a_page_of_notes_becomes_blocks() -> None:
-    typed = """
+    markup = """
     　　三幢的灯坏了两个月。
     【引语】我晚上敢下楼了。——王奶奶
     · 物业买灯
@@ -39,7 +39,8 @@ def test_a_page_of_notes_becomes_blocks() -> None:
     【地点】三幢门口
     【数字】反映人说解决了的事，百果街道，2026年11月1日到2026年11月30日
     """
-    assert parse_article_markup(typed, KNOWN) == (
+
+    assert parse_article_markup(markup, KNOWN) == (
         Paragraph("三幢的灯坏了两个月。"),
         Quote("我晚上敢下楼了。", "王奶奶"),
         Points(("物业买灯", "邻居扶梯子")),
@@ -62,6 +63,7 @@ def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
     assert parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-02", KNOWN) == (
         LiveFigure("meetings", "BG/GH/", "2026-11-02", "2026-11-02"),
     )
+
     with pytest.raises(Refusal, match="起止日期"):
         parse_article_markup("【数字】开过的会，2026-11-02 到 2026-11-01", KNOWN)
 
@@ -91,6 +93,8 @@ def test_a_figure_that_cannot_be_counted_is_refused_in_words(typed: str, why: st
 @given(st.lists(SIGNS, max_size=20).map("".join), st.lists(SIGNS, max_size=20).map("".join))
 def test_a_comparison_holds_both_texts_whole(before: str, after: str) -> None:
     lines = diff_texts(before, after)
-    for wanted, text in (("gone", before), ("new", after)):
-        kept = "".join(piece.text for line in lines for piece in line.pieces if piece.kind in {"same", wanted})
-        assert kept == "".join(text.splitlines())
+    for own_kind, text in (("gone", before), ("new", after)):
+        rebuilt_text = "".join(
+            piece.text for line in lines for piece in line.pieces if piece.kind in {"same", own_kind}
+        )
+        assert rebuilt_text == "".join(text.splitlines())

@@ -37,74 +37,86 @@ def sent(world: World, kind: str) -> Article:
 
 
 def test_an_urgent_notice_is_reviewed_the_same_day_by_somebody_else(world: World) -> None:
-    row = article_review.publish_urgent_notice(uuid=sent(world, "notice").uuid, by=world.clerk, now=NOON)
-    assert list(list_published_articles("BG/GH/", NOON)) == [row]
+    article = article_review.publish_urgent_notice(uuid=sent(world, "notice").uuid, by=world.clerk, now=NOON)
+
+    assert list(list_published_articles("BG/GH/", NOON)) == [article]
     assert (tasks(world.clerk), tasks(other(world)), wrong()) == ([], TODAY, [])
+
     with pytest.raises(Refusal, match="须由其他同事审核"):
-        article_review.confirm_published_article(uuid=row.uuid, by=world.clerk, now=NOON)
-    article_review.confirm_published_article(uuid=row.uuid, by=other(world), now=NOON)
+        article_review.confirm_published_article(uuid=article.uuid, by=world.clerk, now=NOON)
+
+    article_review.confirm_published_article(uuid=article.uuid, by=other(world), now=NOON)
     assert (tasks(other(world)), wrong()) == ([], [])
 
 
 def test_neither_a_story_nor_a_returned_notice_hangs_unreviewed(world: World) -> None:
     with pytest.raises(Refusal, match="只有紧急"):
         article_review.publish_urgent_notice(uuid=sent(world, "story").uuid, by=world.worker, now=NOON)
-    row = article_review.return_article_to_writer(
+
+    article = article_review.return_article_to_writer(
         uuid=sent(world, "notice").uuid, note="日子错了", by=world.clerk, now=NOON
     )
-    assert [tasks(one)[0][0] for one in (world.worker, world.clerk)] == ["press.returned", "press.review"]
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+
+    assert [tasks(viewer)[0][0] for viewer in (world.worker, world.clerk)] == ["press.returned", "press.review"]
+
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="已被退回"):
-        article_review.publish_urgent_notice(uuid=row.uuid, by=world.worker, now=NOON)
+        article_review.publish_urgent_notice(uuid=article.uuid, by=world.worker, now=NOON)
 
 
 def test_a_correction_waits_for_somebody_else(world: World) -> None:
-    row = out(world)
+    article = out(world)
     articles.correct_article(
-        uuid=row.uuid, said=replace(SAID, title="灯没亮"), correction="没亮", based_on=1, by=world.clerk, now=NOON
+        uuid=article.uuid, said=replace(SAID, title="灯没亮"), correction="没亮", based_on=1, by=world.clerk, now=NOON
     )
+
     assert tasks(other(world)) == TODAY
+
     with pytest.raises(Refusal, match="须由其他同事审核"):
-        article_review.confirm_published_article(uuid=row.uuid, by=world.clerk, now=NOON)
+        article_review.confirm_published_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
-    row = sent(world, "story")
+    article = sent(world, "story")
     photos.add_article_photo(
-        uuid=row.uuid, data=photo(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
+        uuid=article.uuid, data=photo(), taken=photos.PhotoDetails("灯", "李敏"), by=world.clerk, now=NOON
     )
     with pytest.raises(Refusal, match="您参与了该文章的撰写"):
-        article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+        article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
 def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
-    row = out(world)
+    article = out(world)
     issue = paper.begun(world)
-    key = f"article:{row.thread.number}"
+    key = f"article:{article.thread.number}"
     edit = PieceEdit(text="灯全都亮了。")
     paper.change(world, issue, key, edit)
     articles.correct_article(
-        uuid=row.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
+        uuid=article.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
     )
     with pytest.raises(Refusal, match="已有变化"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=paper.laid(issue).version, by=other(world), now=later(days=1)
         )
+
     paper.change(world, issue, key, edit, version=2)
     with pytest.raises(Refusal, match="由您改写"):
         issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=paper.laid(issue).version, by=world.clerk, now=later(days=1)
         )
     assert tasks(other(world)) == [("press.proof", issue.day)]
+
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=other(world), now=later(days=1))
 
 
 @pytest.mark.parametrize("name", ["title", "deck"])
 def test_a_rewritten_title_or_deck_holds_120_characters(world: World, name: str) -> None:
-    row = out(world)
+    article = out(world)
     issue = paper.begun(world)
-    key = f"article:{row.thread.number}"
+    key = f"article:{article.thread.number}"
     with pytest.raises(Refusal, match="不能超过 120 字"):
         paper.change(world, issue, key, PieceEdit(**{name: "灯" * 121}))
+
     paper.change(world, issue, key, PieceEdit(**{name: "灯" * 120}))
+
     assert getattr(issue.slots.get(key=key), name) == "灯" * 120

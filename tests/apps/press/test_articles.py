@@ -1,4 +1,4 @@
-"""An article from its first line to what became of it, as writers, reviewers and readers meet it."""
+"""An article from draft to publication and withdrawal, for writers, reviewers and readers."""
 
 from __future__ import annotations
 
@@ -31,100 +31,122 @@ def begun(world: World, said: ArticleContent = SAID) -> Article:
 
 
 def out(world: World, said: ArticleContent = SAID) -> Article:
-    row = begun(world, said)
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    return article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+    article = begun(world, said)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
+    return article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
 
 
 def wrong() -> list[str]:
-    return [f"{one.where}: {one.what}" for one in checks.run_integrity_checks()]
+    return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
 
 
 def test_nobody_reads_it_before_somebody_else_looked_at_it(world: World) -> None:
-    row = begun(world)
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+    article = begun(world)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        article_review.approve_article(uuid=row.uuid, by=world.worker, now=NOON)
-    article_review.return_article_to_writer(uuid=row.uuid, note="请写上是哪一天", by=world.clerk, now=NOON)
-    clearer = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，三月一日换好了。"),))
-    articles.update_article_draft(uuid=row.uuid, said=clearer, based_on=1, by=world.clerk, now=NOON)
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
+        article_review.approve_article(uuid=article.uuid, by=world.worker, now=NOON)
+
+    article_review.return_article_to_writer(uuid=article.uuid, note="请写上是哪一天", by=world.clerk, now=NOON)
+    revised_content = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了两个月，三月一日换好了。"),))
+    articles.update_article_draft(uuid=article.uuid, said=revised_content, based_on=1, by=world.clerk, now=NOON)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您参与了该文章的撰写"):
-        article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+        article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
     assert not list_published_articles("BG/GH/", NOON).exists()
     assert not wrong()
 
 
 def test_it_appears_on_its_day_and_leaves_the_lists_on_its_day(world: World) -> None:
-    row = begun(
+    article = begun(
         world, ArticleContent("周五停水", SAID.blocks, kind="notice", until=to_local_date(NOON) + timedelta(days=3))
     )
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    article_review.approve_article(uuid=row.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
+    article_review.approve_article(uuid=article.uuid, on=NOON + HOUR, by=world.clerk, now=NOON)
+
     assert article_review.publish_scheduled_articles(now=NOON) == 0
     assert not list_published_articles("BG/GH/", NOON + HOUR).exists()
     assert article_review.publish_scheduled_articles(now=NOON + HOUR) == 1
     assert article_review.publish_scheduled_articles(now=NOON + HOUR) == 0
-    assert [one.title for one in list_published_articles("BG/", NOON + HOUR, kinds=["notice"])] == ["周五停水"]
+    assert [
+        listed_article.title for listed_article in list_published_articles("BG/", NOON + HOUR, kinds=["notice"])
+    ] == ["周五停水"]
     assert not list_published_articles("BG/YX/", NOON + HOUR).exists()
     assert not list_published_articles("BG/GH/", NOON + timedelta(days=4)).exists()
     assert not wrong()
 
 
 def test_the_second_of_two_editors_is_told_and_overwrites_nothing(world: World) -> None:
-    row = begun(world)
-    mine, hers = (ArticleContent("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
-    articles.update_article_draft(uuid=row.uuid, said=hers, based_on=1, by=world.colleague, now=NOON)
+    article = begun(world)
+    worker_content, colleague_content = (ArticleContent("楼道灯亮了", (Paragraph(text),)) for text in ("我的", "她的"))
+    articles.update_article_draft(uuid=article.uuid, said=colleague_content, based_on=1, by=world.colleague, now=NOON)
     with pytest.raises(Changed):
-        articles.update_article_draft(uuid=row.uuid, said=mine, based_on=1, by=world.worker, now=NOON)
-    articles.update_article_draft(uuid=row.uuid, said=mine, based_on=2, by=world.worker, now=NOON)
-    assert [one.number for one in row.revisions.order_by("number")] == [1, 2, 3]
+        articles.update_article_draft(uuid=article.uuid, said=worker_content, based_on=1, by=world.worker, now=NOON)
+
+    articles.update_article_draft(uuid=article.uuid, said=worker_content, based_on=2, by=world.worker, now=NOON)
+
+    assert [revision.number for revision in article.revisions.order_by("number")] == [1, 2, 3]
 
 
 def test_what_is_published_changes_only_in_the_open(world: World) -> None:
-    row = out(world)
-    right = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
+    article = out(world)
+    corrected_content = ArticleContent("楼道灯亮了", (Paragraph("三幢的灯坏了三个月，昨天换好了。"),))
     with pytest.raises(Refusal):
-        articles.update_article_draft(uuid=row.uuid, said=right, based_on=1, by=world.worker, now=NOON)
+        articles.update_article_draft(uuid=article.uuid, said=corrected_content, based_on=1, by=world.worker, now=NOON)
+
     with pytest.raises(Refusal, match="请填写更正说明"):
-        articles.correct_article(uuid=row.uuid, said=right, correction=" ", based_on=1, by=world.clerk, now=NOON)
-    why = "灯坏了三个月，不是两个月。"
-    articles.correct_article(uuid=row.uuid, said=right, correction=why, based_on=1, by=world.clerk, now=NOON)
-    assert search.filter_by_search(Article.objects.all(), "article", "三个月").get() == row
+        articles.correct_article(
+            uuid=article.uuid, said=corrected_content, correction=" ", based_on=1, by=world.clerk, now=NOON
+        )
+
+    correction_note = "灯坏了三个月，不是两个月。"
+    articles.correct_article(
+        uuid=article.uuid, said=corrected_content, correction=correction_note, based_on=1, by=world.clerk, now=NOON
+    )
+
+    assert search.filter_by_search(Article.objects.all(), "article", "三个月").get() == article
     assert not search.filter_by_search(Article.objects.all(), "article", "两个月").exists()
     assert not wrong()
+
     Article.objects.update(blocks='[{"is":"paragraph","text":"灯从来没有坏过。"}]')
     assert any("没有更正说明" in line for line in wrong())
 
 
 def test_a_withdrawn_article_is_in_no_list_and_is_not_found(world: World) -> None:
-    row = out(world)
-    article_review.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+    article = out(world)
+    article_review.withdraw_article(uuid=article.uuid, why="写错了地方", by=world.clerk, now=NOON)
+
     assert not list_published_articles("", NOON).exists()
     assert not search.filter_by_search(Article.objects.all(), "article", "楼道灯").exists()
+
     with pytest.raises(Refusal):
-        article_review.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+        article_review.withdraw_article(uuid=article.uuid, why="写错了地方", by=world.clerk, now=NOON)
     assert not wrong()
 
 
 def test_who_takes_back_her_yes_is_on_no_photo_any_more(world: World) -> None:
-    row = begun(world)
-    taken = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
+    article = begun(world)
+    photo_details = PhotoDetails("王桂芳站在亮着灯的楼道里", "李敏", Photo.People.AGREED, [world.wang])
     with pytest.raises(Refusal, match="须经所有人同意"):
         photos.add_article_photo(
-            uuid=row.uuid, data=photo(), taken=PhotoDetails("x", "y", shown=[world.wang]), by=world.worker, now=NOON
+            uuid=article.uuid, data=photo(), taken=PhotoDetails("x", "y", shown=[world.wang]), by=world.worker, now=NOON
         )
-    kept = photos.add_article_photo(uuid=row.uuid, data=photo(), taken=taken, by=world.worker, now=NOON)
-    said = ArticleContent("楼道灯亮了", (*SAID.blocks, Picture(kept.number, "灯亮了")))
-    articles.update_article_draft(uuid=row.uuid, said=said, based_on=1, by=world.worker, now=NOON)
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
+
+    saved_photo = photos.add_article_photo(
+        uuid=article.uuid, data=photo(), taken=photo_details, by=world.worker, now=NOON
+    )
+    content = ArticleContent("楼道灯亮了", (*SAID.blocks, Picture(saved_photo.number, "灯亮了")))
+    articles.update_article_draft(uuid=article.uuid, said=content, based_on=1, by=world.worker, now=NOON)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
+    article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON)
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON + HOUR)
+
     assert not Photo.objects.exists()
     assert not Attachment.objects.exists()
-    row = Article.objects.get()
-    assert row.state == State.PUBLISHED
+
+    article = Article.objects.get()
+    assert article.state == State.PUBLISHED
     assert (
-        "照片" not in ArticleCorrectionForm.build_initial_data(row, build_markup_vocabulary(row.place_path))["text"]
+        "照片"
+        not in ArticleCorrectionForm.build_initial_data(article, build_markup_vocabulary(article.place_path))["text"]
     ), "or no correction could be saved"
     assert not wrong()

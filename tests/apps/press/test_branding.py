@@ -1,4 +1,4 @@
-"""How a community comes to its face, and what follows from it."""
+"""Choosing a community's logo and colours, and where they appear."""
 
 from __future__ import annotations
 
@@ -34,13 +34,15 @@ def chosen(world: World, **changes: object) -> Identity:
 
 
 def test_a_choice_is_told_in_the_register_and_made_once(world: World) -> None:
-    row = chosen(world)
-    assert chosen(world).version == row.version == 1
+    identity = chosen(world)
+
+    assert chosen(world).version == identity.version == 1
     assert chosen(world, hue=180).version == 2
     assert Entry.objects.filter(verb="face_chosen").count() == 2
     assert not list(checks.run_integrity_checks())
+
     Identity.objects.update(hue=3)
-    assert [one.what for one in checks.run_integrity_checks()] == ["社区标识与台账不一致"]
+    assert [finding.what for finding in checks.run_integrity_checks()] == ["社区标识与台账不一致"]
 
 
 def test_who_saw_an_older_face_is_told(world: World) -> None:
@@ -58,11 +60,11 @@ def test_only_who_publishes_there_chooses_and_only_what_can_be(world: World) -> 
 
 def test_no_two_communities_can_be_taken_for_each_other(world: World) -> None:
     chosen(world)
-    other = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
+    other_community = {**CHOICES, "name": "桂花苑社区", "place": world.yx, "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="桂花新村社区已使用"):
-        choose_logo(**{**other, "hue": 85})  # type: ignore[arg-type]
-    choose_logo(**{**other, "hue": 200})  # type: ignore[arg-type]
-    choose_logo(**{**other, "motif": "tea"})  # type: ignore[arg-type]
+        choose_logo(**{**other_community, "hue": 85})  # type: ignore[arg-type]
+    choose_logo(**{**other_community, "hue": 200})  # type: ignore[arg-type]
+    choose_logo(**{**other_community, "motif": "tea"})  # type: ignore[arg-type]
 
 
 @pytest.mark.once
@@ -73,22 +75,27 @@ def test_the_print_shop_gets_everything_in_one_parcel(world: World) -> None:
     street_signs.plan_street_sign(
         place=world.gh, kind="post", name="北门", spot=spot, needs=["market"], by=world.worker, now=NOON
     )
-    with zipfile.ZipFile(io.BytesIO(build_print_shop_kit(world.gh, "http://mulin.example/", NOON))) as opened:
-        names = opened.namelist()
+
+    with zipfile.ZipFile(io.BytesIO(build_print_shop_kit(world.gh, "http://mulin.example/", NOON))) as archive:
+        names = archive.namelist()
         assert {"README.txt", "logo.pdf", "paper.pdf", "wall.pdf", "web/theme.css", "web/favicon.svg"} <= set(names)
         assert {"wall/door-01.svg", "house/001.svg", "stairs/02.svg", "street/post-01.svg", "street.pdf"} <= set(names)
-        assert "老年食堂" in opened.read("README.txt").decode()
+        assert "老年食堂" in archive.read("README.txt").decode()
 
 
 def test_pages_get_its_colours_and_its_mark_and_may_keep_them(world: World, client: Client) -> None:
-    before = client.get("/face/GH/theme.css")
-    assert before.status_code == 200
+    default_theme = client.get("/face/GH/theme.css")
+
+    assert default_theme.status_code == 200
+
     chosen(world)
     theme = client.get("/face/GH/theme.css")
-    assert theme.content != before.content
+    assert theme.content != default_theme.content
     assert theme["Cache-Control"] == "public, max-age=3600"
-    again = client.get("/face/GH/theme.css", headers={"if-none-match": theme["ETag"]})
-    assert again.status_code == 304
+
+    cached_response = client.get("/face/GH/theme.css", headers={"if-none-match": theme["ETag"]})
+    assert cached_response.status_code == 304
+
     for name in ("favicon", "mark", "lying", "standing"):
         picture = client.get(f"/face/GH/{name}.svg")
         assert (picture.status_code, picture["Content-Type"]) == (200, "image/svg+xml")
@@ -99,7 +106,9 @@ def test_papers_for_one_resident_wear_the_face_of_her_community(world: World) ->
     chosen(world)
     desk = signed_in("gh-worker", "worker", world.gh)
     phone = by_card(world.wang)
-    with mock.patch.object(typeset, "sheet", wraps=typeset.sheet) as printed:
+
+    with mock.patch.object(typeset, "sheet", wraps=typeset.sheet) as sheet_spy:
         desk.get(reverse("timebank:slip_pdf", args=[planned(world).uuid]))
         phone.get(reverse("access:looks_sheet"))
-    assert [call.kwargs["look"] is not None for call in printed.call_args_list] == [True, True]
+
+    assert [call.kwargs["look"] is not None for call in sheet_spy.call_args_list] == [True, True]

@@ -22,6 +22,6 @@ def test_an_article_that_is_left_out_or_only_mentions_it_stands_for_nothing() ->
 
 
 def test_a_meeting_on_several_matters_tells_them_and_an_editor_has_the_last_word() -> None:
-    both = replace(TALK, about=("GH-1", "GH-4"))
-    assert drop_duplicate_stories([LAMP, both], {})[1] == {LAMP.key: "谈灯"}
+    two_matter_talk = replace(TALK, about=("GH-1", "GH-4"))
+    assert drop_duplicate_stories([LAMP, two_matter_talk], {})[1] == {LAMP.key: "谈灯"}
     assert not drop_duplicate_stories([LAMP, STORY], {LAMP.key: PieceEdit(must=True)})[1]

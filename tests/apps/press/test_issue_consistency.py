@@ -29,6 +29,7 @@ def test_praise_is_printed_with_what_became_of_the_matter(world: World) -> None:
         for piece in news.collect_stories(news.NewsPeriod("BG/", NOON, later(days=7)))
         if piece.title == "灯亮了"
     )
+
     assert text[1].startswith("单位办结次数：1；未解决重办次数：1")
     assert text[2].endswith("未解决，重新办理。")
 
@@ -38,6 +39,7 @@ def test_no_check_code_is_read_aloud() -> None:
         ComposedPiece(key=CHECK_CODE_KEY, section="", title="留着有用", text=("3月1日的是：MGSW-HEM3-20E7。",)),
         ComposedPiece(key=news.THANKS, section="", title="谁帮了忙？", text=("一共2次。", "末尾是03fa77c1e09b42d5。")),
     ]
+
     assert editions.format_read_aloud_script("睦邻", 1, date(2026, 3, 2), pieces).split("\n\n")[1:-1] == [
         "【1，约10秒】\n谁帮了忙？\n一共两次。\n（停顿）"
     ]

@@ -32,8 +32,8 @@ def office(world: World) -> Client:
     return signed_in("office-1", "office", world.street)
 
 
-def at(name: str, row: Article, *more: object) -> str:
-    return reverse(f"press:{name}", args=[row.thread.number, *more])
+def at(name: str, row: Article, *url_args: object) -> str:
+    return reverse(f"press:{name}", args=[row.thread.number, *url_args])
 
 
 WORDS = {
@@ -46,108 +46,125 @@ WORDS = {
 
 def test_from_the_first_line_to_the_reader_without_a_script(worker: Client, office: Client) -> None:
     assert worker.post("/desk/press/new/", {**WORDS, "key": "a"}).status_code == 302
-    row = Article.objects.get()
-    assert worker.post(at("write", row), {**WORDS, "based_on": 1, "send": "1"}).status_code == 302
-    assert Client().get(at("article", row)).status_code == 404
-    assert office.post(at("act", row, "publish")).status_code == 302
-    page = Client().get(at("article", row)).content.decode()
+
+    article = Article.objects.get()
+    assert worker.post(at("write", article), {**WORDS, "based_on": 1, "send": "1"}).status_code == 302
+    assert Client().get(at("article", article)).status_code == 404
+    assert office.post(at("act", article, "publish")).status_code == 302
+
+    page = Client().get(at("article", article)).content.decode()
     assert "我敢下楼了。" in page
     assert "王奶奶" in page
     assert 'property="og:title" content="楼道灯亮了"' in page
-    found = ET.fromstring(Client().get("/news/feed.atom?place=BG/GH/").content)  # noqa: S314 - our own feed
-    assert [one.text for one in found.iter("{http://www.w3.org/2005/Atom}title")][1:] == ["楼道灯亮了"]
+
+    feed = ET.fromstring(Client().get("/news/feed.atom?place=BG/GH/").content)  # noqa: S314 - our own feed
+    assert [title.text for title in feed.iter("{http://www.w3.org/2005/Atom}title")][1:] == ["楼道灯亮了"]
 
 
 def test_the_second_editor_sees_what_the_first_wrote(worker: Client, office: Client) -> None:
     worker.post("/desk/press/new/", {**WORDS, "key": "a"})
-    row = Article.objects.get()
-    office.post(at("write", row), {**WORDS, "text": "三幢的灯昨天换好了。", "based_on": 1})
-    answer = worker.post(at("write", row), {**WORDS, "text": "三幢的灯前天换好了。", "based_on": 1})
-    page = answer.content.decode()
-    assert answer.status_code == 422
+    article = Article.objects.get()
+    office.post(at("write", article), {**WORDS, "text": "三幢的灯昨天换好了。", "based_on": 1})
+    response = worker.post(at("write", article), {**WORDS, "text": "三幢的灯前天换好了。", "based_on": 1})
+    page = response.content.decode()
+
+    assert response.status_code == 422
     assert "三幢的灯前天换好了。</textarea>" in page
     assert "<ins>三幢的灯昨天换好了。</ins>" in page
     assert "data-draft-given" in page, "what the device kept would say again that it was typed over the first version"
     assert 'name="based_on" value="2"' in page
-    assert worker.post(at("write", row), {**WORDS, "text": "前天换好了。", "based_on": 2}).status_code == 302
+    assert worker.post(at("write", article), {**WORDS, "text": "前天换好了。", "based_on": 2}).status_code == 302
 
 
 def test_nine_thousand_characters_and_rare_ones_are_kept_whole(worker: Client, office: Client) -> None:
     text = "\n".join(["𠮷家巷的𣑊树下，大家坐着说话。" * 10] * 60)
     worker.post("/desk/press/new/", {**WORDS, "key": "a", "text": text})
-    row = Article.objects.get()
-    worker.post(at("write", row), {**WORDS, "text": text, "based_on": 1, "send": "1"})
-    office.post(at("act", row, "publish"))
-    assert Client().get(at("article", row)).content.decode().count("𠮷家巷的𣑊树") >= 600
-    answer = worker.post("/desk/press/new/", {**WORDS, "key": "b", "text": "长" * 40_000})
-    assert answer.status_code == 422
-    assert "This field" not in answer.content.decode()
+    article = Article.objects.get()
+    worker.post(at("write", article), {**WORDS, "text": text, "based_on": 1, "send": "1"})
+    office.post(at("act", article, "publish"))
+
+    assert Client().get(at("article", article)).content.decode().count("𠮷家巷的𣑊树") >= 600
+
+    response = worker.post("/desk/press/new/", {**WORDS, "key": "b", "text": "长" * 40_000})
+    assert response.status_code == 422
+    assert "This field" not in response.content.decode()
 
 
-def _photo(worker: Client, row: Article, data: bytes, **more: str) -> str:
+def _photo(worker: Client, article: Article, data: bytes, **overrides: str) -> str:
     file = io.BytesIO(data)
     file.name = "x.jpg"
-    sent = {"file": file, "alt": "一盏灯", "credit": "李敏", "people": "nobody", **more}
-    answer = worker.post(at("photo", row), sent)
-    return "" if answer.status_code == 302 else answer.content.decode()
+    form_values = {"file": file, "alt": "一盏灯", "credit": "李敏", "people": "nobody", **overrides}
+    response = worker.post(at("photo", article), form_values)
+    return "" if response.status_code == 302 else response.content.decode()
 
 
 def test_photos_are_kept_or_refused_in_words(worker: Client, world: World) -> None:
     worker.post("/desk/press/new/", {**WORDS, "key": "a"})
-    row = Article.objects.get()
-    huge = {kind: io.BytesIO() for kind in ("PNG", "JPEG")}
-    for kind, file in huge.items():
+    article = Article.objects.get()
+    huge_images = {kind: io.BytesIO() for kind in ("PNG", "JPEG")}
+    for kind, file in huge_images.items():
         Image.new("L", (12_000, 9_000)).save(file, kind)
-    assert "照片过大" in _photo(worker, row, huge["PNG"].getvalue())
-    assert not _photo(worker, row, huge["JPEG"].getvalue())
+
+    assert "照片过大" in _photo(worker, article, huge_images["PNG"].getvalue())
+    assert not _photo(worker, article, huge_images["JPEG"].getvalue())
     assert (Photo.objects.get().file.width, Photo.objects.get().file.height) == (2000, 1500)
+
     Photo.objects.all().delete()
-    assert "无法打开" in _photo(worker, row, photo()[:300])
-    assert "未找到" in _photo(worker, row, photo(), people="agreed", shown="没有这个人")
-    assert "须经所有人同意" in _photo(worker, row, photo(), shown="王桂芳 3-201")
+    assert "无法打开" in _photo(worker, article, photo()[:300])
+    assert "未找到" in _photo(worker, article, photo(), people="agreed", shown="没有这个人")
+    assert "须经所有人同意" in _photo(worker, article, photo(), shown="王桂芳 3-201")
     assert not Photo.objects.exists()
-    assert not _photo(worker, row, photo(), people="agreed", shown="王桂芳 3-201、李志强")
-    assert Consent.objects.filter(purpose="photo", subject=row.thread.number).count() == 2
+    assert not _photo(worker, article, photo(), people="agreed", shown="王桂芳 3-201、李志强")
+    assert Consent.objects.filter(purpose="photo", subject=article.thread.number).count() == 2
 
 
 def test_a_press_on_the_photo_says_what_must_stay(worker: Client) -> None:
     worker.post("/desk/press/new/", {**WORDS, "key": "a"})
-    row = Article.objects.get()
-    assert not _photo(worker, row, photo(size=(800, 400)))
-    said = {"alt": "两盏灯", "credit": "李敏"}
-    assert worker.post(at("cut", row, 1), {**said, "at216.x": "43", "at216.y": "86"}).status_code == 302
+    article = Article.objects.get()
+
+    assert not _photo(worker, article, photo(size=(800, 400)))
+
+    details = {"alt": "两盏灯", "credit": "李敏"}
+    assert worker.post(at("cut", article, 1), {**details, "at216.x": "43", "at216.y": "86"}).status_code == 302
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
-    assert worker.post(at("cut", row, 1), {**said, "at216.x": "0", "at216.y": "0"}).status_code == 302
+    assert worker.post(at("cut", article, 1), {**details, "at216.x": "0", "at216.y": "0"}).status_code == 302
     assert Photo.objects.get().kept == "cut-photo cut-x-2 cut-y-8"
-    assert worker.post(at("cut", row, 1), {**said, "spot": "85-15"}).status_code == 302
+    assert worker.post(at("cut", article, 1), {**details, "spot": "85-15"}).status_code == 302
     assert (Photo.objects.get().focus_x, Photo.objects.get().alt) == (85, "两盏灯")
-    assert worker.post(at("cut", row, 1), {**said, "alt": " "}).status_code == 422
+    assert worker.post(at("cut", article, 1), {**details, "alt": " "}).status_code == 422
 
 
 def test_no_page_sends_a_query_per_row(world: World, office: Client) -> None:
     samples_press.written()
-    row = Article.objects.get(title=samples_press.LIGHT)
-    everybody = ["/", "/news/", "/news/?place=BG/GH/", "/news/board/", at("article", row)]
-    for path in everybody:
+    article = Article.objects.get(title=samples_press.LIGHT)
+    public_paths = ["/", "/news/", "/news/?place=BG/GH/", "/news/board/", at("article", article)]
+    for path in public_paths:
         with no_query_per_row():
             assert Client().get(path).status_code == 200
+
     for title in ("重阳节一起包饺子", "科普大学开课了", samples_press.LIGHT):
-        one = Article.objects.get(title=title)
+        other_article = Article.objects.get(title=title)
         with no_query_per_row():
-            assert office.get(at("write", one)).status_code == 200
+            assert office.get(at("write", other_article)).status_code == 200
 
 
 def test_what_is_withdrawn_says_why_and_nothing_else(world: World) -> None:
     samples_press.written()
-    answer = Client().get(at("article", Article.objects.get(title="写错了的一篇")))
-    assert answer.status_code == 410
-    assert "重写了一篇" in answer.content.decode()
-    assert "写错了的一篇" not in answer.content.decode()
+    response = Client().get(at("article", Article.objects.get(title="写错了的一篇")))
+
+    assert response.status_code == 410
+    assert "重写了一篇" in response.content.decode()
+    assert "写错了的一篇" not in response.content.decode()
 
 
 def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
-    row = out(world)
-    page = Client().get(f"/figures/meetings/?place={row.place_path}&since=2026-03-01&until=2026-03-31").content.decode()
+    article = out(world)
+    page = (
+        Client()
+        .get(f"/figures/meetings/?place={article.place_path}&since=2026-03-01&until=2026-03-31")
+        .content.decode()
+    )
+
     assert "<b>0</b>" in page
     assert Client().get("/figures/meetings/?place=BG/GH/3/&since=2026-03-01&until=2026-03-31").status_code == 404
     assert Client().get("/figures/stars/?place=BG/GH/&since=2026-03-01&until=2026-03-31").status_code == 404
@@ -155,31 +172,37 @@ def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
 
 def test_the_filled_button_follows_an_article_from_draft_to_publication(worker: Client, office: Client) -> None:
     def next_steps() -> list[str]:
-        return [(read_filled_button(one.get(at("write", row)).text) or [""])[0] for one in (worker, office)]
+        return [(read_filled_button(one.get(at("write", article)).text) or [""])[0] for one in (worker, office)]
 
     worker.post("/desk/press/new/", {**WORDS, "key": "a"})
-    row = Article.objects.get()
+    article = Article.objects.get()
     assert next_steps() == ["提交审核", "提交审核"]
-    worker.post(at("write", row), {"do": "send"})
+
+    worker.post(at("write", article), {"do": "send"})
     assert next_steps() == ["", "审核发布"]
-    assert worker.post(at("write", row), {"do": "publish"}).status_code == 404
-    office.post(at("write", row), {"do": "back", "note": "写上是哪一天"})
+    assert worker.post(at("write", article), {"do": "publish"}).status_code == 404
+
+    office.post(at("write", article), {"do": "back", "note": "写上是哪一天"})
     assert next_steps() == ["编辑稿件", "编辑稿件"]
-    assert "写上是哪一天" in worker.get(at("write", row), {"do": "edit"}).text
-    worker.post(at("write", row), {**WORDS, "text": "昨天换好了。", "based_on": 1, "send": "1"})
-    assert "昨天换好了。" in office.get(at("write", row), {"do": "publish"}).text
-    office.post(at("write", row), {"do": "publish"})
-    titles = [item.title for item in office.get(at("write", row)).context["history"]()]
+    assert "写上是哪一天" in worker.get(at("write", article), {"do": "edit"}).text
+
+    worker.post(at("write", article), {**WORDS, "text": "昨天换好了。", "based_on": 1, "send": "1"})
+    assert "昨天换好了。" in office.get(at("write", article), {"do": "publish"}).text
+
+    office.post(at("write", article), {"do": "publish"})
+    titles = [event.title for event in office.get(at("write", article)).context["history"]()]
     assert titles == ["发布", "审核通过", "提交审核", "保存第 2 稿", "退回修改", "提交审核", "保存第 1 稿"]
 
 
 def test_who_added_a_photo_is_not_offered_to_publish(worker: Client, office: Client) -> None:
     worker.post("/desk/press/new/", {**WORDS, "key": "a"})
-    row = Article.objects.get()
-    worker.post(at("write", row), {"do": "send"})
-    before = office.get(at("write", row))
-    assert "do=publish" in before.text
-    taken = photos.PhotoDetails("灯", "李敏")
-    by = before.wsgi_request.viewer
-    photos.add_article_photo(uuid=row.uuid, data=photo(), taken=taken, by=by, now=timezone.now())
-    assert "do=publish" not in office.get(at("write", row)).text
+    article = Article.objects.get()
+    worker.post(at("write", article), {"do": "send"})
+    response = office.get(at("write", article))
+
+    assert "do=publish" in response.text
+
+    photo_details = photos.PhotoDetails("灯", "李敏")
+    office_viewer = response.wsgi_request.viewer
+    photos.add_article_photo(uuid=article.uuid, data=photo(), taken=photo_details, by=office_viewer, now=timezone.now())
+    assert "do=publish" not in office.get(at("write", article)).text

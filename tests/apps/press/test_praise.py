@@ -1,4 +1,4 @@
-"""A voice of praise becomes an article only with the yes of whom it praises, and goes with her no."""
+"""Praise becomes an article only with the consent of the person praised, and ends when that is withdrawn."""
 
 from __future__ import annotations
 
@@ -45,14 +45,18 @@ def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) 
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="尚未同意"):
         article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
+
     with pytest.raises(Refusal, match="不能与其他类别互相转换"):
         articles.update_article_draft(uuid=draft.uuid, said=SAID, based_on=1, by=world.worker, now=NOON)
     assert asked(world)
+
     praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
     assert not asked(world)
+
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="您是被表扬人"):
         article_review.approve_article(uuid=draft.uuid, by=replace(world.clerk, person=str(world.li.uuid)), now=NOON)
+
     article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON)
     assert list_published_articles("BG/GH/", NOON).get().kind == "praise"
 
@@ -63,15 +67,17 @@ def test_taking_the_yes_back_ends_it(world: World, draft: Article, days: int, en
     article_review.submit_article_for_review(uuid=draft.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=draft.uuid, by=world.clerk, now=NOON, on=NOON + timedelta(days=days))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=NOON)
-    row = Article.objects.get()
-    assert (row.state, row.thread.title) == (ends, "某某扫了一冬的雪")
-    assert not row.revisions.filter(words__contains="李志强").exists()
+    article = Article.objects.get()
+
+    assert (article.state, article.thread.title) == (ends, "某某扫了一冬的雪")
+    assert not article.revisions.filter(words__contains="李志强").exists()
     assert not list(checks.run_integrity_checks())
 
 
 def test_she_is_not_asked_twice(world: World, voice: str, draft: Article) -> None:
     with pytest.raises(Refusal, match=draft.thread.number):
         praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
+
     praise.decline_praise_article(uuid=draft.uuid, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="不同意刊登"):
         praise.create_praise_article(voice=voice, person=world.li, said=SAID, by=world.colleague, now=NOON)
@@ -84,8 +90,10 @@ def test_a_child_does_not_agree_alone_and_erasure_reaches_a_draft(world: World, 
     world.li.save()
     with pytest.raises(Refusal, match="监护人"):
         praise.record_praise_consent(uuid=draft.uuid, by=world.worker, now=NOON)
-    part = personal_data.find_personal_data_store("press")
-    assert part
-    assert part.erase(world.li, world.clerk, NOON).gone == 1
+
+    store = personal_data.find_personal_data_store("press")
+
+    assert store
+    assert store.erase(world.li, world.clerk, NOON).gone == 1
     assert "李志强" not in Article.objects.get().words
     assert not Praise.objects.exists()

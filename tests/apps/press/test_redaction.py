@@ -1,4 +1,4 @@
-"""Consent that is taken back after printing."""
+"""Consent that is withdrawn after printing."""
 
 from __future__ import annotations
 
@@ -47,30 +47,33 @@ def on_paper(issue: Issue) -> list[str]:
 
 
 def pictured(world: World) -> str:
-    said = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
-    row = articles.create_article(said=said, place=world.gh, by=world.worker, now=NOON)
-    adding = {"uuid": row.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
+    content = ArticleContent("王桂芳家的灯", (Picture(1, "笑得真开心"), Paragraph(f"王桂芳说：{SAID * 6}")))
+    article = articles.create_article(said=content, place=world.gh, by=world.worker, now=NOON)
+    photo_args = {"uuid": article.uuid, "data": photo("red", (900, 600)), "by": world.worker, "now": NOON}
     with pytest.raises(Refusal, match="可辨认人员的姓名"):
-        photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **adding)
-    photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **adding)
-    article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
-    return f"/news/{article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON).thread.number}/"
+        photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED), **photo_args)
+
+    photos.add_article_photo(taken=PhotoDetails("笑得真开心", "李敏", Photo.People.AGREED, [world.wang]), **photo_args)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=NOON)
+    return f"/news/{article_review.approve_article(uuid=article.uuid, by=world.clerk, now=NOON).thread.number}/"
 
 
 def test_caption_and_name_leave_every_edition(world: World) -> None:
-    article = pictured(world)
+    article_url = pictured(world)
     issue = printed(world)
+
     assert "照片上：王桂芳" in on_paper(issue)[0]
-    assert "照片上：王桂芳" in Client().get(article).text
+    assert "照片上：王桂芳" in Client().get(article_url).text
+
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
-    pages = [
-        article,
+    urls = [
+        article_url,
         "/news/feed.atom",
         "/newspaper/feed.atom",
-        *(f"/newspaper/GH/1/{end}" for end in ("", "aloud.txt", "letter.txt")),
+        *(f"/newspaper/GH/1/{path_suffix}" for path_suffix in ("", "aloud.txt", "letter.txt")),
     ]
-    versions = Revision.objects.values_list("words", flat=True)
-    for text in (*on_paper(issue), *(Client().get(page).text for page in pages), *versions):
+    revision_texts = Revision.objects.values_list("words", flat=True)
+    for text in (*on_paper(issue), *(Client().get(url).text for url in urls), *revision_texts):
         assert [words in text for words in ("王桂芳", "笑得真开心", "三幢的灯")] == [False, False, True]
     assert not list(checks.run_integrity_checks())
 
@@ -80,9 +83,11 @@ def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> No
     issue = printed(world)
     with patch.object(redaction, "fit_to_fewest_pages", side_effect=BadSheet("稿件", "排不下")):
         withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
+
     assert (issue.outputs.count(), issue.pictures.count()) == (0, 0)
     assert "某某家的灯" in Client().get("/newspaper/GH/1/").text
     assert not list(checks.run_integrity_checks())
+
     pages = Job.objects.get(kind=redaction.JOB).asked["pages"]
     for _again in range(2):
         redaction.reprint_newspaper_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
@@ -95,7 +100,9 @@ def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
     issue = begun(world)
     issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=2))
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
+
     assert all("李志强" in text for text in on_paper(issue))
+
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=later(days=4))
     assert not any("李志强" in text for text in on_paper(issue))
 
@@ -103,38 +110,46 @@ def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
 def test_a_public_copy_of_her_photo_goes_with_it(world: World) -> None:
     pictured(world)
     thread = Photo.objects.get().article.thread
-    _copy, other = (
+    _copy, other_attachment = (
         attachments.create_attachment(
             thread, photo(colour, (900, 600)), role="after", audience=Attachment.PUBLIC, now=NOON
         )
         for colour in ("red", "blue")
     )
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=NOON)
-    assert Attachment.objects.get() == other
+
+    assert Attachment.objects.get() == other_attachment
 
 
 def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    how: dict[str, Any] = {"number": number, "by": world.unit, "now": later(hours=2)}
-    unit_actions.make_commitment(what="换灯", due=date(2026, 3, 9), **how)
-    shot = unit_actions.Photo(photo("red", (900, 600)), "邻居在新灯下")
-    unit_actions.deliver_commitment(commitment=Commitment.objects.get().uuid, text="换好了", photos=[shot], **how)
+    as_unit: dict[str, Any] = {"number": number, "by": world.unit, "now": later(hours=2)}
+    unit_actions.make_commitment(what="换灯", due=date(2026, 3, 9), **as_unit)
+    delivery_photo = unit_actions.Photo(photo("red", (900, 600)), "邻居在新灯下")
+    unit_actions.deliver_commitment(
+        commitment=Commitment.objects.get().uuid, text="换好了", photos=[delivery_photo], **as_unit
+    )
     issue = begun(world)
     Issue.objects.update(site="https://mulin.example")
     issue = laid(issue)
+
     assert any("尚未登记人物" in remark for remark in issue.noted)
+
     slot = issue.slots.get(key=f"matter:{number}")
     editor = signed_in("gh-worker", "secretary", world.gh)
-    page = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/"
-    sent = {"version": slot.version, "shown": "王桂芳 3-201"}
-    assert "所有人同意才能使用" in editor.post(page, sent).text
-    assert editor.post(page, sent | {"people": "agreed"}).status_code == 302
+    url = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/"
+    form_values = {"version": slot.version, "shown": "王桂芳 3-201"}
+    assert "所有人同意才能使用" in editor.post(url, form_values).text
+    assert editor.post(url, form_values | {"people": "agreed"}).status_code == 302
+
     issue.refresh_from_db()
     issue = laid(issue)
     assert not any("尚未登记人物" in remark for remark in issue.noted)
+
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     assert "照片上：王桂芳" in on_paper(issue)[0]
+
     withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())
     for text in (*on_paper(issue), Client().get("/newspaper/GH/1/").text):
         assert [words in text for words in ("王桂芳", "邻居在新灯下", "换好了")] == [False, False, True]

@@ -1,4 +1,4 @@
-"""Signs in the street: true when they are put up, and named when they have become wrong."""
+"""Street signs: correct when they are put up, and listed when they have become outdated."""
 
 from __future__ import annotations
 
@@ -30,48 +30,57 @@ def street(world: World) -> World:
 
 
 def planned(world: World, heading: int = 90, east: int = 700, **changes: object) -> Sign:
-    """At 700 m on a street that runs from west to east."""
-    at = street_map.at(east, 0)
+    """Plan a sign, by default at 700 m on a street that runs from west to east."""
+    position = street_map.at(east, 0)
     facts = {"kind": "post", "name": "三幢门口", "needs": NEEDS, "place": world.gh, "by": world.worker, "now": NOON}
-    return street_signs.plan_street_sign(spot=SignPosition(at["lon_e7"], at["lat_e7"], heading), **{**facts, **changes})  # type: ignore[arg-type]
+    return street_signs.plan_street_sign(
+        spot=SignPosition(position["lon_e7"], position["lat_e7"], heading), **{**facts, **changes}
+    )  # type: ignore[arg-type]
 
 
 def test_the_arrow_the_minutes_and_the_steps_are_those_of_the_walk(street: World) -> None:
-    said = {arrow.need: arrow for arrow in planned(street).printed}
-    assert (said["market"].turn, said["clinic"].turn) == (180, 0)  # the market lies behind, the clinic ahead
-    assert said["pharmacy"].step_free == "no"  # up the stairs
-    assert said["canteen"].step_free == "no"  # a step at its door
-    assert said["market"].minutes < said["clinic"].minutes
-    turned = {arrow.need: arrow.turn for arrow in planned(street, heading=0).printed}
-    assert (turned["market"], turned["clinic"]) == (270, 90)
+    arrows = {arrow.need: arrow for arrow in planned(street).printed}
+
+    assert (arrows["market"].turn, arrows["clinic"].turn) == (180, 0)  # the market lies behind, the clinic ahead
+    assert arrows["pharmacy"].step_free == "no"  # up the stairs
+    assert arrows["canteen"].step_free == "no"  # a step at its door
+    assert arrows["market"].minutes < arrows["clinic"].minutes
+
+    turns_facing_north = {arrow.need: arrow.turn for arrow in planned(street, heading=0).printed}
+    assert (turns_facing_north["market"], turns_facing_north["clinic"]) == (270, 90)
 
 
 def test_a_place_without_a_step_on_the_way_bears_the_mark(street: World) -> None:
     Facility.objects.filter(need="clinic").update(step_free="yes")
     walking_network.invalidate_walking_map()
-    said = {arrow.need: arrow.step_free for arrow in planned(street).printed}
-    assert (said["clinic"], said["market"]) == ("yes", "")
+    step_free_by_need = {arrow.need: arrow.step_free for arrow in planned(street).printed}
+
+    assert (step_free_by_need["clinic"], step_free_by_need["market"]) == ("yes", "")
 
 
 def test_a_sign_that_has_become_wrong_is_listed_until_a_new_one_hangs(street: World) -> None:
-    row = street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
-    every = Sign.objects.all()
-    assert not list_outdated_signs(every, NOON)
+    sign = street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
+    all_signs = Sign.objects.all()
+
+    assert not list_outdated_signs(all_signs, NOON)
+
     close_facility(facility=Facility.objects.get(need="market"), by=SYSTEM, now=NOON)
     Facility.objects.filter(need="clinic").update(lon_e7=street_map.at(900)["lon_e7"])
     walking_network.invalidate_walking_map()
-    reasons = " ".join(list_outdated_signs(every, LATER)[0].reasons)
+    reasons = " ".join(list_outdated_signs(all_signs, LATER)[0].reasons)
     assert "桂花菜场已无法步行到达或已停用" in reasons
     assert "牌面为" in reasons
-    renewed = street_signs.record_sign_installed(sign=row, by=street.worker, now=LATER)
-    assert renewed.state == SignState.STANDING
-    assert not list_outdated_signs(every, LATER)
+
+    renewed_sign = street_signs.record_sign_installed(sign=sign, by=street.worker, now=LATER)
+    assert renewed_sign.state == SignState.STANDING
+    assert not list_outdated_signs(all_signs, LATER)
 
 
 def test_a_change_elsewhere_makes_no_sign_wrong(street: World) -> None:
     street_signs.record_sign_installed(sign=planned(street), by=street.worker, now=NOON)
     street_map.facility("bus", "远处的车站", 2900)
     walking_network.invalidate_walking_map()
+
     assert not list_outdated_signs(Sign.objects.all(), NOON)
 
 
@@ -83,8 +92,8 @@ def test_both_kinds_are_drawn_with_the_minutes_of_today(street: World, kind: str
 
 
 def test_what_cannot_be_is_refused_in_words(street: World) -> None:
-    for changes, words in (({"needs": ()}, "指向的设施"), ({"name": " "}, "安装位置"), ({"heading": 7}, "观看方向")):
-        with pytest.raises(Refusal, match=words):
+    for changes, message in (({"needs": ()}, "指向的设施"), ({"name": " "}, "安装位置"), ({"heading": 7}, "观看方向")):
+        with pytest.raises(Refusal, match=message):
             planned(street, **changes)  # type: ignore[arg-type]
     with pytest.raises(Refusal, match="均不在步行二十分钟范围内"):
         planned(street, needs=("park",))
@@ -93,8 +102,8 @@ def test_what_cannot_be_is_refused_in_words(street: World) -> None:
 
 
 def test_a_sign_that_was_taken_down_is_not_put_up_again(street: World) -> None:
-    row = planned(street)
-    street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
-    street_signs.record_sign_removed(sign=row, by=street.worker, now=NOON)
+    sign = planned(street)
+    street_signs.record_sign_removed(sign=sign, by=street.worker, now=NOON)
+    street_signs.record_sign_removed(sign=sign, by=street.worker, now=NOON)
     with pytest.raises(Refusal, match="已拆除"):
-        street_signs.record_sign_installed(sign=row, by=street.worker, now=NOON)
+        street_signs.record_sign_installed(sign=sign, by=street.worker, now=NOON)

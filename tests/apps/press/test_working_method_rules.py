@@ -1,4 +1,4 @@
-"""工作法: what a card needs, a copy beside its original, descent, and the file it travels in."""
+"""工作法: what a card needs, comparing a copy with its original, descent, and the export file."""
 
 from __future__ import annotations
 
@@ -49,31 +49,36 @@ def sent(**changes: Any) -> list[files.ExportedMethod]:
 
 
 def test_a_card_says_everything_that_is_missing_at_once() -> None:
-    with pytest.raises(Refusal) as said:
+    with pytest.raises(Refusal) as refusal:
         rules.require_valid_working_method(replace(HEARING, problem=" ", steps=("贴", ""), cost="钱" * 301))
-    assert all(part in str(said.value) for part in ("解决的问题", "第 2 步为空", "不能超过 300 字"))
+    assert all(part in str(refusal.value) for part in ("解决的问题", "第 2 步为空", "不能超过 300 字"))
+
     rules.require_valid_working_method(HEARING)
 
 
 def test_a_copy_stands_beside_its_original_step_by_step() -> None:
-    changed = [tuple(one) for one in rules.compare_working_method_cards(HEARING, THREE) if not one.same]
-    assert changed == [("第 2 步", "每幢楼推一位代表", "请有权的人到场"), ("原第 3 步", "一条一条听", "")]
+    differences = [tuple(line) for line in rules.compare_working_method_cards(HEARING, THREE) if not line.same]
+    assert differences == [("第 2 步", "每幢楼推一位代表", "请有权的人到场"), ("原第 3 步", "一条一条听", "")]
 
 
 @given(st.lists(st.sampled_from("abcd"), max_size=6), st.lists(st.sampled_from("abcd"), max_size=6))
 def test_no_step_is_lost_beside_another(old: list[str], new: list[str]) -> None:
-    beside = rules.compare_working_method_cards(replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new)))
-    steps = beside[:-2]
-    assert [one.before for one in steps if one.before] == old
-    assert [one.after for one in steps if one.after] == new
+    comparison = rules.compare_working_method_cards(
+        replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new))
+    )
+    steps = comparison[:-2]
+
+    assert [step.before for step in steps if step.before] == old
+    assert [step.after for step in steps if step.after] == new
 
 
 @given(st.lists(st.integers(-1, 6), max_size=8))
 def test_a_tree_shows_every_card_once_below_the_one_it_came_from(above: list[int]) -> None:
-    came_from = {str(n): str(one) if 0 <= one < n else "" for n, one in enumerate(above)}
-    shown = rules.flatten_working_method_tree(came_from)
-    assert sorted(name for _depth, name in shown) == sorted(came_from)
-    assert all(depth == len(list_working_method_ancestry(name, came_from)) - 1 for depth, name in shown)
+    came_from = {str(index): str(parent) if 0 <= parent < index else "" for index, parent in enumerate(above)}
+    tree = rules.flatten_working_method_tree(came_from)
+
+    assert sorted(name for _depth, name in tree) == sorted(came_from)
+    assert all(depth == len(list_working_method_ancestry(name, came_from)) - 1 for depth, name in tree)
 
 
 def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
@@ -88,14 +93,14 @@ def test_a_file_brings_back_what_was_sent() -> None:
 
 def sealed(change: Any) -> bytes:
     """A file that was changed and sealed again, as another program would make it."""
-    whole = json.loads(files.dump_working_method_file(sent(), made=DAY))
-    del whole["code"]
-    change(whole)
-    return json.dumps(whole | {"code": canon.compute_check_code(canon.to_canonical_json(whole))}).encode()
+    document = json.loads(files.dump_working_method_file(sent(), made=DAY))
+    del document["code"]
+    change(document)
+    return json.dumps(document | {"code": canon.compute_check_code(canon.to_canonical_json(document))}).encode()
 
 
 def first(**changes: Any) -> Any:
-    return lambda whole: whole["cards"][0].update(changes)
+    return lambda document: document["cards"][0].update(changes)
 
 
 @pytest.mark.parametrize(
@@ -107,11 +112,11 @@ def first(**changes: Any) -> Any:
         (b"[]", "不是工作法文件"),
         (b" " * (files.MAX_FILE_BYTES + 1), "过大"),
         (files.dump_working_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被修改"),
-        (sealed(lambda whole: whole.update(version=2)), "先升级"),
-        (sealed(lambda whole: whole.update(cards=[])), "没有工作法"),
-        (sealed(lambda whole: whole.update(cards=whole["cards"][:1])), "借鉴来源不一致"),
-        (sealed(lambda whole: whole["cards"].reverse()), "借鉴来源不一致"),
-        (sealed(lambda whole: whole["cards"].append(3)), "第 3 项：缺少编号"),
+        (sealed(lambda document: document.update(version=2)), "先升级"),
+        (sealed(lambda document: document.update(cards=[])), "没有工作法"),
+        (sealed(lambda document: document.update(cards=document["cards"][:1])), "借鉴来源不一致"),
+        (sealed(lambda document: document["cards"].reverse()), "借鉴来源不一致"),
+        (sealed(lambda document: document["cards"].append(3)), "第 3 项：缺少编号"),
         (sealed(first(uuid="x")), "第 1 项：缺少编号"),
         (sealed(first(revision=True)), "缺少版本号"),
         (sealed(first(home="")), "缺少所属单位"),
@@ -129,7 +134,7 @@ def test_what_cannot_be_used_is_refused_in_words(data: bytes, why: str) -> None:
 
 def list_working_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
     """Return the chain of working methods that one was copied from, the earliest first and itself last."""
-    found = [of]
-    while (above := came_from[found[0]]) in came_from:
-        found.insert(0, above)
-    return found
+    ancestry = [of]
+    while (parent := came_from[ancestry[0]]) in came_from:
+        ancestry.insert(0, parent)
+    return ancestry

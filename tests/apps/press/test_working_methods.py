@@ -1,4 +1,4 @@
-"""工作法: written, shown, learnt from by another community, and carried to another installation."""
+"""工作法: written, published, copied by another community, and carried to another installation."""
 
 from __future__ import annotations
 
@@ -39,58 +39,68 @@ def _nothing_remembered() -> Iterator[None]:
 
 
 def shown(world: World, card: MethodCard = CARD) -> Method:
-    row = working_methods.create_working_method(card=card, place=world.gh, by=world.worker, now=NOON)
-    return working_methods.publish_working_method(number=row.thread.number, by=world.clerk, now=NOON)
+    method = working_methods.create_working_method(card=card, place=world.gh, by=world.worker, now=NOON)
+    return working_methods.publish_working_method(number=method.thread.number, by=world.clerk, now=NOON)
 
 
 def learnt(world: World, original: Method) -> Method:
-    """What the other community made of it."""
+    """Copy a method to the other community, change it and publish it."""
     number = working_methods.copy_working_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
     ).thread.number
-    said = replace(CARD, title="三会", steps=("贴图纸", "请做主的人来"), why="要当场定")
-    working_methods.update_working_method(number=number, card=said, based_on=1, by=world.stranger, now=NOON)
+    adapted_card = replace(CARD, title="三会", steps=("贴图纸", "请做主的人来"), why="要当场定")
+    working_methods.update_working_method(number=number, card=adapted_card, based_on=1, by=world.stranger, now=NOON)
     return working_methods.publish_working_method(number=number, by=world.clerk, now=NOON)
 
 
 def wrong() -> list[str]:
-    return [one.where for one in checks.run_integrity_checks() if "工作法" in one.what]
+    return [finding.where for finding in checks.run_integrity_checks() if "工作法" in finding.what]
 
 
 def held(world: World, days: int) -> None:
-    """A meeting that was held so many days ago."""
+    """Create a meeting that was held `days` days ago."""
     number = f"GH-2026-{days:06}-0"
-    at = NOON - timedelta(days=days)
-    thread = Thread.objects.create(number=number, kind="meeting", state="held", opened_at=at, changed_at=at)
+    held_at = NOON - timedelta(days=days)
+    thread = Thread.objects.create(number=number, kind="meeting", state="held", opened_at=held_at, changed_at=held_at)
     Meeting.objects.create(
-        thread=thread, kind="talk", title="x", place=world.gh, place_path=world.gh.path, starts_at=at, state="held"
+        thread=thread, kind="talk", title="x", place=world.gh, place_path=world.gh.path, starts_at=held_at, state="held"
     )
 
 
 def test_nobody_reads_a_card_before_it_is_shown_by_who_may_publish(world: World) -> None:
-    row = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
-    assert working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == row
-    number = row.thread.number
+    method = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
+
+    assert (
+        working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == method
+    )
+
+    number = method.thread.number
     assert Client().get(f"/methods/{number}/").status_code == 404
+
     with pytest.raises(Http404):
         working_methods.publish_working_method(number=number, by=world.worker, now=NOON)
+
     with pytest.raises(Http404):
         working_methods.update_working_method(number=number, card=CARD, based_on=1, by=world.stranger, now=NOON)
+
     working_methods.publish_working_method(number=number, by=world.clerk, now=NOON)
     assert "一条一条听" in Client().get(f"/methods/{number}/").content.decode()
+
     working_methods.withdraw_working_method(number=number, by=world.clerk, now=NOON)
     assert Client().get(f"/methods/{number}/").status_code == 404
     assert not wrong()
 
 
 def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
-    row = shown(world)
+    method = shown(world)
     held(world, 3)
     held(world, 400)
-    assert [one.value for one in queries.list_working_method_statistics(row, TODAY)] == ["1"]
+
+    assert [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)] == ["1"]
+
     cache.clear()
     held(world, 5)
-    assert [one.value for one in queries.list_working_method_statistics(row, TODAY)] == ["2"]
+    assert [statistic.value for statistic in queries.list_working_method_statistics(method, TODAY)] == ["2"]
 
 
 def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World) -> None:
@@ -100,12 +110,15 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
     working_methods.update_working_method(
         number=original.thread.number, card=replace(CARD, cost="两个晚上"), based_on=1, by=world.clerk, now=NOON
     )
-    changed = [(one.before, one.after) for one in queries.list_changes_from_original(copy)]
-    assert changed == [("一条一条听", "请做主的人来")], "what it was copied from does not change"
+    differences = [(change.before, change.after) for change in queries.list_changes_from_original(copy)]
+
+    assert differences == [("一条一条听", "请做主的人来")], "what it was copied from does not change"
+
     table = queries.build_statistics_comparison_table(
-        [one for _depth, one in queries.list_related_working_methods(copy)], TODAY
+        [related_method for _depth, related_method in queries.list_related_working_methods(copy)], TODAY
     )
-    assert [(row.whose, cells) for row, cells in table.rows] == [("桂花新村社区", ["1"]), ("银杏里社区", ["0"])]
+    assert [(method.whose, cells) for method, cells in table.rows] == [("桂花新村社区", ["1"]), ("银杏里社区", ["0"])]
+
     page = Client().get(f"/methods/{copy.thread.number}/").content.decode()
     assert "要当场定" in page
     assert f"/methods/{original.thread.number}/" in page
@@ -114,11 +127,13 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
 
 def test_a_card_is_learnt_once_and_not_from_oneself(world: World) -> None:
     original = shown(world)
-    first = learnt(world, original)
-    again = working_methods.copy_working_method(
+    first_copy = learnt(world, original)
+    repeated_copy = working_methods.copy_working_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
     )
-    assert again == first
+
+    assert repeated_copy == first_copy
+
     with pytest.raises(Refusal, match="属于本单位"):
         working_methods.copy_working_method(number=original.thread.number, place=world.gh, by=world.worker, now=NOON)
 
@@ -150,21 +165,33 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
     held(world, 3)
     original = shown(world)
     copy = learnt(world, original)
-    data = queries.export_working_method_file(copy, TODAY)
+    method_file = queries.export_working_method_file(copy, TODAY)
     with pytest.raises(Refusal, match="已存在"):
-        working_methods.import_working_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
+        working_methods.import_working_method_file(data=method_file, place=world.gh, by=world.clerk, now=NOON)
+
     elsewhere()
-    brought = working_methods.import_working_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
-    assert (brought.card, brought.original, brought.whose) == (copy.card, copy.original, "百果街道银杏里社区")
-    assert brought.came_from is not None
-    assert [one.value for one in queries.list_working_method_statistics(brought.came_from, TODAY)] == ["1"]
+    imported_method = working_methods.import_working_method_file(
+        data=method_file, place=world.gh, by=world.clerk, now=NOON
+    )
+
+    assert (imported_method.card, imported_method.original, imported_method.whose) == (
+        copy.card,
+        copy.original,
+        "百果街道银杏里社区",
+    )
+    assert imported_method.came_from is not None
+    assert [
+        statistic.value for statistic in queries.list_working_method_statistics(imported_method.came_from, TODAY)
+    ] == ["1"]
+
     with pytest.raises(Refusal, match="其他单位的工作法"):
         working_methods.update_working_method(
-            number=brought.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON
+            number=imported_method.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON
         )
+
     assert (
         working_methods.copy_working_method(
-            number=brought.thread.number, place=world.gh, by=world.worker, now=NOON
+            number=imported_method.thread.number, place=world.gh, by=world.worker, now=NOON
         ).state
         == "draft"
     )
@@ -172,31 +199,37 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
 
 
 def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
-    data = queries.export_working_method_file(learnt(world, shown(world)), TODAY)
+    method_file = queries.export_working_method_file(learnt(world, shown(world)), TODAY)
     elsewhere()
     browser = signed_in("gh-colleague", "secretary", world.gh)
-    entries = Entry.objects.count()
-    for broken in (data.replace("贴图纸".encode(), b""), data[:-40], b""):
-        sent = {"file": SimpleUploadedFile("method.json", broken or b" "), "place": "GH"}
-        answer = browser.post("/desk/methods/", sent)
-        assert answer.status_code == 422
-    assert (Method.objects.count(), Entry.objects.count()) == (0, entries)
-    answer = browser.post("/desk/methods/", {"file": SimpleUploadedFile("method.json", data), "place": "GH"})
-    assert (answer.status_code, Method.objects.count()) == (302, 2)
+    entry_count = Entry.objects.count()
+    for broken_file in (method_file.replace("贴图纸".encode(), b""), method_file[:-40], b""):
+        form_values = {"file": SimpleUploadedFile("method.json", broken_file or b" "), "place": "GH"}
+        response = browser.post("/desk/methods/", form_values)
+        assert response.status_code == 422
+
+    assert (Method.objects.count(), Entry.objects.count()) == (0, entry_count)
+
+    response = browser.post("/desk/methods/", {"file": SimpleUploadedFile("method.json", method_file), "place": "GH"})
+    assert (response.status_code, Method.objects.count()) == (302, 2)
 
 
 def test_the_whole_way_at_the_desk(world: World) -> None:
     browser = signed_in("gh-colleague", "secretary", world.gh)
-    typed = {**CARD.to_dict(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
-    assert browser.post("/desk/methods/new/", typed | {"problem": ""}).status_code == 422
-    desk = browser.post("/desk/methods/new/", typed)["Location"]
-    assert browser.post(desk, typed | {"cost": "两个晚上", "based_on": "1", "show": "1"}).status_code == 302
-    number = desk.split("/")[-2]
-    other = signed_in("yx-worker", "worker", world.yx)
-    copy = other.post(f"/desk/methods/{number}/copy/", {"place": "YX"})["Location"]
-    assert "借鉴后的调整" not in other.get(copy.replace("/desk/", "/")).content.decode()
-    assert other.post(copy, typed).status_code == 422, "a copy says why it differs"
-    assert other.post(copy, typed | {"why": "人少", "based_on": "1"}).status_code == 302
+    form_values = {**CARD.to_dict(), "steps": "贴图纸\n\n一条一条听", "place": "GH"}
+
+    assert browser.post("/desk/methods/new/", form_values | {"problem": ""}).status_code == 422
+
+    desk_url = browser.post("/desk/methods/new/", form_values)["Location"]
+    assert browser.post(desk_url, form_values | {"cost": "两个晚上", "based_on": "1", "show": "1"}).status_code == 302
+
+    number = desk_url.split("/")[-2]
+    other_worker = signed_in("yx-worker", "worker", world.yx)
+    copy_url = other_worker.post(f"/desk/methods/{number}/copy/", {"place": "YX"})["Location"]
+    assert "借鉴后的调整" not in other_worker.get(copy_url.replace("/desk/", "/")).content.decode()
+    assert other_worker.post(copy_url, form_values).status_code == 422, "a copy says why it differs"
+    assert other_worker.post(copy_url, form_values | {"why": "人少", "based_on": "1"}).status_code == 302
+
     with no_query_per_row():
         assert "两个晚上" in Client().get(f"/methods/{number}/").content.decode()
     assert Client().get(f"/methods/{number}/sheet.pdf").content[:5] == b"%PDF-"

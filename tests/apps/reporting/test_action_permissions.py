@@ -15,23 +15,24 @@ from tests.actions.scenarios import Scene, who_may
     }
 )
 def test_a_report(s: Scene) -> None:
-    noticed = {
+    report_args = {
         "kind": ReportKind.VIOLENCE,
         "place": s.world.gh,
         "text": "身上有伤",
         "name": "王桂芳",
         "by": s.world.callback,
     }
-    first = s.do(actions.create_mandatory_report, **noticed)
-    second = actions.create_mandatory_report(**noticed, now=s.now)
+    first_report = s.do(actions.create_mandatory_report, **report_args)
+    second_report = actions.create_mandatory_report(**report_args, now=s.now)
     s.party("witness", s.world.callback)
     s.party("family", s.person("王小芳", s.world.door))
+
     s.do(
         actions.record_report_to_authority,
-        uuid=first.uuid,
+        uuid=first_report.uuid,
         authority=Authority.POLICE,
         at=s.now,
         text="报警了",
         by=s.worker,
     )
-    s.do(actions.dismiss_mandatory_report, uuid=second.uuid, text="重复了", by=s.worker)
+    s.do(actions.dismiss_mandatory_report, uuid=second_report.uuid, text="重复了", by=s.worker)

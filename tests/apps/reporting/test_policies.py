@@ -34,8 +34,10 @@ def test_report(town):
     secretary = town.people["secretary"]
     secretary.household = None
     secretary.save()
-    moved = town.logins["other_secretary"]
-    RoleGrant.objects.create(login=moved, role="worker", place=town.here, starts_on=LONG_AGO, ends_on=YESTERDAY)
+    transferred_login = town.logins["other_secretary"]
+    RoleGrant.objects.create(
+        login=transferred_login, role="worker", place=town.here, starts_on=LONG_AGO, ends_on=YESTERDAY
+    )
     return {
         "about the resident, by her helper": note(town.resident, "helper"),
         "about somebody unregistered": note(None, "office"),

@@ -39,6 +39,7 @@ def a_matter(world: World, words: str, speaker: Speaker, *, public: bool = False
     number = voice.thread.number
     if public:
         intake.set_voice_publication_consent(number=number, public=True, by=world.worker, now=later())
+
     matters.open_matter(
         number=number, title="楼道灯", description="灯不亮", category="shared", klass="ordinary", ask=world.property,
         by=world.worker, now=later(hours=1),
@@ -65,15 +66,15 @@ def delivered(world: World, number: str, voice: str, *, solved: bool) -> None:
 
 
 def two_matters(world: World) -> tuple[str, str]:
-    one = a_matter(world, QUOTED, Speaker(person=world.wang), public=True)
-    two = a_matter(world, PRIVATE, Speaker(person=world.li))
-    delivered(world, one, one, solved=True)
-    return one, two
+    quoted_matter = a_matter(world, QUOTED, Speaker(person=world.wang), public=True)
+    private_matter = a_matter(world, PRIVATE, Speaker(person=world.li))
+    delivered(world, quoted_matter, quoted_matter, solved=True)
+    return quoted_matter, private_matter
 
 
 def published(world: World) -> tuple[Brief, tuple[str, str]]:
     numbers = two_matters(world)
-    made = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7))
-    number = made.thread.number
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7))
+    number = draft.thread.number
     brief.add_matters_to_brief(number=number, matters=numbers, by=deputy(world))
     return brief.publish_brief(number=number, by=deputy(world), now=later(days=8)), numbers

@@ -28,10 +28,10 @@ AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
 def test_briefs_and_the_month(s: Scene) -> None:
     author = s.party("author", deputy(s.world))
     place = s.world.gh
-    matters = [a_matter(s.world, "灯坏了", Speaker(person=one)) for one in (s.world.wang, s.world.li)]
-    row = s.do(brief.create_brief, asking=ASKING, place=place, by=author)
-    do = partial(s.do, number=row.thread.number, by=author)
-    do(brief.update_brief_text, asking=replace(ASKING, title="楼道灯"), version=row.version)
+    matters = [a_matter(s.world, "灯坏了", Speaker(person=person)) for person in (s.world.wang, s.world.li)]
+    draft = s.do(brief.create_brief, asking=ASKING, place=place, by=author)
+    do = partial(s.do, number=draft.thread.number, by=author)
+    do(brief.update_brief_text, asking=replace(ASKING, title="楼道灯"), version=draft.version)
     do(brief.add_matters_to_brief, matters=matters)
     do(brief.remove_matter_from_brief, matter=matters[1])
     do(brief.publish_brief)

@@ -23,15 +23,15 @@ DIFFERS = "公布后被修改：标题、主送单位、建议内容、数据或
 
 
 def found() -> list[tuple[str, str]]:
-    return [(one.where, one.what) for one in checks.run_integrity_checks()]
+    return [(finding.where, finding.what) for finding in checks.run_integrity_checks()]
 
 
 @pytest.fixture
 @prebuilt
 def one(world: World) -> Brief:
-    row, _numbers = published(world)
+    new_brief, _numbers = published(world)
     assert not found()
-    return row
+    return new_brief
 
 
 @pytest.mark.parametrize("column", ["title", "asked", "ask", "place_path"])
@@ -48,24 +48,28 @@ def test_one_digit_of_a_figure_is_found(one: Brief) -> None:
 
 
 def test_a_cited_entry_that_is_not_there_or_another_is_named(one: Brief) -> None:
-    counted = json.loads(one.figures)
-    first, second = counted["cited"]
-    changed: list[tuple[list[object], str]] = [
+    figures = json.loads(one.figures)
+    first, second = figures["cited"]
+    tampered_citations: list[tuple[list[object], str]] = [
         ([first[0], 9999, first[2]], f"引用的台账第 9999 条（{first[0]}）已丢失"),
         ([first[0], second[1], first[2]], f"引用的台账第 {second[1]} 条（{first[0]}）与公布时不一致"),
         ([first[0], first[1], "0" * 64], f"引用的台账第 {first[1]} 条（{first[0]}）与公布时不一致"),
     ]
-    for row, what in changed:
-        Brief.objects.filter(pk=one.pk).update(figures=canon.to_canonical_json({**counted, "cited": [row, second]}))
-        assert (one.thread.number, what) in found()
+    for citation, message in tampered_citations:
+        Brief.objects.filter(pk=one.pk).update(
+            figures=canon.to_canonical_json({**figures, "cited": [citation, second]})
+        )
+        assert (one.thread.number, message) in found()
+
     entry = Entry.objects.get(seq=first[1])
+
     assert (entry.thread.number, entry.hash) == (first[0], first[2])
     assert entry == Entry.objects.filter(thread__number=first[0], seq__lte=one.thread.entries.last().seq).last()
 
 
 def test_another_matter_as_evidence_is_found(world: World, one: Brief) -> None:
-    third = a_matter(world, "灯", Speaker(person=world.li))
-    one.matters.add(Matter.objects.get(thread__number=third))
+    third_matter = a_matter(world, "灯", Speaker(person=world.li))
+    one.matters.add(Matter.objects.get(thread__number=third_matter))
     assert found() == [(one.thread.number, "依据事项与公布时不一致")]
 
 
@@ -85,9 +89,13 @@ def test_head_state_and_figures_belong_together(one: Brief, change: dict[str, st
 
 def test_one_character_of_an_answer_is_found(one: Brief, world: World) -> None:
     number = one.thread.number
-    at = later(days=9)
-    brief.record_brief_answer(number=number, text="已列入明年", on=to_local_date(at), by=deputy(world), now=at)
+    answered_at = later(days=9)
+    brief.record_brief_answer(
+        number=number, text="已列入明年", on=to_local_date(answered_at), by=deputy(world), now=answered_at
+    )
+
     assert not found()
+
     Brief.objects.filter(pk=one.pk).update(answer="已列入后年")
     assert found() == [(number, "答复与台账不一致")]
 

@@ -1,4 +1,4 @@
-"""Briefs: figures are counted, each is exactly its rows, nobody is quoted against her will, a deputy does only this."""
+"""Briefs: every figure matches its rows, nobody is quoted without consent, and a deputy can do nothing else."""
 
 from __future__ import annotations
 
@@ -51,19 +51,20 @@ def page_of(one: Brief) -> str:
 
 
 def test_figures_are_counted_from_the_rows(world: World) -> None:
-    one, _numbers = published(world)
-    found = compute_brief_evidence(one, now=later(days=8))
-    assert found.figures == one.counted["figures"] == {
+    published_brief, _numbers = published(world)
+    evidence = compute_brief_evidence(published_brief, now=later(days=8))
+
+    assert evidence.figures == published_brief.counted["figures"] == {
         "matters": 2, "voices": 2, "people": 2, "nameless": 0, "promised": 1, "delivered": 1, "late": 1, "dropped": 0,
         "solved": 1, "not_solved": 0, "unjudged": 0, "running": 1,
     }  # fmt: skip
-    assert [event.what for event in found.events] == ["heard", "promised", "delivered", "judged"]
-    assert [(rate.good, rate.n, rate.silent) for rate in found.three] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
-    assert [(name, n) for _path, name, n in found.places] == [("桂花新村社区", 2)]
+    assert [event.what for event in evidence.events] == ["heard", "promised", "delivered", "judged"]
+    assert [(rate.good, rate.n, rate.silent) for rate in evidence.three] == [(1, 2, 1), (1, 1, 0), (1, 1, 0)]
+    assert [(name, count) for _path, name, count in evidence.places] == [("桂花新村社区", 2)]
 
 
 def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: World) -> None:
-    one, (first, _second) = published(world)
+    published_brief, (first_matter, _second) = published(world)
     names = ("solved", "not_solved", "unjudged", "running")
     expected = {
         RoundResult.SOLVED: [1, 0, 0, 1],
@@ -74,53 +75,68 @@ def test_a_round_that_was_explained_or_broke_again_counts_as_not_solved(world: W
         RoundResult.MERGED: [0, 0, 0, 1],
     }
     for result, figures in expected.items():
-        Round.objects.filter(matter__thread__number=first).update(result=result)
-        found = compute_brief_evidence(one, now=later(days=8)).figures
-        assert [found[name] for name in names] == figures, result
+        Round.objects.filter(matter__thread__number=first_matter).update(result=result)
+        counted_figures = compute_brief_evidence(published_brief, now=later(days=8)).figures
+        assert [counted_figures[name] for name in names] == figures, result
 
 
 def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
-    one, numbers = published(world)
+    published_brief, numbers = published(world)
     intake.record_voice(by=world.worker, now=later(), words="也不亮", channel="box", place=world.gh)
-    nameless = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
+    anonymous_slip = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
     linking.link_voice_to_matter(
-        voice=nameless.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9)
+        voice=anonymous_slip.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9)
     )
-    found = compute_brief_evidence(one, now=later(days=9))
-    assert (found.figures["voices"], found.figures["people"], found.figures["nameless"]) == (3, 2, 1)
+    evidence = compute_brief_evidence(published_brief, now=later(days=9))
+
+    assert (evidence.figures["voices"], evidence.figures["people"], evidence.figures["nameless"]) == (3, 2, 1)
+
     for name in COUNTS:
-        assert list_records_behind_brief_figure(one, name).count() == found.figures[name], name
-        shown = Client().get(reverse("reports:brief_rows", args=[one.thread.number, name])).content.decode()
-        assert shown.count('<th scope="row">') == found.figures[name], name
-    for which, rate in found.three.list_rates_with_kinds():
+        assert list_records_behind_brief_figure(published_brief, name).count() == evidence.figures[name], name
+        rows_page = (
+            Client().get(reverse("reports:brief_rows", args=[published_brief.thread.number, name])).content.decode()
+        )
+        assert rows_page.count('<th scope="row">') == evidence.figures[name], name
+
+    for rate_kind, rate in evidence.three.list_rates_with_kinds():
         counts = {"good": rate.good, "all": rate.n, "silent": rate.silent, "rest": rate.n - rate.good}
         assert {
-            part: list_rounds_behind_brief_rate(one, which, part, now=later(days=9)).count() for part in PARTS
+            part: list_rounds_behind_brief_rate(published_brief, rate_kind, part, now=later(days=9)).count()
+            for part in PARTS
         } == counts
 
 
 def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None:
-    one, numbers = published(world)
-    assert "公布时为" not in page_of(one)
-    other = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
-    linking.link_voice_to_matter(voice=other.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9))
-    assert "共收到反映 3 次（公布时为 2）" in page_of(one)
-    assert "身份未确认的反映 1 次（公布时为 0）" in page_of(one)
-    changed = [
-        (row.name, row.then, row.now) for row in compute_brief_evidence(one, now=later(days=9)).compared if row.changed
+    published_brief, numbers = published(world)
+
+    assert "公布时为" not in page_of(published_brief)
+
+    other_slip = intake.record_voice(by=world.worker, now=later(), words="没有灯", channel="box", place=world.gh)
+    linking.link_voice_to_matter(
+        voice=other_slip.voice.thread.number, matter=numbers[1], by=world.worker, now=later(days=9)
+    )
+    assert "共收到反映 3 次（公布时为 2）" in page_of(published_brief)
+    assert "身份未确认的反映 1 次（公布时为 0）" in page_of(published_brief)
+
+    changed_figures = [
+        (row.name, row.then, row.now)
+        for row in compute_brief_evidence(published_brief, now=later(days=9)).compared
+        if row.changed
     ]
-    assert changed == [("voices", 2, 3), ("nameless", 0, 1)]
+    assert changed_figures == [("voices", 2, 3), ("nameless", 0, 1)]
 
 
 def test_quoted_is_who_agrees_and_only_as_long_as_she_does(world: World) -> None:
-    one, numbers = published(world)
-    assert QUOTED in page_of(one)
-    assert PRIVATE not in page_of(one)
+    published_brief, numbers = published(world)
+
+    assert QUOTED in page_of(published_brief)
+    assert PRIVATE not in page_of(published_brief)
+
     intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
-    assert QUOTED not in page_of(one)
-    assert not compute_brief_evidence(one, now=later(days=9)).quotes
-    assert QUOTED not in one.figures + "".join(
-        Entry.objects.filter(thread=one.thread).values_list("payload", flat=True)
+    assert QUOTED not in page_of(published_brief)
+    assert not compute_brief_evidence(published_brief, now=later(days=9)).quotes
+    assert QUOTED not in published_brief.figures + "".join(
+        Entry.objects.filter(thread=published_brief.thread).values_list("payload", flat=True)
     )
 
 
@@ -129,95 +145,117 @@ def words_of(html: str) -> str:
 
 
 def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(world: World) -> None:
-    one, _numbers = published(world)
-    told = build_brief_sentences(one, compute_brief_evidence(one, now=later(days=8)))
-    assert [sentence.figure + " " + sentence.words for sentence in told] == [
+    published_brief, _numbers = published(world)
+    sentences = build_brief_sentences(published_brief, compute_brief_evidence(published_brief, now=later(days=8)))
+
+    assert [sentence.figure + " " + sentence.words for sentence in sentences] == [
         "2 件事项，共收到反映 2 次，来自 2 位已登记的居民，最早反映于 2026年3月2日。",
         "1 次承诺办理，办结 1 次，逾期办结 1 次。",
         "1 次评为已解决，有评价的共 1 次（样本过少，不计比例），办理中 1 次。",
         "1 次按时答复，应答复的共 2 次（样本过少，不计比例），始终未答复 1 次。",
         "1 次获过半数满意，有满意度评价的共 1 次（样本过少，不计比例）。",
     ]
-    page = page_of(one)
-    for clause in (part for sentence in told for part in sentence.parts):
-        address = reverse("reports:brief_rows", args=[one.thread.number, clause.what])
+
+    page = page_of(published_brief)
+    for clause in (part for sentence in sentences for part in sentence.parts):
+        address = reverse("reports:brief_rows", args=[published_brief.thread.number, clause.what])
         assert f'href="{address}"' in page
         assert Client().get(address).content.decode().count('<th scope="row">') == clause.n, clause
 
 
 def test_places_months_and_categories_lead_to_exactly_theirs(world: World) -> None:
-    one, _numbers = published(world)
-    page = page_of(one)
+    published_brief, _numbers = published(world)
+    page = page_of(published_brief)
     bars = re.findall(r'<li><a href="([^"]+)"><span class="bars__label">([^<]+)</span>.*?<b>(\d+)', page)
-    assert [(label, n) for _to, label, n in bars] == [("桂花新村社区", "2"), ("2026年3月", "2")]
-    for to, _label, n in bars:
-        shown = Client().get(to.replace("&amp;", "&")).content.decode()
-        assert shown.count('<th scope="row">') == int(n), to
-    other = reverse("reports:brief_rows", args=[one.thread.number, "matters"])
-    assert Client().get(f"{other}?place=BG/YX/").content.decode().count('<th scope="row">') == 0
-    assert Client().get(f"{other}?place=BG/GH/3/").status_code == 404
+
+    assert [(label, count) for _url, label, count in bars] == [("桂花新村社区", "2"), ("2026年3月", "2")]
+
+    for url, _label, count in bars:
+        rows_page = Client().get(url.replace("&amp;", "&")).content.decode()
+        assert rows_page.count('<th scope="row">') == int(count), url
+
+    matters_url = reverse("reports:brief_rows", args=[published_brief.thread.number, "matters"])
+    assert Client().get(f"{matters_url}?place=BG/YX/").content.decode().count('<th scope="row">') == 0
+    assert Client().get(f"{matters_url}?place=BG/GH/3/").status_code == 404
 
 
 def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    one, numbers = published(world)
+    published_brief, numbers = published(world)
     sheets: list[typeset.Brief] = []
-    real = typeset.sheet
-    monkeypatch.setattr(typeset, "sheet", lambda name, piece: sheets.append(piece) or real(name, piece))
-    address = reverse("reports:brief_pdf", args=[one.thread.number])
+    real_sheet = typeset.sheet
+    monkeypatch.setattr(typeset, "sheet", lambda name, piece: sheets.append(piece) or real_sheet(name, piece))
+    address = reverse("reports:brief_pdf", args=[published_brief.thread.number])
+
     assert Client().get(address).content.startswith(b"%PDF")
+
     intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     Client().get(address)
-    first = {section.way: section.rows for section in sheets[0].sections}
-    assert [row[0] for row in first["quotes"]] == [QUOTED]
+    first_sections = {section.way: section.rows for section in sheets[0].sections}
+    assert [row[0] for row in first_sections["quotes"]] == [QUOTED]
     assert "quotes" not in {section.way for section in sheets[1].sections}
-    assert len(first["matters"]) == 2
-    page = words_of(page_of(one))
-    for figure, words in first["figures"]:
+    assert len(first_sections["matters"]) == 2
+
+    page = words_of(page_of(published_brief))
+    for figure, words in first_sections["figures"]:
         assert words_of(figure + words) in page
-    assert sheets[0].link == f"http://testserver/briefs/{one.thread.number}/"
+    assert sheets[0].link == f"http://testserver/briefs/{published_brief.thread.number}/"
 
 
 def test_what_is_done_and_not_yet_judged_is_not_said_to_be_under_way(world: World) -> None:
     number = a_matter(world, QUOTED, Speaker(person=world.wang))
     done(world, number)
-    made = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later(days=7)).thread.number
-    brief.add_matters_to_brief(number=made, matters=[number], by=deputy(world))
-    one = brief.publish_brief(number=made, by=deputy(world), now=later(days=7))
+    brief_number = brief.create_brief(
+        asking=ASKING, place=world.street, by=deputy(world), now=later(days=7)
+    ).thread.number
+    brief.add_matters_to_brief(number=brief_number, matters=[number], by=deputy(world))
+    published_brief = brief.publish_brief(number=brief_number, by=deputy(world), now=later(days=7))
     sheet = build_brief_document(
-        one, compute_brief_evidence(one, now=later(days=7)), link="https://street.example/", now=later(days=7)
+        published_brief,
+        compute_brief_evidence(published_brief, now=later(days=7)),
+        link="https://street.example/",
+        now=later(days=7),
     )
-    [tried] = [section.rows for section in sheet.sections if section.way == "tried"]
-    assert tried[0][1].endswith("办结；待反映人评价。")
-    assert "<span>待反映人评价</span>" in page_of(one)
+    [tried_rows] = [section.rows for section in sheet.sections if section.way == "tried"]
+
+    assert tried_rows[0][1].endswith("办结；待反映人评价。")
+    assert "<span>待反映人评价</span>" in page_of(published_brief)
     assert "满意" not in "".join(
-        told.words for told in build_brief_sentences(one, compute_brief_evidence(one, now=later(days=7)))
+        sentence.words
+        for sentence in build_brief_sentences(
+            published_brief, compute_brief_evidence(published_brief, now=later(days=7))
+        )
     )
 
 
 def test_it_says_how_long_it_has_waited_for_an_answer(world: World) -> None:
-    one, _numbers = published(world)
-    one.published_at = timezone.now() - timedelta(days=11)
-    one.save(update_fields=["published_at"])
-    assert "已公布 11 天，尚未收到答复。" in page_of(one)
+    published_brief, _numbers = published(world)
+    published_brief.published_at = timezone.now() - timedelta(days=11)
+    published_brief.save(update_fields=["published_at"])
+
+    assert "已公布 11 天，尚未收到答复。" in page_of(published_brief)
 
 
 def test_a_brief_is_read_in_a_fixed_number_of_questions(world: World) -> None:
-    one, _numbers = published(world)
-    page_of(one)
+    published_brief, _numbers = published(world)
+    page_of(published_brief)
     with no_query_per_row():
-        page_of(one)
+        page_of(published_brief)
 
 
 def test_a_draft_is_seen_by_its_writer_and_the_office_alone(world: World) -> None:
-    made = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later())
-    number = made.thread.number
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=deputy(world), now=later())
+    number = draft.thread.number
+
     assert Client().get(reverse("reports:brief", args=[number])).status_code == 404
+
     stranger = hired("deputy-2", "deputy", world)
     assert stranger.get(reverse("reports:brief_desk", args=[number])).status_code == 404
+
     office = hired("office-2", "office", world)
     assert office.get(reverse("reports:brief_desk", args=[number])).status_code == 200
+
     for by in (world.worker, world.unit):
         with pytest.raises(Http404):
             brief.publish_brief(number=number, by=by, now=later())
@@ -228,76 +266,97 @@ def test_a_draft_is_seen_by_its_writer_and_the_office_alone(world: World) -> Non
 def test_a_deputy_composes_with_filters_and_ticks_and_opens_nothing_else(world: World) -> None:
     numbers = two_matters(world)
     client = hired("deputy-1", "deputy", world)
-    words = {"title": "灯", "asked": "区住建局", "ask": "换灯", "place": "BG/", "key": "k-1"}
-    made = client.post(reverse("reports:briefs_desk"), words)
-    assert made.status_code == 302
-    listed = client.get(made["Location"] + "?category=shared&place=BG/GH/").content.decode()
-    assert set(re.findall(r'name="matter" value="([^"]+)"', listed)) == set(numbers)
-    client.post(made["Location"], {"matter": list(numbers)})
-    one = Brief.objects.get()
-    client.post(reverse("reports:brief_do", args=[one.thread.number, "drop"]), {"matter": numbers[1]})
-    client.post(reverse("reports:brief_do", args=[one.thread.number, "publish"]))
-    one.refresh_from_db()
-    assert (one.state, one.counted["matters"]) == ("published", [numbers[0]])
-    for closed in ("reports:office", "voice:desk", "voice:pile", "people:list", "reports:topics"):
-        assert client.get(reverse(closed)).status_code == 404, closed
+    form_values = {"title": "灯", "asked": "区住建局", "ask": "换灯", "place": "BG/", "key": "k-1"}
+    response = client.post(reverse("reports:briefs_desk"), form_values)
+
+    assert response.status_code == 302
+
+    desk_page = client.get(response["Location"] + "?category=shared&place=BG/GH/").content.decode()
+    assert set(re.findall(r'name="matter" value="([^"]+)"', desk_page)) == set(numbers)
+
+    client.post(response["Location"], {"matter": list(numbers)})
+    published_brief = Brief.objects.get()
+    client.post(reverse("reports:brief_do", args=[published_brief.thread.number, "drop"]), {"matter": numbers[1]})
+    client.post(reverse("reports:brief_do", args=[published_brief.thread.number, "publish"]))
+    published_brief.refresh_from_db()
+    assert (published_brief.state, published_brief.counted["matters"]) == ("published", [numbers[0]])
+    for forbidden_view in ("reports:office", "voice:desk", "voice:pile", "people:list", "reports:topics"):
+        assert client.get(reverse(forbidden_view)).status_code == 404, forbidden_view
     assert client.get(reverse("voice:voice_desk", args=[numbers[1]])).status_code == 404
 
 
 def test_answered_once_with_the_day(world: World) -> None:
-    one, _numbers = published(world)
-    number = one.thread.number
+    published_brief, _numbers = published(world)
+    number = published_brief.thread.number
     day = to_local_date(later(days=9))
-    for on in (to_local_date(later(days=7)), to_local_date(later(days=12))):
+    for invalid_day in (to_local_date(later(days=7)), to_local_date(later(days=12))):
         with pytest.raises(Refusal):
-            brief.record_brief_answer(number=number, text="已列入", on=on, by=deputy(world), now=later(days=10))
+            brief.record_brief_answer(
+                number=number, text="已列入", on=invalid_day, by=deputy(world), now=later(days=10)
+            )
+
     brief.record_brief_answer(number=number, text="已列入明年计划", on=day, by=deputy(world), now=later(days=10))
-    assert "已列入明年计划" in page_of(one)
+
+    assert "已列入明年计划" in page_of(published_brief)
+
     with pytest.raises(Refusal):
         brief.record_brief_answer(number=number, text="又答", on=day, by=deputy(world), now=later(days=10))
-    verbs = list(Entry.objects.filter(thread=one.thread).order_by("seq").values_list("verb", flat=True))
+
+    verbs = list(Entry.objects.filter(thread=published_brief.thread).order_by("seq").values_list("verb", flat=True))
     assert verbs == ["brief_made", "brief_published", "brief_answered"]
 
 
 def test_nothing_is_published_without_matters_or_words(world: World) -> None:
     with pytest.raises(Refusal):
         brief.create_brief(asking=BriefText(" ", "谁", "什么"), place=world.street, by=world.clerk, now=later())
-    made = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
-    again = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
-    assert again.pk == made.pk
+
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
+    repeated_draft = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later(), key="k")
+
+    assert repeated_draft.pk == draft.pk
+
     with pytest.raises(Refusal):
-        brief.publish_brief(number=made.thread.number, by=world.clerk, now=later())
+        brief.publish_brief(number=draft.thread.number, by=world.clerk, now=later())
 
 
 def test_two_who_write_at_once_do_not_overwrite_each_other(world: World) -> None:
-    made = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later())
-    number = made.thread.number
+    draft = brief.create_brief(asking=ASKING, place=world.street, by=world.clerk, now=later())
+    number = draft.thread.number
     brief.update_brief_text(number=number, asking=BriefText("甲", "乙", "丙"), version=1, by=world.clerk, now=later())
     with pytest.raises(Changed):
         brief.update_brief_text(number=number, asking=ASKING, version=1, by=world.clerk, now=later())
+
     client = hired("office-3", "office", world)
-    words = {"title": "打好的字", "asked": "乙", "ask": "丙", "version": 1, "key": "x"}
-    refused = client.post(reverse("reports:brief_desk", args=[number]), words)
-    assert refused.status_code == 422
-    assert "打好的字" in refused.content.decode()
+    form_values = {"title": "打好的字", "asked": "乙", "ask": "丙", "version": 1, "key": "x"}
+    response = client.post(reverse("reports:brief_desk", args=[number]), form_values)
+
+    assert response.status_code == 422
+    assert "打好的字" in response.content.decode()
 
 
 def test_what_is_published_stays_as_it_is(world: World) -> None:
-    one, numbers = published(world)
+    published_brief, numbers = published(world)
     third = a_matter(world, "灯", intake.ANONYMOUS)
     with pytest.raises(Refusal):
-        brief.add_matters_to_brief(number=one.thread.number, matters=[third], by=deputy(world))
+        brief.add_matters_to_brief(number=published_brief.thread.number, matters=[third], by=deputy(world))
     with pytest.raises(Refusal):
-        brief.remove_matter_from_brief(number=one.thread.number, matter=numbers[0], by=deputy(world))
+        brief.remove_matter_from_brief(number=published_brief.thread.number, matter=numbers[0], by=deputy(world))
     with pytest.raises(Refusal):
-        brief.publish_brief(number=one.thread.number, by=deputy(world), now=later(days=9))
+        brief.publish_brief(number=published_brief.thread.number, by=deputy(world), now=later(days=9))
 
 
 def test_first_heard_names_the_matter_of_the_earliest_voice(world: World) -> None:
-    one, (_first, second) = published(world)
-    early = intake.record_voice(
+    published_brief, (_first, second_matter) = published(world)
+    early_slip = intake.record_voice(
         by=world.worker, now=later(days=9), heard_at=later(days=-2), words="没有灯", channel="box", place=world.gh
     )
-    linking.link_voice_to_matter(voice=early.voice.thread.number, matter=second, by=world.worker, now=later(days=9))
-    heard = compute_brief_evidence(one, now=later(days=9)).events[0]
-    assert (heard.what, heard.day, heard.matter.thread.number) == ("heard", to_local_date(later(days=-2)), second)
+    linking.link_voice_to_matter(
+        voice=early_slip.voice.thread.number, matter=second_matter, by=world.worker, now=later(days=9)
+    )
+    first_event = compute_brief_evidence(published_brief, now=later(days=9)).events[0]
+
+    assert (first_event.what, first_event.day, first_event.matter.thread.number) == (
+        "heard",
+        to_local_date(later(days=-2)),
+        second_matter,
+    )

@@ -21,11 +21,12 @@ def record_request(world: World, words: str) -> str:
 
 def test_a_petition_is_not_listed_for_a_secretary_who_stands_aside(db: None) -> None:
     world = build()
-    ordinary = record_request(world, "灯不亮")
-    petition = record_request(world, "反映书记的问题")
-    voice = Voice.objects.get(thread__number=petition)
+    ordinary_number = record_request(world, "灯不亮")
+    petition_number = record_request(world, "反映书记的问题")
+    voice = Voice.objects.get(thread__number=petition_number)
     Petition.objects.create(voice=voice, stage=Petition.Stage.RECEIVED, aside=world.colleague.ref)
     grant_role(Login.objects.get(username="gh-colleague"), role="secretary", place=world.gh, by=SYSTEM, now=NOON)
     secretary = signed_in("gh-colleague", None, world.gh)
     page = secretary.get(reverse("reports:month_rows", args=["2026-03", "heard"])).content.decode()
-    assert (ordinary in page, petition in page) == (True, False)
+
+    assert (ordinary_number in page, petition_number in page) == (True, False)

@@ -18,38 +18,44 @@ def town(seed: int, *, english: bool) -> list[MapCommunity]:
         MapCommunity(
             f"BG/{area.plan.code}/",
             area.plan.name_en if english else area.plan.name,
-            n,
+            index,
             "/rows/",
             neighbourhood.format_geojson_polygon(area.outline),
         )
-        for n, area in enumerate(layout.generate_town_layout(seed).areas)
+        for index, area in enumerate(layout.generate_town_layout(seed).areas)
     ]
 
 
 @pytest.mark.parametrize("english", [False, True])
 @pytest.mark.parametrize("seed", range(6))
 def test_names_and_marks_do_not_lie_on_each_other(seed: int, *, english: bool) -> None:
-    drawn = lay_out_community_map(town(seed, english=english), MARKS)
-    assert len(drawn.areas) == 15
-    for one, other in combinations(drawn.areas, 2):
-        assert not do_boxes_overlap(one.box, other.box), (one.name, other.name)
-    assert [mark.number for mark in drawn.marks] == [1, 2, 3, 4]
-    circles = [(mark.x - RADIUS, mark.y - RADIUS, mark.x + RADIUS, mark.y + RADIUS) for mark in drawn.marks]
+    drawing = lay_out_community_map(town(seed, english=english), MARKS)
+
+    assert len(drawing.areas) == 15
+    for area, other_area in combinations(drawing.areas, 2):
+        assert not do_boxes_overlap(area.box, other_area.box), (area.name, other_area.name)
+    assert [mark.number for mark in drawing.marks] == [1, 2, 3, 4]
+
+    circles = [(mark.x - RADIUS, mark.y - RADIUS, mark.x + RADIUS, mark.y + RADIUS) for mark in drawing.marks]
     for circle in circles:
-        assert not any(do_boxes_overlap(circle, area.box) for area in drawn.areas)
+        assert not any(do_boxes_overlap(circle, area.box) for area in drawing.areas)
         assert 0 <= circle[0] < circle[2] <= WIDTH
-        assert 0 <= circle[1] < circle[3] <= drawn.height
-    assert not any(do_boxes_overlap(one, other) for one, other in combinations(circles, 2))
+        assert 0 <= circle[1] < circle[3] <= drawing.height
+    assert not any(
+        do_boxes_overlap(first_circle, second_circle) for first_circle, second_circle in combinations(circles, 2)
+    )
 
 
 def test_the_names_are_whole_and_the_darkest_has_the_most() -> None:
-    drawn = lay_out_community_map(town(1, english=True))
-    assert {" ".join(text for text, _y in area.lines) for area in drawn.areas} == {
-        area.name.removesuffix(" Community") for area in drawn.areas
+    drawing = lay_out_community_map(town(1, english=True))
+
+    assert {" ".join(text for text, _y in area.lines) for area in drawing.areas} == {
+        area.name.removesuffix(" Community") for area in drawing.areas
     }
-    by_figure = sorted(drawn.areas, key=lambda area: area.n)
+
+    by_figure = sorted(drawing.areas, key=lambda area: area.n)
     assert by_figure[0].colour != by_figure[-1].colour
-    assert len({area.colour for area in drawn.areas}) == 5
+    assert len({area.colour for area in drawing.areas}) == 5
 
 
 def test_without_shapes_nothing_is_drawn() -> None:

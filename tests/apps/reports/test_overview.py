@@ -32,9 +32,9 @@ def office(world: World, monkeypatch: pytest.MonkeyPatch) -> Client:
     now = later(days=4)
     monkeypatch.setattr("django.utils.timezone.now", lambda: now)
     two_matters(world)
-    late, soon = (a_matter(world, words, intake.ANONYMOUS) for words in ("灯一直不亮", "灯快不亮了"))
-    Matter.objects.filter(thread__number=late).update(due_at=later(days=1))
-    Matter.objects.filter(thread__number=soon).update(due_at=compute_week_end(now))
+    late_matter, due_soon_matter = (a_matter(world, words, intake.ANONYMOUS) for words in ("灯一直不亮", "灯快不亮了"))
+    Matter.objects.filter(thread__number=late_matter).update(due_at=later(days=1))
+    Matter.objects.filter(thread__number=due_soon_matter).update(due_at=compute_week_end(now))
     intake.record_voice(by=world.worker, now=later(days=1), words="路灯", channel="box", place=world.yx)
     return signed_in("office-1", "office", world.street)
 
@@ -52,73 +52,91 @@ def read_headline(page: str) -> dict[str, tuple[str, str]]:
 def read_figures(page: str) -> list[tuple[str, str]]:
     """Each link from a figure to a list, with the figure as it is shown."""
     links = lxml.html.fromstring(page).xpath("//main//a[b or parent::td]")
-    shown = [(link.get("href"), link.findtext("b") or "".join(link.xpath("text()"))) for link in links]
-    return [(address, figure) for address, figure in shown if address.startswith(LISTS)]
+    figures = [(link.get("href"), link.findtext("b") or "".join(link.xpath("text()"))) for link in links]
+    return [(address, figure) for address, figure in figures if address.startswith(LISTS)]
 
 
 def count_rows(client: Client, address: str) -> int:
-    answer = client.get(address, follow=True)
-    assert answer.status_code == 200, address
-    assert 'id="errors"' not in answer.text, address
-    return len(lxml.html.fromstring(answer.text).xpath("//table[contains(@class, 'table--cards')]/tbody/tr"))
+    response = client.get(address, follow=True)
+    assert response.status_code == 200, address
+    assert 'id="errors"' not in response.text, address
+
+    return len(lxml.html.fromstring(response.text).xpath("//table[contains(@class, 'table--cards')]/tbody/tr"))
 
 
 def check_figures(client: Client, address: str) -> dict[str, str]:
     figures = read_figures(page_of(client, address))
+
     assert len(dict(figures)) == len(set(figures)), "the same rows show the same figure everywhere"
-    for link, shown in dict(figures).items():
-        good, share, n = shown.replace("—", "0/0").rpartition("/")
-        assert count_rows(client, link) == int(n), link
-        if share:
-            kept = link.replace("/due/", "/on-time/").replace("/judged/", "/solved/")
-            assert count_rows(client, kept) == int(good), kept
+
+    for link, figure_text in dict(figures).items():
+        # A figure is a count ("3") or a share ("1/3"); a dash stands for 0/0.
+        numerator, slash, total = figure_text.replace("—", "0/0").rpartition("/")
+        assert count_rows(client, link) == int(total), link
+        if slash:
+            numerator_link = link.replace("/due/", "/on-time/").replace("/judged/", "/solved/")
+            assert count_rows(client, numerator_link) == int(numerator), numerator_link
+
     return dict(figures)
 
 
 def test_every_figure_of_the_office_leads_to_exactly_its_rows(office: Client) -> None:
-    found = check_figures(office, "/office/")
-    assert found["/desk/matters/?state=late"] == "1"
-    assert found["/desk/matters/?state=week"] == "1"
-    assert found["/desk/matters/?state=running&place=BG%2FGH%2F"] == "3"
-    assert found["/desk/matters/?from=2025-04-01&to=2026-03-31"] == "4"
-    assert found["/office/month/2026-03/rows/heard/?place=&key=counter"] == "4"
-    assert found["/office/month/2026-03/rows/heard/?place=&key=box"] == "1"
-    assert found["/desk/voices/"] == "1"
-    assert len(found) > 55
+    figures = check_figures(office, "/office/")
+
+    assert figures["/desk/matters/?state=late"] == "1"
+    assert figures["/desk/matters/?state=week"] == "1"
+    assert figures["/desk/matters/?state=running&place=BG%2FGH%2F"] == "3"
+    assert figures["/desk/matters/?from=2025-04-01&to=2026-03-31"] == "4"
+    assert figures["/office/month/2026-03/rows/heard/?place=&key=counter"] == "4"
+    assert figures["/office/month/2026-03/rows/heard/?place=&key=box"] == "1"
+    assert figures["/desk/voices/"] == "1"
+    assert len(figures) > 55
 
 
 def test_a_secretary_sees_her_own_community_by_category(world: World, office: Client) -> None:
     secretary = sign_in_secretary(world.gh)
-    found = check_figures(secretary, "/office/community/?span=1")
-    assert found["/desk/matters/?state=running&place=BG%2FGH%2F&category=shared"] == "3"
-    assert found["/desk/voices/?place=BG%2FGH%2F"] == "0"
-    neighbour = sign_in_secretary(world.yx)
-    assert read_headline(page_of(neighbour, "/office/community/"))["在办"][0] == "0"
-    assert count_rows(neighbour, "/office/rows/delivered/") == 0
-    for closed in ("/office/", "/office/community/?place=BG/GH/", "/office/community/?place=BG/", "/office/rows/x/"):
-        assert neighbour.get(closed).status_code == 404
+    figures = check_figures(secretary, "/office/community/?span=1")
+
+    assert figures["/desk/matters/?state=running&place=BG%2FGH%2F&category=shared"] == "3"
+    assert figures["/desk/voices/?place=BG%2FGH%2F"] == "0"
+
+    other_secretary = sign_in_secretary(world.yx)
+    assert read_headline(page_of(other_secretary, "/office/community/"))["在办"][0] == "0"
+    assert count_rows(other_secretary, "/office/rows/delivered/") == 0
+    for forbidden_url in (
+        "/office/",
+        "/office/community/?place=BG/GH/",
+        "/office/community/?place=BG/",
+        "/office/rows/x/",
+    ):
+        assert other_secretary.get(forbidden_url).status_code == 404
     assert read_headline(page_of(office, "/office/community/?place=BG/GH/"))["在办"][0] == "3"
 
 
 def test_done_in_time_and_solved_are_counted_apart(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("django.utils.timezone.now", lambda: later(days=10))
-    numbers = [a_matter(world, f"第 {n} 盏灯", Speaker(person=world.wang)) for n in range(6)]
-    kept, missed, undone, not_due, merged, _open = numbers
-    delivered(world, kept, kept, solved=False)
+    numbers = [a_matter(world, f"第 {index} 盏灯", Speaker(person=world.wang)) for index in range(6)]
+    on_time, done_late, not_done, not_due, merged, _open = numbers
+    delivered(world, on_time, on_time, solved=False)
     Commitment.objects.update(due_on=later(days=5).date())
-    delivered(world, missed, missed, solved=True)
-    for number, due in ((undone, date(2026, 3, 6)), (not_due, date(2026, 3, 20))):
+    delivered(world, done_late, done_late, solved=True)
+    for number, due in ((not_done, date(2026, 3, 6)), (not_due, date(2026, 3, 20))):
         unit_actions.make_commitment(number=number, what="换灯", due=due, by=world.unit, now=later(hours=3))
+
     matter_merging.merge_matters(number=merged, into=not_due, by=world.worker, now=later(days=1), reason="同一盏")
     office = signed_in("office-1", "office", world.street)
     headline = read_headline(page_of(office))
+
     assert headline["受理事项"] == ("5", "本月 5")
     assert headline["按时办结率"] == ("1/3", "单位报告 1/3")
     assert headline["解决率"] == ("1/2", "居民确认 1/2")
-    listed = office.get("/office/rows/missed/").text
-    assert [number in listed for number in (kept, missed, undone, not_due)] == [False, True, True, False]
-    listed = office.get("/office/rows/solved/").text
-    assert [number in listed for number in (kept, missed)] == [False, True]
+
+    rows_page = office.get("/office/rows/missed/").text
+    assert [number in rows_page for number in (on_time, done_late, not_done, not_due)] == [False, True, True, False]
+
+    rows_page = office.get("/office/rows/solved/").text
+    assert [number in rows_page for number in (on_time, done_late)] == [False, True]
+
     check_figures(office, "/office/?span=3")
 
 
@@ -126,21 +144,25 @@ def test_a_month_begins_at_local_midnight(world: World, office: Client) -> None:
     first, second, *_rest = Matter.objects.order_by("pk")
     Matter.objects.filter(pk=first.pk).update(opened_at="2026-01-31T16:00:00Z")
     Matter.objects.filter(pk=second.pk).update(opened_at="2026-01-31T15:59:59Z")
-    found = dict(read_figures(page_of(office)))
+    figures = dict(read_figures(page_of(office)))
+
     for days in ("from=2026-01-01&to=2026-01-31", "from=2026-02-01&to=2026-02-28"):
-        assert (found[f"/desk/matters/?{days}"], count_rows(office, f"/desk/matters/?{days}")) == ("1", 1)
+        assert (figures[f"/desk/matters/?{days}"], count_rows(office, f"/desk/matters/?{days}")) == ("1", 1)
 
 
 def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, office: Client) -> None:
     Place.objects.update(lon_e7=None, lat_e7=None, shape="")
     page = page_of(office)
+
     assert "map__pin" not in page
     assert dict(read_figures(page))["/office/rows/pinned/?building=BG%2FGH%2F3%2F"] == "3", "a table stands in"
+
     Place.objects.filter(path="BG/GH/3/").update(lon_e7=1_201_000_000, lat_e7=301_000_000)
     Place.objects.filter(pk=world.door.pk).update(lon_e7=1_202_000_000, lat_e7=302_000_000)
     assert re.findall(r'points="([^"]+)"><title>([^<]+)', page_of(office)) == [
         ("250,140 258,154 242,154", "桂花新村社区 3 幢：在办 3，逾期 1")
     ]
+
     Matter.objects.update(category="care")
     page = page_of(office)
     assert "在办 3" not in page
@@ -150,8 +172,8 @@ def test_pins_stand_on_buildings_and_personal_matters_have_none(world: World, of
 def test_an_installation_without_any_matter_has_an_overview(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     for address in ("/office/", "/office/community/"):
-        shown = [figure for figure, _note in read_headline(page_of(office, address)).values()]
-        assert shown == ["0", "0", "0", "—", "—"]
+        figures = [figure for figure, _note in read_headline(page_of(office, address)).values()]
+        assert figures == ["0", "0", "0", "—", "—"]
 
 
 def test_the_former_list_leads_to_the_list_of_matters(office: Client) -> None:
@@ -162,35 +184,44 @@ def test_the_former_list_leads_to_the_list_of_matters(office: Client) -> None:
 def test_the_export_has_the_counts_behind_each_rate(office: Client) -> None:
     rows = list(csv.DictReader(io.StringIO(office.get("/office/?save=csv").content.decode("utf-8-sig"))))
     heads = ("社区 / 村", "受理", "在办", "逾期", "应办结", "按时办结", "有评价", "居民确认解决", "2026-03 受理")
+
     assert [rows[-1][head] for head in heads] == ["全街道", "4", "3", "1", "1", "0", "1", "1", "4"]
     assert rows[0]["社区 / 村"] == "桂花新村社区"
 
 
 def test_the_files_hold_the_figures_of_the_page(office: Client) -> None:
     page = page_of(office)
-    told = json.loads(office.get("/office/office.json").content)
+    json_report = json.loads(office.get("/office/office.json").content)
     rows = list(csv.DictReader(io.StringIO(office.get("/office/office.csv").content.decode("utf-8-sig"))))
-    assert [{key: str(value) for key, value in row.items()} for row in told["figures"]] == rows
-    late = [row["n"] for row in told["figures"] if row["what"] == "late" and not row["place"]]
-    assert read_headline(page)["逾期"][0] == str(late[0])
-    channels = {row["key"]: row["n"] for row in told["figures"] if row["what"] == "heard" and not row["place"]}
+
+    assert [{key: str(value) for key, value in row.items()} for row in json_report["figures"]] == rows
+
+    late_counts = [row["n"] for row in json_report["figures"] if row["what"] == "late" and not row["place"]]
+    assert read_headline(page)["逾期"][0] == str(late_counts[0])
+
+    channels = {row["key"]: row["n"] for row in json_report["figures"] if row["what"] == "heard" and not row["place"]}
     assert channels == {"counter": 4, "box": 1}
     assert sum(channels.values()) == Voice.objects.count()
-    assert told["window"] == ["2026-01", "2026-02", "2026-03"]
-    assert {row["what"] for row in told["figures"] if row["section"] == "rates"} == {"answered", "solved", "satisfied"}
+    assert json_report["window"] == ["2026-01", "2026-02", "2026-03"]
+    assert {row["what"] for row in json_report["figures"] if row["section"] == "rates"} == {
+        "answered",
+        "solved",
+        "satisfied",
+    }
 
 
 def test_it_asks_a_fixed_number_of_questions(world: World, office: Client) -> None:
-    for _more in range(2):
+    for _round in range(2):
         office.get("/office/")
-        cache_of_settings = "mulin.rate-rules"
-        kept = cache.get(cache_of_settings)
+        rules_cache_key = "mulin.rate-rules"
+        cached_rules = cache.get(rules_cache_key)
         page_of(office)
-        cache.set(cache_of_settings, kept)
+        cache.set(rules_cache_key, cached_rules)
         with no_query_per_row():
             office.get("/office/")
-        for n in range(6):
-            a_matter(world, f"第 {n} 盏灯", intake.ANONYMOUS)
+
+        for index in range(6):
+            a_matter(world, f"第 {index} 盏灯", intake.ANONYMOUS)
 
 
 def test_what_happens_is_counted_at_once(world: World, office: Client) -> None:
@@ -207,6 +238,7 @@ def test_the_pile_narrows_to_a_community(world: World, office: Client) -> None:
 
 def test_only_the_office(world: World, office: Client) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
+
     for address in (
         "/office/",
         "/office/list/",

@@ -28,14 +28,23 @@ STINK = ["垃圾站的臭味太大，天热开不了窗", "垃圾站臭味熏人
 def gather(now: datetime = NOON) -> None:
     jobs.enqueue_job(topics.JOB_NAME, by=SYSTEM, now=now)
     job = run_next_job(lambda: now)
+
     assert job is not None
+
     job.refresh_from_db()
     assert (job.state, job.failure) == ("done", "")
 
 
-def say(world: World, words: str, speaker: Speaker, **more: object) -> Voice:
-    given = {"by": world.worker, "now": NOON, "channel": "counter", "place": world.gh, "with_slip": False, **more}
-    return intake.record_voice(words=words, speaker=speaker, **given).voice
+def say(world: World, words: str, speaker: Speaker, **overrides: object) -> Voice:
+    arguments = {
+        "by": world.worker,
+        "now": NOON,
+        "channel": "counter",
+        "place": world.gh,
+        "with_slip": False,
+        **overrides,
+    }
+    return intake.record_voice(words=words, speaker=speaker, **arguments).voice
 
 
 def three_people(world: World) -> list[Voice]:
@@ -49,9 +58,11 @@ def test_three_people_make_a_topic_with_its_words_place_and_span(world: World) -
     voices = three_people(world)
     gather()
     topic = Topic.objects.get(rank=1)
+
     assert set(topic.voices.all()) == set(voices)
     assert (topic.people, topic.place_path, topic.heat) == (3, "BG/GH/", 300)
     assert "垃圾站" in topic.words
+
     gather(later(hours=1))
     assert Topic.objects.filter(made_at=NOON).count() == 0, "the earlier rows are replaced"
 
@@ -61,6 +72,7 @@ def test_two_people_or_a_flood_by_nobody_are_no_topic(world: World) -> None:
         say(world, words, Speaker(person=world.wang))
         say(world, words, intake.ANONYMOUS)
     gather()
+
     assert not Topic.objects.exists()
 
 
@@ -70,8 +82,10 @@ def test_words_taken_back_leave_every_topic(world: World) -> None:
     intake.withdraw_voice(number=voices[0].thread.number, by=world.worker, now=later(hours=1), forget=True)
     topic = Topic.objects.get(rank=1)
     page = signed_in("office-1", "office", world.street).get(f"/desk/topics/{topic.uuid}/").content.decode()
+
     assert voices[0].thread.number not in page
     assert voices[1].thread.number in page
+
     gather(later(hours=2))
     assert not Topic.objects.exists()
 
@@ -82,14 +96,17 @@ def test_only_the_office_sees_them_and_asks_for_new_ones(world: World) -> None:
     topic = Topic.objects.get(rank=1)
     office = signed_in("office-1", "office", world.street)
     page = office.get("/desk/topics/").content.decode()
+
     assert f"/desk/topics/{topic.uuid}/" in page
+
     for name, role, place in (("gh-worker", "worker", world.gh), ("yx-worker", "worker", world.yx)):
         client = signed_in(name, role, place)
         assert client.get("/desk/topics/").status_code == 404
         assert client.get(f"/desk/topics/{topic.uuid}/").status_code == 404
-    answer = office.post("/desk/topics/")
-    assert answer.status_code == 302
-    assert answer.headers["Location"].startswith("/jobs/")
+
+    response = office.post("/desk/topics/")
+    assert response.status_code == 302
+    assert response.headers["Location"].startswith("/jobs/")
     assert run_next_job(lambda: later(days=999)) is not None
 
 
@@ -105,6 +122,7 @@ def test_reports_name_a_topic_by_a_public_title_and_never_by_its_words(world: Wo
         return ["\n".join(line.text for line in document.paragraphs), *(office.get(path).text for path in paths)]
 
     assert "垃圾站" in office.get("/desk/topics/").text
+
     texts = reports()
     assert ["垃圾站" in text for text in texts] == [False] * 4
     assert ["尚未受理的问题" in text for text in texts] == [True, True, False, False]

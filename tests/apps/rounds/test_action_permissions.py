@@ -70,8 +70,8 @@ def test_answering(s: Scene) -> None:
     do(attempts.record_stop_outcomes, stops=[stop], outcome="missed")
     do(corrections.withdraw_attempt, attempt=Attempt.objects.get())
 
-    stale = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown="an older value")})
-    do(attempts.record_door_visit, visit=DoorVisit(time=VisitTime(s.now, s.now), stops=[stale]))
+    stale_input = StopInput(stop.uuid, answers={"contact": AnswerInput("王小明", shown="an older value")})
+    do(attempts.record_door_visit, visit=DoorVisit(time=VisitTime(s.now, s.now), stops=[stale_input]))
     do(corrections.resolve_answer, answer=Answer.objects.get(), accept=False)
     do(corrections.set_answer, stop=stop, question=round_.questions[0], value="不愿回答")
 

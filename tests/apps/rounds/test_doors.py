@@ -78,9 +78,9 @@ def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
 
     door = knock(street, "高立群")
     assert "用途：寒潮关爱" in door.text
-    following = answer_door(door, ALL_WELL | {"电话": "13800138000"})
+    next_door = answer_door(door, ALL_WELL | {"电话": "13800138000"})
 
-    assert read_heading(following) == "3幢102"
+    assert read_heading(next_door) == "3幢102"
     assert list_walk(street) == ["102", "201"]
     assert "还好 正常 已完成" in read_table(welfare)["高立群"]
     assert "已完成" in read_table(check)["高立群"]
@@ -92,9 +92,9 @@ def test_a_door_is_knocked_on_once_for_all_rounds(street: NewStreet) -> None:
 def test_a_door_with_nothing_changed_is_one_press(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群", "贺敏")
 
-    following = knock(street, "高立群").press("无变化，下一户")
+    next_door = knock(street, "高立群").press("无变化，下一户")
 
-    assert read_heading(following) == "3幢102"
+    assert read_heading(next_door) == "3幢102"
     assert "已完成" in read_table(table)["高立群"]
 
 
@@ -165,18 +165,18 @@ def test_declining_finishes_the_door_and_has_no_consequence(street: NewStreet) -
 
 def test_a_fault_becomes_one_report_with_its_photo(street: NewStreet) -> None:
     start_round(street, "inspection", targets="homes")
-    door = street.open("/desk/rounds/doors/", "worker").main.xpath('.//ul[@class="walk"]//@href')[0]
-    page = street.open(door, "worker")
-    (gas,) = pick(page, {"燃气": "有隐患"})
-    details = {f"{gas}-note": "软管开裂", f"{gas}-photo": build_photo()}
+    door_url = street.open("/desk/rounds/doors/", "worker").main.xpath('.//ul[@class="walk"]//@href')[0]
+    page = street.open(door_url, "worker")
+    (gas_field,) = pick(page, {"燃气": "有隐患"})
+    details = {f"{gas_field}-note": "软管开裂", f"{gas_field}-photo": build_photo()}
 
-    saved = answer_door(page, NO_FAULT | {"燃气": "有隐患"}, **details)
-    again = answer_door(street.open(door, "colleague"), {"燃气": "有隐患"})
+    saved_page = answer_door(page, NO_FAULT | {"燃气": "有隐患"}, **details)
+    colleague_page = answer_door(street.open(door_url, "colleague"), {"燃气": "有隐患"})
 
     voice = Voice.objects.get()
     assert (voice.words.text, voice.thread.attachments.count()) == ("安全检查：燃气软管和阀门，有隐患。软管开裂", 1)
-    assert f"已登记为诉求，编号 {voice.thread.number}" in saved.text
-    assert "”已登记为诉求" in again.text
+    assert f"已登记为诉求，编号 {voice.thread.number}" in saved_page.text
+    assert "”已登记为诉求" in colleague_page.text
     assert list_verify_findings() == []
 
 
@@ -185,9 +185,9 @@ def test_a_building_is_inspected_and_the_round_repeated_with_a_new_one(street: N
     answer_door(table.follow("3幢"), NO_FAULT)
     add_place(parent=street.community, kind="building", code="4", name="4幢", by=SYSTEM, now=timezone.now())
 
-    repeated = table.follow("发起新一轮").submit()
+    repeated_round = table.follow("发起新一轮").submit()
 
-    assert list(read_table(repeated)) == ["3幢", "4幢"]
+    assert list(read_table(repeated_round)) == ["3幢", "4幢"]
     assert "正常 正常 正常 已完成" in read_table(table)["3幢"]
     assert not ContactRecord.objects.exists()
 
@@ -199,9 +199,9 @@ def test_an_answer_does_not_replace_a_newer_value(street: NewStreet, button: str
     stale_door = knock(street, "高立群")
     answer_door(knock(street, "高立群", "colleague"), {"电话": "13900139000"})
 
-    saved = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
+    saved_page = answer_door(stale_door, {"电话": "13800138000", "独居": "是"})
 
-    assert "“电话”在档案中已有更新，未覆盖" in saved.text
+    assert "“电话”在档案中已有更新，未覆盖" in saved_page.text
     assert (read_phone(street, "高立群"), list(read_columns("高立群"))) == ("13900139000", ["alone"])
     assert "核实上门记录" in street.open("/desk/", "worker").text
 
@@ -226,10 +226,10 @@ def test_taking_a_visit_back_restores_the_roll(street: NewStreet) -> None:
 def test_a_wrong_answer_is_shown_again_with_everything_typed(street: NewStreet) -> None:
     start_round(street, "check", "高立群")
 
-    refused = answer_door(knock(street, "高立群"), {"紧急联系人": "高小明", "电话": "1380013800"})
+    refusal_page = answer_door(knock(street, "高立群"), {"紧急联系人": "高小明", "电话": "1380013800"})
 
-    assert refused.status == 422
-    assert {"高小明", "1380013800"} <= set(refused.main.xpath(".//input/@value"))
+    assert refusal_page.status == 422
+    assert {"高小明", "1380013800"} <= set(refusal_page.main.xpath(".//input/@value"))
     assert (Attempt.objects.count(), read_columns("高立群")) == (0, {})
 
 
@@ -238,10 +238,10 @@ def test_dialling_keeps_the_answers_and_makes_the_contact_a_call(street: NewStre
     start_round(street, "welfare", "周德明")
     door = knock(street, "周德明")
 
-    dialled = door.press("拨打", **pick(door, {"身体还好": "还好"}))
-    answer_door(dialled, {"取暖": "正常"})
+    dialled_page = door.press("拨打", **pick(door, {"身体还好": "还好"}))
+    answer_door(dialled_page, {"取暖": "正常"})
 
-    assert "13700137000" in dialled.text
+    assert "13700137000" in dialled_page.text
     assert (get_stop("周德明").outcome, ContactRecord.objects.get().channel) == ("reached", "call")
 
 
@@ -258,10 +258,10 @@ def test_an_answer_is_kept_although_she_died_or_the_round_was_closed(street: New
 
 
 def test_an_answer_follows_a_merge_and_does_not_revive_somebody_erased(street: NewStreet) -> None:
-    double = add_resident(street, "高力群", "101", 1950)
+    duplicate = add_resident(street, "高力群", "101", 1950)
     start_round(street, "welfare", "高力群", "贺敏")
     doors = [knock(street, name) for name in ("高力群", "贺敏")]
-    people.merge_people(keep=get_person("高立群"), other=double, by=SYSTEM, now=timezone.now())
+    people.merge_people(keep=get_person("高立群"), other=duplicate, by=SYSTEM, now=timezone.now())
     erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())
 
     for door in doors:
@@ -291,10 +291,10 @@ def test_a_worker_of_another_community_cannot_answer(street: NewStreet) -> None:
     ],
 )
 def test_a_refused_subject_makes_no_round(street: NewStreet, typed: dict[str, str], cause: str) -> None:
-    refused = street.open("/desk/rounds/new/welfare/", "worker").send(targets="people", **typed)
+    refusal_page = street.open("/desk/rounds/new/welfare/", "worker").send(targets="people", **typed)
 
-    assert (refused.status, Round.objects.count()) == (422, 0)
-    assert cause in refused.text
+    assert (refusal_page.status, Round.objects.count()) == (422, 0)
+    assert cause in refusal_page.text
 
 
 def test_no_round_selects_by_ethnic_group(street: NewStreet) -> None:
@@ -339,8 +339,8 @@ def test_a_shop_without_residents_is_inspected(street: NewStreet) -> None:
 
 def test_the_use_of_an_empty_flat_is_recorded_and_taken_back(street: NewStreet) -> None:
     flat = get_or_create_door(community=street.community, text="3-105", by=SYSTEM, now=timezone.now())
-    personal = dict.fromkeys(("ask_phone", "ask_alone", "ask_contact", "ask_contact_phone"), "")
-    table = start_round(street, "check", targets="doors", ask_door_use="on", **personal)
+    no_personal_questions = dict.fromkeys(("ask_phone", "ask_alone", "ask_contact", "ask_contact_phone"), "")
+    table = start_round(street, "check", targets="doors", ask_door_use="on", **no_personal_questions)
 
     answer_door(table.follow("3幢105"), {"房屋使用": "出租"})
     assert list(Dwelling.objects.filter(use="let").values_list("door", flat=True)) == [flat.pk]

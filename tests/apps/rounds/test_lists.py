@@ -33,9 +33,9 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 @prebuilt
 def world() -> World:
-    made = build()
+    new_world = build()
     Person.objects.all().delete()
-    return made
+    return new_world
 
 
 @pytest.fixture
@@ -50,9 +50,11 @@ def worker(world: World, roll: Roll) -> Client:
 
 def start(browser: Client, kind: str, query: str, **changes: str) -> str:
     url = f"/desk/rounds/new/{kind}/?{query}"
-    answer = browser.post(url, browser.get(url).context["form"].initial | changes)
-    assert answer.status_code == 302
-    return answer["Location"]
+    response = browser.post(url, browser.get(url).context["form"].initial | changes)
+
+    assert response.status_code == 302
+
+    return response["Location"]
 
 
 def note(browser: Client, url: str, person: Person, outcome: str) -> None:
@@ -79,14 +81,17 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
     with no_query_per_row():
         assert list_names(worker, url) == ["周德明", "沈桂英", "蒋宝林"]
     assert list_tasks() == [("周德明", False), ("沈桂英", False), ("蒋宝林", True)]
+
     for key, outcome in (("zhou", "reached"), ("shen91", "missed"), ("jiang", "skipped"), ("zhou", "missed")):
         note(worker, url, roll[key], outcome)
     assert list_tasks() == [("沈桂英", False)]
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["周德明"]
     assert "今天" in read_rows(worker.get("/desk/people/?last_visit=within-30").text)[0]
+
     note(worker, url, roll["shen91"], "reached")
     assert "已全部完成" in worker.get(url).text
     assert list_names(worker, "/desk/rounds/?state=running") == []
+
     note(worker, url, roll["zhou"], "")
     assert list_tasks() == [("周德明", False)]
     assert list_names(worker, "/desk/people/?last_visit=within-30") == ["沈桂英"]
@@ -95,13 +100,17 @@ def test_a_round_of_visits_goes_to_the_grids_and_ends_with_its_last_stop(
 
 def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) -> None:
     url = start(worker, "call", f"do=call&id={roll['lu'].uuid}&id={roll['gu'].uuid}&id={roll['xu'].uuid}")
+
     assert list_tasks() == [("陆阿根", True), ("顾秀珍", True)]
+
     note(worker, url, roll["lu"], "reached")
     assert list_names(worker, "/desk/people/?last_visit=within-30") == []
+
     sheet = read_rows(worker.get(f"{url}?print=1").text)
     assert [row[0] for row in sheet] == ["102 顾秀珍 13800000003"]
-    sent = worker.get(f"{url}?do=visit").context["form"].initial | {"do": "visit"}
-    assert list_names(worker, worker.post(url, sent)["Location"] + "?state=open") == ["顾秀珍"]
+
+    form_values = worker.get(f"{url}?do=visit").context["form"].initial | {"do": "visit"}
+    assert list_names(worker, worker.post(url, form_values)["Location"] + "?state=open") == ["顾秀珍"]
     assert Round.objects.get().kind == "visit"
     assert list_tasks() == [("顾秀珍", True)]
 
@@ -109,10 +118,11 @@ def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) 
 def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client) -> None:
     url = start(worker, "visit", "mark=dibao")
     today = to_local_date(timezone.now())
-    ticked = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
+    selection_query = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
     for days, status in ((-1, 422), (400, 422), (3, 302)):
-        sent = {"do": "note", "outcome": "reached", "day": today - timedelta(days=days)}
-        assert worker.post(f"{url}?{ticked}", sent).status_code == status
+        form_values = {"do": "note", "outcome": "reached", "day": today - timedelta(days=days)}
+        assert worker.post(f"{url}?{selection_query}", form_values).status_code == status
+
     assert ["3 天前" in row for row in read_rows(worker.get("/desk/people/?mark=dibao&cols=visit").text)] == [True] * 4
 
 
@@ -121,11 +131,14 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
     assess_url = f"{url}?assess={Stop.objects.get(person=roll['shen91']).uuid}"
     expires_on = to_local_date(timezone.now()) + timedelta(days=90)
     need = {"needs": "company", "risk": 3, "every": 7, "expires_on": expires_on}
+
     assert worker.post(assess_url, need, follow=True).status_code == 422  # not without her consent
     assert worker.post(assess_url, need | {"agreed": "on"}, follow=True).redirect_chain[-1] == (url, 302)
     assert [row[2] for row in read_rows(worker.get(url).text)] == ["已评估", "待评估"]
+
     note(worker, url, roll["shen68"], "reached")
     assert list_tasks() == [("沈桂英", True)]
+
     note(worker, url, roll["shen68"], "skipped")
     assert "已全部完成" in worker.get(url).text
     assert list_tasks() == []
@@ -133,17 +146,20 @@ def test_a_candidate_is_done_when_assessed_from_the_list(roll: Roll, worker: Cli
 
 def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll: Roll, worker: Client) -> None:
     now = timezone.now()
-    double = people.add_person(name="周德明", place=roll["zhou"].place, by=SYSTEM, now=now)
+    duplicate = people.add_person(name="周德明", place=roll["zhou"].place, by=SYSTEM, now=now)
     url = start(worker, "visit", "building=BG/GH/BY/2/&building=BG/GH/XC/1/")
-    note(worker, url, double, "reached")
-    people.merge_people(keep=roll["zhou"], other=double, by=SYSTEM, now=now)
+    note(worker, url, duplicate, "reached")
+    people.merge_people(keep=roll["zhou"], other=duplicate, by=SYSTEM, now=now)
     people.record_departure(person=roll["wu"], by=SYSTEM, now=now)
     Person.objects.filter(pk=roll["son"].pk).update(place=roll.hb, place_path=roll.hb.path, household=None)
     erase_person(person=roll["gu"], by=SYSTEM, now=now)
-    assert [name for name, _mine in list_tasks()] == ["沈桂英", "陆阿根"]
+
+    assert [name for name, _is_mine in list_tasks()] == ["沈桂英", "陆阿根"]
     assert list_names(worker, url) == ["周德明", "沈桂英", "陆阿根"]
+
     worker.post(url, {"do": "close"})
     assert list_tasks() == []
+
     worker.post(url, {"do": "reopen"})
     assert len(list_tasks()) == 2
 
@@ -151,9 +167,10 @@ def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll
 def test_the_office_makes_one_round_for_each_community(world: World, roll: Roll, worker: Client) -> None:
     office = client("office", world.street)
     assert start(office, "visit", "mark=alone&on=2026-06-30") == "/desk/rounds/"
-    theirs = Round.objects.get(place_path=roll.hb.path)
+
+    other_community_round = Round.objects.get(place_path=roll.hb.path)
     assert (len(list_names(office, "/desk/rounds/")), len(list_names(worker, "/desk/rounds/"))) == (2, 1)
-    assert worker.get(f"/desk/rounds/{theirs.uuid}/").status_code == 404
+    assert worker.get(f"/desk/rounds/{other_community_round.uuid}/").status_code == 404
 
 
 @pytest.mark.parametrize("query", ["mark=gone", "id=x", "state=left", "age=150.."])
@@ -163,6 +180,7 @@ def test_no_round_is_made_of_nobody(worker: Client, query: str) -> None:
 
 def test_a_round_is_made_once_and_not_too_long(roll: Roll, worker: Client, monkeypatch: pytest.MonkeyPatch) -> None:
     assert start(worker, "call", "mark=dibao", key="k" * 22) == start(worker, "call", "mark=dibao", key="k" * 22)
+
     monkeypatch.setattr(rounds, "MOST_STOPS", 3)
     url = "/desk/rounds/new/call/?mark=dibao"
     assert "最多 3 个对象" in worker.post(url, worker.get(url).context["form"].initial).text

@@ -26,8 +26,8 @@ def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStre
     table = start_round(street, "check", "高立群")
     form = Page(by_card(get_person("高立群")), "/rounds/").follow("在线填写，无需上门")
 
-    sent = form.submit(**pick(form, {"紧急联系人": "高小明"}))
-    assert "已收到您的回答，等待社区确认" in sent.text
+    thanks_page = form.submit(**pick(form, {"紧急联系人": "高小明"}))
+    assert "已收到您的回答，等待社区确认" in thanks_page.text
     assert (read_columns("高立群"), list_walk(street)) == ({}, ["101"])
 
     table.open(table.url).follow("去确认").press("确认")
@@ -40,11 +40,11 @@ def test_she_reads_what_was_noted_about_her_and_nothing_of_others(street: NewStr
     answer_door(knock(street, "高立群"), ALL_WELL)
     answer_door(knock(street, "贺敏"), ALL_WELL | {"身体还好": "不舒服"})
 
-    own = Page(by_card(get_person("高立群")), "/rounds/")
+    own_page = Page(by_card(get_person("高立群")), "/rounds/")
 
-    assert "寒潮关爱 身体还好吗：还好；取暖、用水正常吗：正常" in own.text
-    assert "不舒服" not in own.text
-    assert own.open(knock(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")).status == 404
+    assert "寒潮关爱 身体还好吗：还好；取暖、用水正常吗：正常" in own_page.text
+    assert "不舒服" not in own_page.text
+    assert own_page.open(knock(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")).status == 404
 
 
 def test_the_link_shows_nothing_stored_and_answers_a_stranger_alike(street: NewStreet) -> None:
@@ -69,8 +69,8 @@ def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: N
     for name, key in (("贺敏", "a"), ("路人", "b")):
         form.submit(name=name, door="3-102", key=key * 22, **pick(form, ALL_WELL))
 
-    following = table.open(table.url).follow("去确认").follow("指定填写人").submit().press("确认")
-    following.follow("不采用").submit()
+    next_reply = table.open(table.url).follow("去确认").follow("指定填写人").submit().press("确认")
+    next_reply.follow("不采用").submit()
 
     assert "还好 正常 已完成" in read_table(table)["贺敏"]
     assert (Reply.objects.count(), Attempt.objects.count()) == (0, 1)

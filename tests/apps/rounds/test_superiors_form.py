@@ -66,14 +66,16 @@ def form(street: NewStreet) -> Page:
 def test_four_grid_workers_complete_the_offices_own_file(
     street: NewStreet, form: Page, time_machine: TimeMachineFixture
 ) -> None:
-    start = form.follow("上门补齐")
-    assert "共 4 人、12 列：7 列无需询问，5 列有缺项" in start.text
-    url = start.submit().url
+    start_page = form.follow("上门补齐")
+    assert "共 4 人、12 列：7 列无需询问，5 列有缺项" in start_page.text
+
+    url = start_page.submit().url
     start_round(street, "welfare", "周德明", handler="")
 
     time_machine.move_to(NOW + timedelta(days=3))
     street.sign_everybody_out()
     assert [list_walk(street, role) for role in ROLES.values()] == [["101"]] * 4
+
     answer_door(knock(street, "周德明"), ANSWERS | {"身体还好": "还好", "取暖、": "正常"})
     answer_door(
         knock(street, "沈桂英", "colleague"),
@@ -124,10 +126,10 @@ def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
 def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
     import_roll(street)
 
-    start = upload_form(street, "序号 姓名 住址 宗教信仰 银行卡号 助餐需求 备注").follow("上门补齐")
-    start.submit()
+    start_page = upload_form(street, "序号 姓名 住址 宗教信仰 银行卡号 助餐需求 备注").follow("上门补齐")
+    start_page.submit()
 
-    assert "不得询问" in start.text
+    assert "不得询问" in start_page.text
     assert knock(street, "周德明").main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()') == [
         "助餐需求"
     ]

@@ -39,14 +39,16 @@ def own(person: Person) -> Viewer:
 
 def with_card(person: Person) -> Client:
     client = Client()
-    issued = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
-    assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+    issued_card = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+
+    assert client.post("/card/", {"number": issued_card.card.number, "pin": issued_card.pin}).status_code == 302
+
     return client
 
 
 def card(person: Person) -> str:
-    held = Card.objects.filter(person=person, revoked_at=None).first()
-    return (held or issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card).number
+    current_card = Card.objects.filter(person=person, revoked_at=None).first()
+    return (current_card or issue_neighbour_card(person, by=SYSTEM, now=timezone.now()).card).number
 
 
 def sound() -> bool:
@@ -80,23 +82,23 @@ class Town:
     def add(
         self, title: str, station: Station | None = None, *, barcode: str = "", count: int = 1, **facts: Any
     ) -> Copy:
-        said = ItemDetails(title, **facts)
+        details = ItemDetails(title, **facts)
         return cataloguing.add_catalogue_item(
-            facts=said, station=station or self.city, barcode=barcode, count=count, **self.how
+            facts=details, station=station or self.city, barcode=barcode, count=count, **self.how
         )
 
     def add_room(self, name: str) -> Copy:
         return self.add(name, kind="room", facility=facility(name, self.world.gh, "activity"))
 
     def set_rule(self, starts_on: str, **figures: Any) -> None:
-        usual = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
-        stations.set_lending_rule(station=self.city, starts_on=day(starts_on), **usual | figures, **self.how)
+        defaults = {"kind": "book", "most": 5, "days": 30, "renewals": 2, "least_age": 0, "source": "居委会定的"}
+        stations.set_lending_rule(station=self.city, starts_on=day(starts_on), **defaults | figures, **self.how)
 
     def person(self, name: str, born: int = 1960) -> Person:
         return add_person(name=name, place=self.world.yx, birth_year=born, by=SYSTEM, now=self.now)
 
-    def lend(self, copy: Copy, person: Person, **more: Any) -> lending.LendResult:
-        return lending.lend_copy(copy=copy, person=person, station=copy.station, **self.how, **more)
+    def lend(self, copy: Copy, person: Person, **options: Any) -> lending.LendResult:
+        return lending.lend_copy(copy=copy, person=person, station=copy.station, **self.how, **options)
 
     def back(self, copy: Copy, station: Station | None = None) -> lending.ReturnResult:
         return lending.return_copy(copy=copy, station=station or copy.station, **self.how)
@@ -118,8 +120,8 @@ class Town:
 
     def record(self, copy: Copy, count: int = 1, **columns: Any) -> None:
         """Write past loans directly, for tests of sums."""
-        usual = {"state": "back", "asked_at": self.now, "due_on": self.now.date()}
-        Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **usual | columns) for _ in range(count))
+        defaults = {"state": "back", "asked_at": self.now, "due_on": self.now.date()}
+        Loan.objects.bulk_create(Loan(item=copy.item, station=copy.station, **defaults | columns) for _ in range(count))
 
     def due_days(self, kind: str) -> list[str]:
         return [str(task.due) for task in tasks.list_open_tasks(self.world.clerk, now=self.now, only=kind)]

@@ -34,7 +34,7 @@ UNCHECKED = {
 
 
 def open_station(s: Scene) -> Station:
-    """A station that a team keeps: its officer holds no verb, and neither does the one before her."""
+    """Open a station kept by a team; neither its current nor its former officer has any permission."""
     team = create_group(key="GH:readers", kind="team", name="书屋小组", place=s.world.gh, **s.system)
     keeper = s.person("周守书")
     former = s.person("老组长")
@@ -67,25 +67,27 @@ def open_station(s: Scene) -> Station:
 def test_keeping_a_station(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     station = open_station(s)
-    other = do(stations.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee)
+    other_station = do(
+        stations.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee
+    )
     rule = {"kind": "book", "most": 3, "days": 20, "renewals": 1, "least_age": 0, "source": "议事会"}
     do(stations.set_lending_rule, station=station, starts_on=s.today, **rule)
-    everywhere = {"everywhere": True, "allowed": "rules.set at street and things.lend", "by": s.clerk}
-    do(stations.set_lending_rule, station=station, starts_on=s.today, **rule, **everywhere)
+    street_wide = {"everywhere": True, "allowed": "rules.set at street and things.lend", "by": s.clerk}
+    do(stations.set_lending_rule, station=station, starts_on=s.today, **rule, **street_wide)
 
     copy = do(cataloguing.add_catalogue_item, facts=ItemDetails("三国演义"), station=station)
-    _items, spare = do(cataloguing.add_copies_to_catalogue, lines=[NewCopy(ItemDetails("水浒传"), station)])
+    _items, spare_copies = do(cataloguing.add_copies_to_catalogue, lines=[NewCopy(ItemDetails("水浒传"), station)])
     do(cataloguing.update_catalogue_item, item=copy.item, facts=ItemDetails("三国演义", author="罗贯中"))
     do(cataloguing.update_copy_state_and_barcode, copy=copy, state=copy.state, barcode=copy.barcode)
-    do(cataloguing.delete_imported_copies, copies=spare)
+    do(cataloguing.delete_imported_copies, copies=spare_copies)
     do(stocktaking.record_stocktake_scans, station=station, scans=[copy.barcode])
     do(stocktaking.finish_stocktake, station=station)
 
-    box = do(boxes.create_book_box, station=station, target=other)
+    box = do(boxes.create_book_box, station=station, target=other_station)
     do(boxes.pack_book_box, box=box, copies=[copy])
-    do(boxes.set_box_destination, box=box, target=other)
+    do(boxes.set_box_destination, box=box, target=other_station)
     do(boxes.send_or_receive_book_box, box=box, station=station)
-    do(boxes.send_or_receive_book_box, box=box, station=other, allowed="things.lend")
+    do(boxes.send_or_receive_book_box, box=box, station=other_station, allowed="things.lend")
 
 
 @who_may(
@@ -107,6 +109,7 @@ def test_lending_a_book(s: Scene) -> None:
     wang = s.world.wang
     s.party("borrower", wang)
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, **s.system)
+
     do(
         waiting_list.cancel_loan_request,
         loan=do(waiting_list.request_book, item=copy.item, person=wang, station=station),
@@ -120,6 +123,7 @@ def test_lending_a_book(s: Scene) -> None:
     do(waiting_list.request_book_pickup_from_home, loan=loan)
     do(lending.return_copy, copy=copy, station=station)
     do(lending.record_return_condition, loan=loan, condition_note="封面破了")
+
     do(lending.mark_loan_lost, loan=do(lending.lend_copy, copy=copy, person=wang, station=station).loan)
 
 
@@ -147,7 +151,7 @@ def test_reserving_a_tool(s: Scene) -> None:
     do(reservations.confirm_weekly_reservation, loan=loan)
     do(reservations.decline_reservation, loan=loan, answer="梯子坏了")
 
-    # Whoever wants the thing herself on that day does not turn the other away.
+    # Somebody who wants the same thing on that day must not decline the other request.
     s.party("rival", s.world.li)
     wish = reservations.RequestedPeriod(day, day)
     reservations.reserve_item(item=ladder, person=s.world.li, wish=wish, **s.system)
@@ -156,6 +160,6 @@ def test_reserving_a_tool(s: Scene) -> None:
     (loan,) = reservations.reserve_item(item=ladder, person=wang, wish=wish, **s.system)
     do(waiting_list.cancel_loan_request, loan=loan, allowed=f"{KEEPERS} or borrower but not rival")
 
-    # She cannot ask in the name of a group that she does not run, nor overrule the station's rule.
+    # A borrower can neither ask in the name of a group that they do not run, nor override the station's rule.
     reserve(item=drill, wish=reservations.RequestedPeriod(day, day), group=s.world.property, allowed=KEEPERS)
     reserve(item=saw, wish=reservations.RequestedPeriod(day, day + timedelta(days=90)), override=True, allowed=KEEPERS)

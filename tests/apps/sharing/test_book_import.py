@@ -1,4 +1,4 @@
-"""A list of books comes in, comes in again, and is taken back."""
+"""A list of books is imported, imported again, and undone."""
 
 from __future__ import annotations
 
@@ -28,24 +28,28 @@ LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 def bring(town: Town):
     sheet = read_spreadsheet(LIST)
     kind = IMPORT_TYPES["books"]
-    how = {"by": town.world.worker, "now": town.now}
-    source = history.create_import_record(kind="books", name="书.csv", data=LIST, **how)
-    plan = import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), leave_out=True, source=source, **how)
+    as_worker = {"by": town.world.worker, "now": town.now}
+    source = history.create_import_record(kind="books", name="书.csv", data=LIST, **as_worker)
+    plan = import_list(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), leave_out=True, source=source, **as_worker
+    )
     history.mark_import_done(source)
     return plan, source
 
 
 def test_broken_rows_are_named_nothing_comes_twice_and_what_is_lent_stays(town: Town) -> None:
     plan, source = bring(town)
-    assert [(one.line, one.column) for one in plan.problems] == [
+
+    assert [(problem.line, problem.column) for problem in plan.problems] == [
         (6, "书名"), (7, "书号（ISBN）"), (8, "书号（ISBN）"), (9, "条码"),
     ]  # fmt: skip
     assert (Item.objects.count(), Copy.objects.count()) == (2, 5)
     assert (bring(town)[0].same, Copy.objects.count()) == (4, 5)
-    lent = Copy.objects.get(barcode="0002")
-    town.lend(lent, town.world.wang)
+
+    lent_copy = Copy.objects.get(barcode="0002")
+    town.lend(lent_copy, town.world.wang)
     undoing.undo_whole_import(source, by=town.world.worker, now=town.now)
-    assert (list(Copy.objects.all()), list(Item.objects.all())) == ([lent], [lent.item])
+    assert (list(Copy.objects.all()), list(Item.objects.all())) == ([lent_copy], [lent_copy.item])
     assert sound()
 
 
@@ -56,21 +60,31 @@ def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town:
     town.lend(Copy.objects.get(barcode="B102"), town.world.wang)
     rows = "老街,B101,,丢失\n新街,B102,,丢失\n小巷,,1,丢失\n河边,,2,剔旧\n河边,,1,在馆\n山上,,3,丢失1本\n"
     answers = {"state:馆藏状态:丢失": "lost", "state:馆藏状态:剔旧": "withdrawn"}
-    ended = Copy.objects.exclude(state="kept").order_by("pk").values_list("item__title", "state")
-    *counts, lent, which, some = import_runner.bring("books", head + rows, answers, by=by)
-    assert (counts, "该册已借出" in lent, "哪一册" in which, "仅涉及部分册数" in some) == ([2, 1, 0], True, True, True)
-    assert list(ended.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
+    ended_copies = Copy.objects.exclude(state="kept").order_by("pk").values_list("item__title", "state")
+    *counts, lent_problem, ambiguous_problem, partial_problem = import_runner.bring(
+        "books", head + rows, answers, by=by
+    )
+
+    assert (
+        counts,
+        "该册已借出" in lent_problem,
+        "哪一册" in ambiguous_problem,
+        "仅涉及部分册数" in partial_problem,
+    ) == ([2, 1, 0], True, True, True)
+    assert list(ended_copies.all()) == [("老街", "lost"), ("河边", "withdrawn"), ("河边", "withdrawn")]
     assert import_runner.bring("books", head + rows, answers, by=by)[:3] == (0, 0, 3)
+
     undoing.undo_whole_import(Import.objects.get(changed=1), by=by, now=town.now)
-    assert (list(ended.all()), Copy.objects.count()) == ([], 4)
+    assert (list(ended_copies.all()), Copy.objects.count()) == ([], 4)
     assert sound()
 
 
 def test_a_second_list_that_counts_from_one_gets_new_labels(town: Town) -> None:
-    second = "登录号,书名\n001,河边\n002,山上\n"
+    second_list = "登录号,书名\n001,河边\n002,山上\n"
     by = town.world.worker
     import_runner.bring("books", "登录号,书名\n001,老街\n002,新街\n", by=by)
-    assert (import_runner.bring("books", second, by=by), import_runner.bring("books", second, by=by)) == (
+
+    assert (import_runner.bring("books", second_list, by=by), import_runner.bring("books", second_list, by=by)) == (
         (2, 0, 0),
         (0, 0, 2),
     )

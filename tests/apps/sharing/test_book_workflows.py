@@ -1,4 +1,4 @@
-"""Queues, rules, boxes, stocktaking, bringing, and forgetting."""
+"""Waiting lists, rules, boxes, stocktaking, home delivery, and forgetting borrowers."""
 
 from __future__ import annotations
 
@@ -41,17 +41,21 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     wang = town.world.wang
     li = town.world.li
     town.lend(book, town.keeper)
-    first = ask(town, book, wang)
-    _second = ask(town, book, li)
-    assert ask(town.after(hours=1), book, wang) == first
+    first_request = ask(town, book, wang)
+    _second_request = ask(town, book, li)
+
+    assert ask(town.after(hours=1), book, wang) == first_request
+
     with pytest.raises(Refusal, match="已有其他读者预约"):
         lending.renew_loan(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
-    assert town.back(book).reserved_for == first
+    assert town.back(book).reserved_for == first_request
     assert "老街" not in Notification.objects.get(person=wang).text
     assert town.lend(book, li).objections == ["此书已为排队在前的读者预留。"]
+
     ring_everybody(town.now)
     request_expiry.expire_loan_requests(now=town.after(days=11).now)
     assert states() == [("周守书", "back"), ("王桂芳", "dropped"), ("李志强", "ready")]
+
     town.lend(book, wang, override=True)
     assert states()[2:] == [("李志强", "asked"), ("王桂芳", "out")]
     assert sound()
@@ -60,6 +64,7 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
 def test_a_book_on_the_shelf_that_is_lent_comes_back_first(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.wang)
+
     assert town.after(days=3).lend(book, town.world.li).was_returned_first
     assert states() == [("王桂芳", "back"), ("李志强", "out")]
 
@@ -68,12 +73,13 @@ def test_a_book_on_the_shelf_that_is_lent_comes_back_first(town: Town) -> None:
 def test_of_two_in_the_same_second_one_has_it_and_the_other_waits_first() -> None:
     town = station_setup.town()
     people = (town.world.wang, town.world.li)
-    at_the_desk = town.add("甲")
-    from_home = town.add("乙")
-    at_once(lambda turn: town.lend(at_the_desk, people[turn]), 2)
-    at_once(lambda turn: ask(town, from_home, people[turn]), 2)
-    found = sorted(Loan.objects.values_list("item__title", "state"))
-    assert found == [("乙", "asked"), ("乙", "ready"), ("甲", "asked"), ("甲", "out")]
+    counter_book = town.add("甲")
+    requested_book = town.add("乙")
+    at_once(lambda turn: town.lend(counter_book, people[turn]), 2)
+    at_once(lambda turn: ask(town, requested_book, people[turn]), 2)
+    loan_states = sorted(Loan.objects.values_list("item__title", "state"))
+
+    assert loan_states == [("乙", "asked"), ("乙", "ready"), ("甲", "asked"), ("甲", "out")]
 
 
 def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
@@ -81,15 +87,16 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
     atlas = town.add("地图册").item
     today = to_local_date(town.now)
 
-    def rule(days: int, starts_on: date = today, **more: object) -> None:
+    def rule(days: int, starts_on: date = today, **options: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
         stations_actions.set_lending_rule(
-            station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **more, **town.how
+            station=town.city, kind="book", days=days, starts_on=starts_on, **figures, **options, **town.how
         )
 
     rule(3, item=atlas)
     rule(10, today + DAY)
     rule(20, everywhere=True)
+
     asked = ((atlas, town.city, 1), (book, town.city, 0), (book, town.city, 1), (book, town.village, 1))
     assert [stations.get_lending_terms(item, at, today + days * DAY).days for item, at, days in asked] == [
         3,
@@ -102,16 +109,19 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
 
 def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> None:
     _items, copies = cataloguing.add_copies_to_catalogue(
-        lines=[NewCopy(ItemDetails(f"书{n}"), town.city) for n in range(60)], **town.how
+        lines=[NewCopy(ItemDetails(f"书{index}"), town.city) for index in range(60)], **town.how
     )
     box = boxes.create_book_box(station=town.city, target=town.village, fill=50, **town.how)
     town.lend(copies[0], town.world.wang)
+
     assert boxes.pack_book_box(box=box, copies=[copies[0], copies[55]], **town.how) == [copies[0]]
     for station in (town.city, town.city):
         assert boxes.send_or_receive_book_box(box=box, station=station, **town.how)[1] == 50
     assert Copy.objects.filter(state="travelling").count() == 50
+
     with pytest.raises(Http404):
         boxes.send_or_receive_book_box(box=box, station=town.city, by=own(town.keeper), now=town.now)
+
     for station in (town.village, town.village):
         boxes.send_or_receive_book_box(box=box, station=station, by=own(town.keeper), now=town.now)
     assert Copy.objects.filter(station=town.village, home=town.city, state="kept").count() == 50
@@ -119,24 +129,30 @@ def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> 
 
 
 def test_a_stocktake_over_two_days(town: Town) -> None:
-    a, b, c, gone, lent, stands, later = (town.add(f"书{n}", call_number=call) for n, call in enumerate("IRIIIII"))
-    foreign = town.add("别处的", town.village)
-    for copy in (lent, stands, later):
+    first_copy, misshelved, third_copy, missing, lent_copy, lent_but_on_shelf, returned_later = (
+        town.add(f"书{index}", call_number=call_number) for index, call_number in enumerate("IRIIIII")
+    )
+    foreign_copy = town.add("别处的", town.village)
+    for copy in (lent_copy, lent_but_on_shelf, returned_later):
         town.lend(copy, town.world.wang)
+
     stocktaking.record_stocktake_scans(
-        station=town.city, scans=[a.barcode, b.barcode, "4711"], **town.after(hours=1).how
+        station=town.city, scans=[first_copy.barcode, misshelved.barcode, "4711"], **town.after(hours=1).how
     )
-    town.after(days=1).back(later)
-    scans = [c.barcode, c.barcode, foreign.barcode, stands.barcode]
-    assert stocktaking.record_stocktake_scans(station=town.city, scans=scans, **town.how) == [stands]
-    running = stocktaking_queries.find_running_stocktake(town.city)
-    assert stocktaking_queries.compute_stocktake_findings(running) == stocktaking_queries.StocktakeFindings(
-        5, stands, [foreign], [b], ["4711"]
+    town.after(days=1).back(returned_later)
+    scans = [third_copy.barcode, third_copy.barcode, foreign_copy.barcode, lent_but_on_shelf.barcode]
+
+    assert stocktaking.record_stocktake_scans(station=town.city, scans=scans, **town.how) == [lent_but_on_shelf]
+
+    stocktake = stocktaking_queries.find_running_stocktake(town.city)
+    assert stocktaking_queries.compute_stocktake_findings(stocktake) == stocktaking_queries.StocktakeFindings(
+        5, lent_but_on_shelf, [foreign_copy], [misshelved], ["4711"]
     )
-    assert list(stocktaking_queries.list_missing_copies(running)) == [gone]
+    assert list(stocktaking_queries.list_missing_copies(stocktake)) == [missing]
+
     stocktaking.finish_stocktake(station=town.city, write_off=True, **town.how)
-    assert list(Copy.objects.filter(state="lost")) == [gone]
-    assert town.back(gone).was_lost
+    assert list(Copy.objects.filter(state="lost")) == [missing]
+    assert town.back(missing).was_lost
     assert sound()
 
 
@@ -144,12 +160,14 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
     wang = town.world.wang
     loans = [ask(town, town.add(title), wang, to_door=True) for title in ("老街", "渡口")]
     errand = Help.objects.get()
+
     assert (errand.served, errand.state, errand.service, errand.words) == (
         wang,
         "asked",
         "errands",
         "送书上门：到桂花图书室拿书",
     )
+
     for loan, state in zip(loans, ("asked", "dropped"), strict=True):
         waiting_list.cancel_loan_request(loan=loan, by=own(wang), now=town.now)
         assert Help.objects.get().state == state
@@ -159,16 +177,19 @@ def test_thirty_days_after_the_return_nobody_knows_who_it_was(town: Town) -> Non
     town.now = town.now.replace(month=3, day=1)
     book = town.add("老街")
     ladder = town.add("梯子", kind="tool")
-    kept = town.add("渡口")
+    unreturned_book = town.add("渡口")
     ask(town, book, town.world.wang)
-    for copy in (book, ladder, kept):
+    for copy in (book, ladder, unreturned_book):
         town.lend(copy, town.world.wang)
+
     town.back(book), town.back(ladder)
-    forgetting = retention.find_retention_category("sharing.borrowers")
-    assert retention.delete_expired_batch(forgetting, now=town.now + 29 * DAY) == 0
-    assert retention.delete_expired_batch(forgetting, now=town.now + 31 * DAY) == 2
+    category = retention.find_retention_category("sharing.borrowers")
+
+    assert retention.delete_expired_batch(category, now=town.now + 29 * DAY) == 0
+    assert retention.delete_expired_batch(category, now=town.now + 31 * DAY) == 2
     assert states() == [(None, "back"), (None, "back"), ("王桂芳", "out")]
     assert [turn.item for turn in Turn.objects.all()] == [ladder.item]
+
     personal_data.find_personal_data_store("sharing").erase(town.world.wang, town.world.clerk, town.now)
     assert not Loan.objects.exclude(person=None).exists()
     assert not Turn.objects.exists()
@@ -181,6 +202,8 @@ def test_the_year_shows_sums_of_ten_and_more(town: Town) -> None:
     for person in [town.keeper] * 10 + [town.world.wang] * 9:
         town.lend(book, person)
         town.back(book)
-    year = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
-    assert year.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
-    assert year.kinds[0] == ("图书", [10, None])
+
+    totals = yearly_totals.compute_annual_lending_totals(to_local_date(town.now).year)
+
+    assert totals.homes == [("桂花新村社区", [None, 10, None, None]), ("银杏里社区", [None, None, 10, None])]
+    assert totals.kinds[0] == ("图书", [10, None])

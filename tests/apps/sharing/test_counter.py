@@ -1,4 +1,4 @@
-"""The lending line and the catalogue, as a keeper with a neighbour card uses them."""
+"""The lending counter and the catalogue, as a keeper with a neighbour card uses them."""
 
 from __future__ import annotations
 
@@ -26,16 +26,16 @@ ISBN = "9787020002207"
 
 
 class Desk:
-    """Follows the line as a browser does."""
+    """Posts to the lending counter as a browser does, following the form's action."""
 
     def __init__(self, client: Client) -> None:
         self.client = client
         self.path = "/desk/lend/"
 
-    def scan(self, code: str = "", **more: Any) -> str:
-        answer = self.client.post(self.path, {"code": code, **more}, follow=True)
-        self.path = answer.context["action"]
-        return answer.content.decode()
+    def scan(self, code: str = "", **form_values: Any) -> str:
+        response = self.client.post(self.path, {"code": code, **form_values}, follow=True)
+        self.path = response.context["action"]
+        return response.content.decode()
 
 
 def photographed(code: str, kind: str = "Code128") -> io.BytesIO:
@@ -60,12 +60,15 @@ def desk(town: Town) -> Desk:
 def test_two_scans_lend_and_one_brings_back(town: Town, desk: Desk) -> None:
     book = town.add("老街", town.village)
     ladder = town.add("梯子", town.village, kind="tool")
+
     assert "借给王桂芳" in desk.scan(card(town.world.wang))
     assert "借出：《老街》" in desk.scan(book.barcode)
     assert "如需归还，请先按回车" in desk.scan(book.barcode)
     assert "借给李志强" in desk.scan(card(town.world.li)), "a card where the book belongs"
+
     desk.scan(ladder.barcode)
     assert out() == {"老街": "王桂芳", "梯子": "李志强"}
+
     desk.scan()
     assert "归还：《老街》" in desk.scan(book.barcode)
     assert "登记验收情况" in desk.scan(ladder.barcode)
@@ -82,62 +85,73 @@ def test_a_reader_who_left_the_counter_gets_nothing_more(town: Town, desk: Desk,
     desk.scan(card(town.world.wang))
     monkeypatch.setattr(counter, "READER_TOKEN_LIFETIME", -DAY)
     desk.scan(book.barcode)
+
     assert not out()
 
 
 def test_without_a_card_a_keeper_needs_name_and_door_and_is_shown_no_door(town: Town, desk: Desk) -> None:
     page = desk.scan("王桂芳")
+
     assert "请输入全名和门牌" in page
     assert "借给王桂芳" not in page
+
     page = desk.scan("王桂芳 ３－２０１")
     assert "借给王桂芳" in page
     assert "201" not in page.partition("<main")[2].partition("<form")[0]
 
 
 def test_a_whole_line_and_photos_do_the_same(town: Town, desk: Desk) -> None:
-    one, two, three = (
+    typed_book, photographed_book, isbn_book = (
         town.add(title, town.village, isbn=isbn) for title, isbn in (("甲", ""), ("乙", ""), ("丙", ISBN))
     )
-    desk.scan(f"{card(town.world.wang)} {one.barcode}")
-    desk.scan(photo=photographed(two.barcode))
-    desk.scan(photo=photographed(three.item.isbn, "EAN13"))
+    desk.scan(f"{card(town.world.wang)} {typed_book.barcode}")
+    desk.scan(photo=photographed(photographed_book.barcode))
+    desk.scan(photo=photographed(isbn_book.item.isbn, "EAN13"))
+
     assert set(out()) == {"甲", "乙", "丙"}
 
 
 def test_a_rule_names_its_reason_and_the_keeper_may_lend_all_the_same(town: Town, desk: Desk) -> None:
-    books = [town.add(f"书{n}", town.village) for n in range(6)]
+    books = [town.add(f"书{index}", town.village) for index in range(6)]
     desk.scan(card(town.world.wang))
     page = desk.scan(" ".join(book.barcode for book in books))
+
     assert "每次限借 5 件" in page
     assert len(out()) == 5
+
     desk.scan(copy=str(books[5].uuid), anyway="1")
     assert Loan.objects.get(overruled=True).copy == books[5]
 
 
 def test_a_barcode_printed_twice_shows_both(town: Town, desk: Desk) -> None:
     town.add("甲书", town.village, barcode="0001")
-    second = town.add("乙书", town.village, barcode="0001")
+    second_book = town.add("乙书", town.village, barcode="0001")
     town.add("别处的书", barcode="0001")
     desk.scan(card(town.world.wang))
     page = desk.scan("0001")
+
     assert ("甲书" in page, "乙书" in page, "别处的书" in page, out()) == (True, True, False, {})
-    desk.scan(copy=str(second.uuid))
+
+    desk.scan(copy=str(second_book.uuid))
     assert set(out()) == {"乙书"}
 
 
 def test_a_known_isbn_is_one_more_copy_and_a_wrong_one_asks_five_fields(town: Town, desk: Desk) -> None:
     path = reverse("sharing:add", args=[town.village.uuid])
+
     assert desk.client.post(path, {"code": "7-02-000220-X"}).context["form"]["isbn"].value() == ISBN
-    said = {"title": "红楼梦", "year": "１９９６年", "call_number": "文学", "isbn": ISBN, "count": "1"}
-    desk.client.post(f"{path}?what=book", said)
+
+    book_form = {"title": "红楼梦", "year": "１９９６年", "call_number": "文学", "isbn": ISBN, "count": "1"}
+    desk.client.post(f"{path}?what=book", book_form)
     desk.client.post(path, {"photo": photographed(ISBN, "EAN13")})
     assert list(Copy.objects.values_list("item__year", "item__call_number")) == [(1996, "I")] * 2
-    wrong = desk.client.post(path, {"code": "9787020002208"})
-    assert "不是有效的书号" in wrong.content.decode()
-    assert not wrong.context["form"]["isbn"].value()
+
+    response = desk.client.post(path, {"code": "9787020002208"})
+    assert "不是有效的书号" in response.content.decode()
+    assert not response.context["form"]["isbn"].value()
     assert "这是邻里卡" in desk.client.post(path, {"code": card(town.world.wang)}).content.decode()
-    for asked in ("红楼", "978-7-02-000220-7"):
-        assert list(Client().get("/borrow/", {"q": asked}).context["page"]) == [Item.objects.get()]
+    for query in ("红楼", "978-7-02-000220-7"):
+        assert list(Client().get("/borrow/", {"q": query}).context["page"]) == [Item.objects.get()]
 
 
 @pytest.mark.full
@@ -146,6 +160,7 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
     path = reverse("sharing:sheet", args=[town.village.uuid, "labels"])
     pdf = desk.client.get(path, {"since": "2020-01-01", "part": "1"}).content
     page = subprocess.run(["pdftoppm", "-r", "200", "-H", "400", "-png"], input=pdf, capture_output=True, check=True)
+
     assert set(scanning.read_barcodes_from_photo(page.stdout)) == set(Copy.objects.values_list("barcode", flat=True))
 
 
@@ -155,18 +170,21 @@ def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: To
     town.lend(book, wang)
     record_departure(person=wang, **town.how)
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])
-    keepers = text_of(desk.client.get(path).content)
-    assert ("王桂芳" in keepers, wang.phone in keepers) == (True, False)
+    keeper_sheet = text_of(desk.client.get(path).content)
+
+    assert ("王桂芳" in keeper_sheet, wang.phone in keeper_sheet) == (True, False)
     assert wang.phone in text_of(signed_in("yx-worker", "worker", town.world.yx).get(path).content)
     assert list(Look.objects.order_by("pk").values_list("subject", "field")) == [
         (wang.uuid, "loans"),
         (wang.uuid, "phone"),
     ]
+
     assert [
         task.text for task in tasks.list_open_tasks(town.world.stranger, now=town.now) if "sharing" in task.kind.name
     ] == ["银杏书屋"]
+
     neighbour = with_card(town.world.li)
     assert "王桂芳" not in neighbour.get(reverse("sharing:item", args=[book.item.uuid])).content.decode()
-    for hidden in (path, "/desk/lend/", reverse("sharing:loan", args=[Loan.objects.get().uuid])):
-        assert neighbour.get(hidden).status_code == 404
+    for hidden_url in (path, "/desk/lend/", reverse("sharing:loan", args=[Loan.objects.get().uuid])):
+        assert neighbour.get(hidden_url).status_code == 404
     assert desk.client.get(f"/desk/lend/?at={town.city.uuid}").status_code == 404

@@ -45,5 +45,5 @@ def test_pages_of_a_loan_and_its_item(town):
     box=page_of_row("sharing:box", "uuid"),
 )
 def test_page_of_a_box(town):
-    clubs, units = (town.make(Station, group=group) for group in (town.club, town.unit))
-    return {"from the club to the unit": town.make(Box, station=clubs, target=units)}
+    club_station, unit_station = (town.make(Station, group=group) for group in (town.club, town.unit))
+    return {"from the club to the unit": town.make(Box, station=club_station, target=unit_station)}

@@ -15,8 +15,14 @@ def test_a_keeper_with_a_card_gets_the_residents_frame_and_no_telephones(town: T
     town.lend(town.add("老街", town.village), town.world.wang)
     address = reverse("sharing:loans", args=[town.village.uuid])
     page = with_card(town.keeper).get(address)
-    names = {template.name for template in page.templates}
-    assert ("base.html" in names, "desk.html" in names, "王桂芳" in page.text, "拨打" in page.text) == (
+    template_names = {template.name for template in page.templates}
+
+    assert (
+        "base.html" in template_names,
+        "desk.html" in template_names,
+        "王桂芳" in page.text,
+        "拨打" in page.text,
+    ) == (
         True,
         False,
         True,
@@ -29,35 +35,47 @@ def test_the_export_follows_the_search_and_is_logged_for_the_borrower(town: Town
     for title, person in (("老街", town.world.wang), ("新街", town.world.li)):
         town.lend(town.add(title, town.village), person)
     address = reverse("sharing:loans", args=[town.village.uuid])
+
     assert "Content-Disposition" not in with_card(town.keeper).get(address, {"save": "csv"})
+
     worker = signed_in("office-1", "office", town.world.street)
-    file = worker.get(address, {"q": "老街", "save": "csv"}).content.decode()
-    assert ("王桂芳" in file, "李志强" in file) == (True, False)
+    csv_text = worker.get(address, {"q": "老街", "save": "csv"}).content.decode()
+    assert ("王桂芳" in csv_text, "李志强" in csv_text) == (True, False)
     assert list(Look.objects.values_list("subject", "field")) == [(town.world.wang.uuid, "loans")]
 
 
 def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: Town) -> None:
-    first, second = (town.lend(town.add(title, town.village), town.world.wang).loan for title in ("老街", "新街"))
-    Loan.objects.filter(pk=second.pk).update(renewals=9)
+    renewable_loan, exhausted_loan = (
+        town.lend(town.add(title, town.village), town.world.wang).loan for title in ("老街", "新街")
+    )
+    Loan.objects.filter(pk=exhausted_loan.pk).update(renewals=9)
     Loan.objects.update(due_on=town.now.date(), out_at=town.now - 9 * DAY)
-    sent = {"do": "renew", "id": [first.uuid, second.uuid]}
-    page = with_card(town.keeper).post(reverse("sharing:loans", args=[town.village.uuid]), sent, follow=True).text
+    form_values = {"do": "renew", "id": [renewable_loan.uuid, exhausted_loan.uuid]}
+    page = (
+        with_card(town.keeper).post(reverse("sharing:loans", args=[town.village.uuid]), form_values, follow=True).text
+    )
+
     assert list(Loan.objects.order_by("pk").values_list("renewals", flat=True)) == [1, 9]
     assert ("《老街》已续借至" in page, "《新街》：" in page) == (True, True)
 
 
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
     book = town.add("老街")
-    kept = town.add("新街")
-    city = signed_in("gh-worker", "worker", town.world.gh)
-    village = with_card(town.keeper)
-    address = city.post(reverse("sharing:boxes", args=[town.city.uuid]), {"target": town.village.uuid, "fill": 0}).url
-    city.post(address, {"do": "pack", "code": f"{book.barcode}\n{kept.barcode}"})
-    city.post(address, {"do": "unpack", "code": kept.barcode})
-    assert village.get(address).context["action_menu"].primary is None
-    city.post(address, {"do": "move"})
-    assert village.get(address).context["action_menu"].primary.label == "签收书箱"
-    village.post(address, {"do": "move"})
+    unpacked_book = town.add("新街")
+    city_keeper = signed_in("gh-worker", "worker", town.world.gh)
+    village_keeper = with_card(town.keeper)
+    address = city_keeper.post(
+        reverse("sharing:boxes", args=[town.city.uuid]), {"target": town.village.uuid, "fill": 0}
+    ).url
+    city_keeper.post(address, {"do": "pack", "code": f"{book.barcode}\n{unpacked_book.barcode}"})
+    city_keeper.post(address, {"do": "unpack", "code": unpacked_book.barcode})
+
+    assert village_keeper.get(address).context["action_menu"].primary is None
+
+    city_keeper.post(address, {"do": "move"})
+    assert village_keeper.get(address).context["action_menu"].primary.label == "签收书箱"
+
+    village_keeper.post(address, {"do": "move"})
     assert (Box.objects.get().sent_at, list(Copy.objects.filter(station=town.village))) == (None, [book])
     assert sound()
 
@@ -67,8 +85,10 @@ def test_a_stocktake_is_scanned_and_finished(town: Town) -> None:
     keeper = with_card(town.keeper)
     address = reverse("sharing:stocktake", args=[town.village.uuid])
     keeper.post(address, {"do": "scan", "code": book.barcode})
+
     assert keeper.get(address, {"do": "finish"}).status_code == 200
     assert Stocktake.objects.get().ended_at is None
+
     keeper.post(address, {"do": "finish"})
     assert Stocktake.objects.values_list("seen", "missing").get() == (1, 0)
 

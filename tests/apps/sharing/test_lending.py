@@ -1,4 +1,4 @@
-"""Lending and renewing at the desk, on both sides of each figure."""
+"""Lending and renewing at the desk, tested on both sides of each limit."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ def town(town: Town) -> Town:
     return town.at("2027-03-01 10:00")
 
 
-def renew(town: Town, loan: Loan, when: str, **more: bool) -> tuple[str, str, int]:
-    """The refusal, and the due day and count of renewals afterwards."""
-    refusal = refusal_of(lending.renew_loan, loan=loan, **town.at(when).how, **more)
+def renew(town: Town, loan: Loan, when: str, **options: bool) -> tuple[str, str, int]:
+    """Try to renew; return the refusal, and the due day and number of renewals afterwards."""
+    refusal = refusal_of(lending.renew_loan, loan=loan, **town.at(when).how, **options)
     return refusal, str(stored(loan).due_on), stored(loan).renewals
 
 
@@ -30,6 +30,7 @@ def renew(town: Town, loan: Loan, when: str, **more: bool) -> tuple[str, str, in
 def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town, when: str) -> None:
     for kind in ("book", "tool", "vehicle"):
         town.at(when).lend(town.add(kind, kind=kind), town.world.wang)
+
     assert list(Loan.objects.order_by("pk").values_list("due_on", "out_at", "ends_at", "overruled")) == [
         (day("2027-03-30"), moment(when), None, False),
         (day("2027-03-07"), moment(when), moment("2027-03-08"), False),
@@ -39,17 +40,20 @@ def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town,
 
 def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(town: Town) -> None:
     wang = town.world.wang
-    books = [town.add(f"书{n}") for n in range(7)]
+    books = [town.add(f"书{index}") for index in range(7)]
     town.lend(town.add("梯子", kind="tool"), wang)
     town.ask(town.add("等的书"), wang)
     town.lend(town.add("书4"), town.world.li)
+
     assert [town.lend(book, wang).objections for book in books[:5]] == [[]] * 5
-    refused = town.lend(books[5], wang)
-    assert (refused.loan, refused.objections, refused.cannot_override) == (
+
+    refused_result = town.lend(books[5], wang)
+    assert (refused_result.loan, refused_result.objections, refused_result.cannot_override) == (
         None,
         [f"同类已借 5 件，每次限借 5 件{USUAL}"],
         False,
     )
+
     town.back(books[0])
     assert town.lend(books[5], wang).loan.overruled is False
     assert town.lend(books[6], wang, override=True).loan.overruled is True
@@ -58,11 +62,13 @@ def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(tow
 def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     tricycle = town.add("三轮车", kind="vehicle")
-    young = town.lend(ladder, town.person("小满", 2014))
-    assert (young.loan, young.cannot_override) == (None, False)
+    underage_result = town.lend(ladder, town.person("小满", 2014))
+
+    assert (underage_result.loan, underage_result.cannot_override) == (None, False)
     assert town.lend(ladder, town.person("小雪", 2013)).loan.state == "out"
-    young = town.lend(tricycle, town.person("立夏", 2010), override=True)
-    assert (young.loan, young.cannot_override) == (None, True)
+
+    underage_result = town.lend(tricycle, town.person("立夏", 2010), override=True)
+    assert (underage_result.loan, underage_result.cannot_override) == (None, True)
     assert town.lend(tricycle, town.person("立秋", 2009)).loan.state == "out"
 
 
@@ -71,16 +77,21 @@ def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     for copy in (book, ladder):
         town.lend(copy, town.world.wang)
+
     town.at("2027-03-01 10:00:04.999")
+
     assert town.lend(book, town.world.li).loan.state == "asked"
-    refused = town.lend(ladder, town.world.li, override=True)
-    assert (refused.objections, refused.cannot_override) == (["刚被他人借走。"], True)
-    lent = town.at("2027-03-01 10:00:05").lend(book, town.world.li)
-    assert (lent.was_returned_first, lent.loan.state) == (True, "out")
+
+    refused_result = town.lend(ladder, town.world.li, override=True)
+    assert (refused_result.objections, refused_result.cannot_override) == (["刚被他人借走。"], True)
+
+    lend_result = town.at("2027-03-01 10:00:05").lend(book, town.world.li)
+    assert (lend_result.was_returned_first, lend_result.loan.state) == (True, "out")
 
 
 def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     loan = town.lend(town.add("老街"), town.world.wang).loan
+
     assert renew(town, loan, "2027-03-01 23:59") == ("", "2027-03-30", 0)
     assert renew(town, loan, "2027-03-02 00:00") == ("", "2027-03-31", 1)
     assert renew(town, loan, "2027-03-02 18:00") == ("", "2027-03-31", 1)
@@ -89,6 +100,7 @@ def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
     assert (stored(loan).overruled, stored(loan).ends_at) == (False, None)
     assert renew(town, loan, "2027-05-01 10:00", override=True) == ("", "2027-05-30", 3)
     assert stored(loan).overruled
+
     town.back(loan.copy)
     assert renew(town, loan, "2027-05-02 10:00") == ("当前未借出，无需续借。", "2027-05-30", 3)
 
@@ -96,27 +108,32 @@ def test_a_book_is_renewed_twice_for_30_days_from_that_day(town: Town) -> None:
 def test_scanning_her_own_book_renews_it(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.wang)
-    lent = town.at("2027-03-20 10:00").lend(book, town.world.wang)
-    assert (lent.already_borrowed, lent.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
+    lend_result = town.at("2027-03-20 10:00").lend(book, town.world.wang)
+
+    assert (lend_result.already_borrowed, lend_result.loan.due_on, Loan.objects.count()) == (True, day("2027-04-18"), 1)
 
 
 def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: Town) -> None:
     loan = town.lend(town.add("老街"), town.world.wang).loan
     town.set_rule("2027-03-01", days=40)
+
     assert renew(town, loan, "2027-03-01 18:00") == ("", "2027-03-30", 0)
+
     town.set_rule("2027-03-02", days=10)
     assert renew(town, loan, "2027-03-10 10:00") == ("", "2027-03-30", 0)
     assert renew(town, loan, "2027-03-22 10:00") == ("", "2027-03-31", 1)
 
 
 def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town) -> None:
-    here = town.add("老街")
-    there = town.add("老街", town.village)
-    loan = town.lend(here, town.world.wang).loan
-    town.lend(there, town.keeper)
-    town.ask(there, town.world.li)
+    city_copy = town.add("老街")
+    village_copy = town.add("老街", town.village)
+    loan = town.lend(city_copy, town.world.wang).loan
+    town.lend(village_copy, town.keeper)
+    town.ask(village_copy, town.world.li)
+
     assert renew(town, loan, "2027-03-02 10:00") == ("", "2027-03-31", 1)
-    town.ask(here, town.person("小满"))
+
+    town.ask(city_copy, town.person("小满"))
     assert renew(town, loan, "2027-03-03 10:00") == ("已有其他读者预约此书。", "2027-03-31", 1)
 
 
@@ -134,20 +151,21 @@ def test_a_tool_is_renewed_up_to_the_eve_of_a_promised_day(
     ladder = town.add("梯子", kind="tool")
     loan = town.lend(ladder, town.world.wang).loan
     town.promise(ladder, town.world.li, promised)
+
     assert renew(town, loan, "2027-03-05 10:00")[:2] == (refusal, due)
     assert stored(loan).ends_at == moment(ends)
 
 
 def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
-    def lend_before(promised: str, **more: bool) -> lending.LendResult:
-        ladder = town.add(f"梯子 {promised} {more}", kind="tool")
+    def lend_before(promised: str, **options: bool) -> lending.LendResult:
+        ladder = town.add(f"梯子 {promised} {options}", kind="tool")
         town.promise(ladder, town.person(f"邻居{Loan.objects.count()}"), promised)
-        lent = town.lend(ladder, town.world.wang, **more)
+        lend_result = town.lend(ladder, town.world.wang, **options)
         town.back(ladder)
-        return lent
+        return lend_result
 
-    dues = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
-    assert dues == ["2027-03-01", "2027-03-06", "2027-03-07"]
+    due_dates = [str(lend_before(promised).loan.due_on) for promised in ("2027-03-02", "2027-03-07", "2027-03-08")]
+    assert due_dates == ["2027-03-01", "2027-03-06", "2027-03-07"]
     assert lend_before("2027-03-01").objections == ["今天已被他人预约。"]
     assert lend_before("2027-03-01", override=True).loan.due_on == day("2027-03-01")
 
@@ -155,10 +173,12 @@ def test_a_tool_is_lent_up_to_the_eve_of_a_promised_day(town: Town) -> None:
 def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     (loan,) = town.promise(ladder, town.world.wang, "2027-03-10", "2027-03-11")
+
     for when in ("2027-03-08 23:59", "2027-03-12 00:00"):
         assert "最早可提前一天" in refusal_of(
             lending.hand_over_reservation, loan=loan, copy=ladder, **town.at(when).how
         )
+
     lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-09 00:00").how)
     assert Loan.objects.values_list("state", "due_on", "starts_at", "ends_at").get() == (
         "out",
@@ -169,20 +189,24 @@ def test_a_promised_thing_is_handed_over_from_the_day_before_until_its_end(town:
 
 
 def test_the_limit_does_not_hold_back_what_was_promised(town: Town) -> None:
-    first, second = (town.add(title, kind="vehicle") for title in ("三轮车", "板车"))
-    town.promise(first, town.world.wang, "2027-03-01")
-    town.lend(second, town.world.wang)
-    loan = town.lend(first, town.world.wang).loan
+    promised_vehicle, other_vehicle = (town.add(title, kind="vehicle") for title in ("三轮车", "板车"))
+    town.promise(promised_vehicle, town.world.wang, "2027-03-01")
+    town.lend(other_vehicle, town.world.wang)
+    loan = town.lend(promised_vehicle, town.world.wang).loan
+
     assert (loan.due_on, loan.overruled) == (day("2027-03-01"), False)
 
 
 def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town) -> None:
     hall = town.add_room("礼堂")
+
     assert town.lend(hall, town.world.wang, override=True).objections == ["场地须先预约，再领取钥匙。"]
+
     (loan,) = town.promise(hall, town.world.wang, "2027-03-01", hours=(14, 16))
     town.lend(hall, town.world.wang)
     town.at("2027-03-01 13:59").back(hall)
     assert (stored(loan).state, stored(loan).out_at) == ("ready", None)
+
     town.lend(hall, town.world.wang)
     town.at("2027-03-01 14:00").back(hall)
     assert (stored(loan).state, stored(loan).closed_at) == ("back", moment("2027-03-01 14:00"))
@@ -190,28 +214,36 @@ def test_a_key_that_is_back_before_the_hour_leaves_the_room_promised(town: Town)
 
 def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
     copies = town.add("老街"), town.add("老街")
-    hers, his = (town.lend(copy, who).loan for copy, who in zip(copies, (town.world.wang, town.world.li), strict=True))
+    wang_loan, li_loan = (
+        town.lend(copy, person).loan for copy, person in zip(copies, (town.world.wang, town.world.li), strict=True)
+    )
     town.back(copies[1])
+
     assert town.back(copies[1]).loan is None
-    assert [stored(hers).state, stored(his).state] == ["out", "back"]
+    assert [stored(wang_loan).state, stored(li_loan).state] == ["out", "back"]
 
 
 def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     drill = town.add("电钻", kind="tool")
-    (asked,) = town.reserve(drill, town.world.li, "2027-03-01")
-    (agreed,) = town.promise(ladder, town.world.wang, "2027-03-01")
-    for loan in (asked, agreed):
+    (asked_loan,) = town.reserve(drill, town.world.li, "2027-03-01")
+    (agreed_loan,) = town.promise(ladder, town.world.wang, "2027-03-01")
+
+    for loan in (asked_loan, agreed_loan):
         assert refusal_of(lending.hand_over_reservation, loan=loan, copy=drill, **town.how) == "当前不能办理借出。"
 
 
 def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> None:
-    kept = town.ask(town.add("老街"), town.world.wang)
-    assert refusal_of(lending.record_return_condition, loan=kept, **town.how) == "该件尚未借出。"
+    held_loan = town.ask(town.add("老街"), town.world.wang)
+
+    assert refusal_of(lending.record_return_condition, loan=held_loan, **town.how) == "该件尚未借出。"
+
     loan = town.lend(town.add("梯子", kind="tool"), town.world.wang).loan
     assert "损坏情况" in refusal_of(lending.record_return_condition, loan=loan, broken=True, **town.how)
+
     lending.record_return_condition(loan=loan, **town.how)
     assert (stored(loan).state, stored(loan).copy.state, stored(loan).photo) == ("back", "kept", None)
+
     lending.record_return_condition(loan=loan, broken=True, condition_note="断了一档", **town.how)
     assert (stored(loan).look_back, stored(loan).copy.state) == ("断了一档", "broken")
 
@@ -219,15 +251,18 @@ def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> Non
 def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None:
     book = town.add("老街")
     ladder = town.add("梯子", kind="tool")
+
     assert town.back(book, town.village).copy.station == town.village
     assert refusal_of(town.back, ladder, town.village) == "“梯子”属于桂花图书室，请到该借用点办理借还。"
 
 
 def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
     book = town.add("老街")
-    gone = town.world.li
-    gone.left_on = day("2027-02-01")
-    assert town.lend(book, gone).objections == ["档案显示李志强已不在本地居住。"]
+    departed_person = town.world.li
+    departed_person.left_on = day("2027-02-01")
+
+    assert town.lend(book, departed_person).objections == ["档案显示李志强已不在本地居住。"]
+
     Copy.objects.update(state="withdrawn")
     assert refusal_of(town.lend, book, town.world.wang).startswith("《老街》已剔除")
 
@@ -236,7 +271,9 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     book = town.add("老街")
     loan = town.lend(book, town.world.wang).loan
     lending.mark_loan_lost(loan=loan, **town.at("2027-04-10 10:00").how)
+
     assert (stored(loan).state, stored(loan).closed_at, loans.count_lendable_copies(book.item)) == ("lost", town.now, 0)
+
     town.back(book)
     assert (stored(loan).state, Copy.objects.get().state, loans.count_lendable_copies(book.item)) == ("back", "kept", 1)
 
@@ -252,12 +289,14 @@ def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within
     assert town.at("2027-03-30 23:59").due_days("sharing.late") == []
     assert town.at("2027-03-31 00:00").due_days("sharing.late") == ["2027-04-13"]
     assert town.at("2027-04-20 10:00").due_days("sharing.late") == ["2027-04-13"]
+
     Person.objects.filter(name="李志强").update(left_on=day("2027-03-04"))
     assert late("2027-03-04") == ["李志强"]
 
 
 def test_a_rule_holds_from_its_day_for_its_kind_and_is_never_backdated(town: Town) -> None:
     assert refusal_of(town.set_rule, "2027-02-28") == "生效日期不能早于今天。"
+
     town.set_rule("2027-03-01", days=20)
     town.set_rule("2027-03-05", days=10, most=4, renewals=3, least_age=6)
     town.set_rule("2027-03-01", days=1, item=town.add("地图册").item)

@@ -1,4 +1,4 @@
-"""What was promised to a borrower when she is entered as gone by mistake, or was registered twice."""
+"""A borrower's reservations after a departure entered by mistake, and after merging a duplicate record."""
 
 from __future__ import annotations
 
@@ -25,10 +25,12 @@ def every_loan() -> list[tuple[object, ...]]:
 
 
 def undo(town: Town, person: Person) -> list[str]:
-    said: list[str] = []
-    undo_departure(person=person, report=said.append, **town.after(minutes=5).how)
+    messages: list[str] = []
+    undo_departure(person=person, report=messages.append, **town.after(minutes=5).how)
+
     assert sound()
-    return said
+
+    return messages
 
 
 def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
@@ -38,11 +40,12 @@ def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
     town.after(minutes=1).ask(book, town.world.li)
     town.promise(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
     town.promise(town.add("梯子", kind="tool"), wang, "2027-03-06")
-    before = every_loan()
+    rows_before = every_loan()
     record_departure(person=wang, **town.after(minutes=5).how)
+
     assert Loan.objects.get(person=town.world.li).state == "ready"
     assert undo(town, wang) == []
-    assert every_loan() == before
+    assert every_loan() == rows_before
     assert not Notification.objects.filter(person=town.world.li, done_at=None)
 
 
@@ -50,16 +53,17 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
     book = town.add("老街")
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
-    waits = town.ask(book, wang)
-    (agreed,) = town.promise(ladder, wang, "2027-03-06")
+    book_request = town.ask(book, wang)
+    (ladder_reservation,) = town.promise(ladder, wang, "2027-03-06")
     record_departure(person=wang, **town.after(minutes=5).how)
     town.lend(book, town.world.li)
     town.promise(ladder, town.world.li, "2027-03-06")
+
     assert undo(town, wang) == [
         "原预留的图书期间已借给他人。该居民按原顺序继续排队，将通知本人。",
         "2027年3月6日的“梯子”期间已被他人预约，未能恢复，将通知本人。",
     ]
-    assert [stored(waits).state, stored(agreed).state] == ["asked", "missed"]
+    assert [stored(book_request).state, stored(ladder_reservation).state] == ["asked", "missed"]
 
 
 def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> None:
@@ -68,8 +72,10 @@ def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> 
     wish = reservations.RequestedPeriod(*[day("2027-03-05")] * 2, time(9), time(11))
     reservations.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
     record_departure(person=town.world.wang, **town.how)
+
     assert "预约已取消" in Notification.objects.get(person=town.keeper).text
     assert Vacancy.objects.get().title == "书屋小组借用“活动室”的经办人"
+
     reservations.reserve_item(item=room.item, person=town.keeper, group=team, wish=wish, **town.how)
     assert not Vacancy.objects.exists()
 
@@ -78,10 +84,14 @@ def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town)
     book = town.add("老街", count=2)
     wang = town.world.wang
     twin = town.person("王桂芳")
-    first, second, third = (town.after(minutes=1).ask(book, one) for one in (twin, wang, town.world.li))
+    twin_request, wang_request, li_request = (
+        town.after(minutes=1).ask(book, person) for person in (twin, wang, town.world.li)
+    )
     merge_people(keep=wang, other=twin, **town.how)
-    assert [stored(one).state for one in (first, second, third)] == ["ready", "dropped", "ready"]
-    assert stored(first).person == wang
+
+    assert [stored(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "dropped", "ready"]
+    assert stored(twin_request).person == wang
     assert sound()
+
     unmerge_people(merge=Merge.objects.get(), **town.after(minutes=1).how)
-    assert [stored(one).state for one in (first, second, third)] == ["ready", "asked", "ready"]
+    assert [stored(loan).state for loan in (twin_request, wang_request, li_request)] == ["ready", "asked", "ready"]

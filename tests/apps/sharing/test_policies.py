@@ -83,10 +83,10 @@ def test_who_may_open_a_station(town):
     """,
 )
 def test_loan(town):
-    clubs, units, there = make_stations(town).values()
+    club_station, unit_station, station_elsewhere = make_stations(town).values()
     return {
-        "from the club": town.make(Loan, station=clubs, person=town.resident),
-        "from the unit": town.make(Loan, station=units, person=town.resident),
-        "from there": town.make(Loan, station=there, person=town.resident),
-        "borrower forgotten": town.make(Loan, station=clubs, state="back"),
+        "from the club": town.make(Loan, station=club_station, person=town.resident),
+        "from the unit": town.make(Loan, station=unit_station, person=town.resident),
+        "from there": town.make(Loan, station=station_elsewhere, person=town.resident),
+        "borrower forgotten": town.make(Loan, station=club_station, state="back"),
     }

@@ -1,4 +1,4 @@
-"""Open days, reminders, and what a loan rests on. 1 March 2027 is a Monday."""
+"""Opening days, reminders, and changes to what a loan depends on. 1 March 2027 is a Monday."""
 
 from __future__ import annotations
 
@@ -51,15 +51,17 @@ def set_state(town: Town, copy: Copy, state: str) -> None:
 def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
     town.at("2027-03-06 14:00")
-    book, ladder = (town.lend(town.add(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool"))
-    assert (book.due_on, ladder.due_on) == (date(2027, 4, 7), date(2027, 3, 13))
-    assert lending.renew_loan(loan=ladder, **town.at("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
+    book_loan, ladder_loan = (town.lend(town.add(kind, kind=kind), town.world.wang).loan for kind in ("book", "tool"))
+
+    assert (book_loan.due_on, ladder_loan.due_on) == (date(2027, 4, 7), date(2027, 3, 13))
+    assert lending.renew_loan(loan=ladder_loan, **town.at("2027-03-11 10:00").how).due_on == date(2027, 3, 17)
 
 
 def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
     ladder = town.add("梯子", kind="tool")
     town.promise(ladder, town.world.li, "2027-03-11")
+
     assert town.at("2027-03-06 14:00").lend(ladder, town.world.wang).loan.due_on == date(2027, 3, 10)
     assert tasks(town) == []
 
@@ -68,13 +70,16 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
     set_facility(town.city, hours=TWICE_A_WEEK)
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
+
     assert "3月3日领取" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
+
     (loan,) = town.promise(ladder, wang, "2027-03-09")
     assert "请于3月6日领取，3月10日归还" in ring(wang, town.now)[0]
     assert [town.reserve(ladder, town.world.li, on)[0].state for on in ("2027-03-08", "2027-03-11")] == [
         "missed",
         "asked",
     ]
+
     lending.hand_over_reservation(loan=loan, copy=ladder, **town.at("2027-03-06 14:00").how)
     assert (stored(loan).state, stored(loan).due_on) == ("out", date(2027, 3, 10))
 
@@ -82,34 +87,38 @@ def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town:
 def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving(town: Town, time_machine) -> None:
     time_machine.move_to(town.now)
     set_facility(town.city, hours="Mo-Su 09:00-17:00; PH off")
-    out = [town.lend(town.add(title), town.world.wang).loan for title in ("老街", "渡口")]
+    open_loans = [town.lend(town.add(title), town.world.wang).loan for title in ("老街", "渡口")]
     client = signed_in("office-1", "office", town.world.street)
-    due = out[0].due_on
-    typed = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
-    moved = "桂花图书室 3月30日 → 3月31日 × 2"
-    assert moved in client.post("/desk/calendar/", typed | {"trial": "on"}).text
+    due = open_loans[0].due_on
+    form_values = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
+    expected_move = "桂花图书室 3月30日 → 3月31日 × 2"
+
+    assert expected_move in client.post("/desk/calendar/", form_values | {"trial": "on"}).text
     assert due not in calendar.load_working_calendar().days
-    assert moved in client.post("/desk/calendar/", typed, follow=True).text
+    assert expected_move in client.post("/desk/calendar/", form_values, follow=True).text
+
     run_minute_tick(town.now)
-    assert [stored(loan).due_on for loan in out] == [date(2027, 3, 31)] * 2
+    assert [stored(loan).due_on for loan in open_loans] == [date(2027, 3, 31)] * 2
 
 
 def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
-    out = [town.lend(town.add(title), wang).loan for title in ("老街", "渡口")]
-    kept = town.ask(town.add("河"), town.keeper)
-    (ladder,) = town.promise(town.add("梯子", kind="tool"), li, "2027-03-09")
+    open_loans = [town.lend(town.add(title), wang).loan for title in ("老街", "渡口")]
+    held_request = town.ask(town.add("河"), town.keeper)
+    (ladder_reservation,) = town.promise(town.add("梯子", kind="tool"), li, "2027-03-09")
     ring(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
+
     assert hears(town, wang) == ["您在桂花图书室借的2本书，因原定日期不开放，改为3月31日到期，请在当天关门前归还。"]
     assert hears(town, town.keeper) == ["开放时间有调整。您预约的书已在桂花图书室留好，请在3月13日前领取。"]
     assert hears(town, li) == ["开放时间有调整。您在桂花图书室预约的“梯子”，请于3月6日领取，3月10日归还。"]
+
     calendar.record_calendar_days(
         year=2027, days=[calendar.EnteredDay(date(2027, 3, 31), works=False)], source="庙会", by=SYSTEM, now=town.now
     )
     assert "改为4月7日到期" in hears(town, wang)[0]  # the 3rd is a holiday too
-    assert [str(stored(loan).due_on) for loan in (*out, kept, ladder)] == [
+    assert [str(stored(loan).due_on) for loan in (*open_loans, held_request, ladder_reservation)] == [
         "2027-04-07",
         "2027-04-07",
         "2027-03-13",
@@ -121,6 +130,7 @@ def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -
 def test_she_is_warned_when_no_open_day_is_left_to_fetch_it(town: Town) -> None:
     town.promise(town.add("梯子", kind="tool"), town.world.li, "2027-03-02")
     set_facility(town.city, hours=TWICE_A_WEEK)
+
     assert tasks(town) == ["梯子 · 交接当天借用点不开放"]
     assert [text for text in hears(town, town.world.li) if "请于" in text] == []
 
@@ -129,17 +139,22 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
     wang = town.world.wang
     book = town.add("老街")
     loan = town.lend(book, wang).loan
+
     assert hears(town, wang, "2027-03-26 23:59") == []
     assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在当天关门前归还。"]
     assert hears(town, wang, "2027-03-30 23:59") == []
+
     lending.renew_loan(loan=loan, **town.how)
     assert "4月28日到期，请" in hears(town, wang, "2027-04-25 09:00")[0]
     assert "已于4月28日到期，请尽快归还" in hears(town, wang, "2027-04-29 09:00")[0]
     assert hears(town, wang, "2027-05-12 09:00") == []
+
     run_minute_tick(town.at("2027-05-13 09:00").now)
     assert len(waiting_for(wang, town.now)) == 1
+
     town.back(book)
     assert not Notification.objects.filter(done_at=None).exists()
+
     retention.delete_expired_batch(retention.find_retention_category("sharing.borrowers"), now=town.after(days=31).now)
     assert not Notification.objects.exists()
 
@@ -150,7 +165,9 @@ def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
     town.back(book)
+
     assert hears(town, wang, "2027-04-12 09:00") == ["您预约的书已在桂花图书室留好，请在4月22日前领取。"]
+
     run_minute_tick(town.at("2027-04-22 23:59").now)
     assert stored(loan).state == "ready"
     assert "4月22日仍未领取，已不再保留" in hears(town, wang, "2027-04-23 00:00")[0]
@@ -163,6 +180,7 @@ def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
     loan = waiting_list.request_book(
         item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
     )
+
     assert tasks(town.at("2027-03-12 09:00")) == ["桂花图书室 · 暂无人送书上门"]
     assert stored(loan).state == "ready"
 
@@ -172,9 +190,11 @@ def test_her_book_comes_back_next_door(town: Town) -> None:
     book = town.add("老街")
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
+
     assert town.back(book, town.village).home_station_request == loan
     assert "您预约的书目前在银杏书屋" in ring(wang, town.now)[0]
     assert tasks(town) == ["桂花图书室 · 图书在其他借用点，需调回"]
+
     book.refresh_from_db()
     assert town.lend(book, town.keeper).objections == ["桂花图书室有读者预约了此书，请送回。"]
     assert town.back(book, town.city).reserved_for == loan
@@ -185,11 +205,13 @@ def test_her_book_comes_back_next_door(town: Town) -> None:
 def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(town: Town) -> None:
     wang = town.world.wang
     book = town.add("老街")
-    out = town.lend(book, town.world.li).loan
+    open_loan = town.lend(book, town.world.li).loan
     town.ask(book, wang)
+
     assert hears(town, wang, "2027-04-02 09:00") == []
     assert "上一位读者逾期未还" in hears(town, wang, "2027-04-03 09:00")[0]
-    lending.mark_loan_lost(loan=out, **town.how)
+
+    lending.mark_loan_lost(loan=open_loan, **town.how)
     assert "暂时无法借阅" in ring(wang, town.now)[0]
     assert tasks(town) == ["桂花图书室 · 已损坏、遗失或剔除"]
 
@@ -201,8 +223,11 @@ def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mend
     for person in (wang, li):
         town.after(minutes=1).promise(ladder, person, "2027-03-09", weeks=3)
         ring(person, town.now)
+
     set_state(town, ladder, "broken")
+
     assert [len(hears(town, person)) for person in (wang, li, li)] == [0, 1, 0]
+
     set_state(town, ladder, "kept")
     assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
@@ -213,9 +238,11 @@ def test_the_borrower_before_her_is_late(town: Town) -> None:
     town.lend(ladder, town.world.wang)
     town.promise(ladder, li, "2027-03-15")
     ring(li, town.now)
+
     assert hears(town, li, "2027-03-10 09:00") == []
     assert "3月15日使用的“梯子”仍被他人借用，可能无法按时还回桂花图书室" in hears(town, li, "2027-03-11 09:00")[0]
     assert tasks(town) == ["梯子 · 上一位借用人尚未归还"]
+
     town.back(ladder)
     assert ring(li, town.now) == ["您预约的“梯子”已可借用，请按预约日期领取。"]
 
@@ -227,7 +254,9 @@ def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: 
     town.promise(ladder, li, "2027-03-08")
     ring(li, town.now)
     client = signed_in("office-1", "office", town.world.street)
+
     assert "相关安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
+
     lending.renew_loan(loan=loan, override=True, **town.at("2027-03-05 10:00").how)
     assert "前来领取前请先" in ring(li, town.now)[0]
 
@@ -236,25 +265,29 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
     wang = town.world.wang
     li = town.world.li
     town.lend(town.add("老街"), wang)
-    kept = town.ask(book := town.add("渡口"), li)
+    held_request = town.ask(book := town.add("渡口"), li)
     set_facility(town.city, ends_on=date(2027, 2, 28))
+
     assert "已停用" in refusal_of(town.ask, book, town.keeper)
     assert tasks(town) == ["桂花图书室 · 借用点已停用"]
     assert [len(hears(town, person)) for person in (wang, li)] == [1, 1]
     assert hears(town, wang, "2027-04-12 09:00") == hears(town, li) == []
+
     set_facility(town.city, ends_on=None)
     assert hears(town, li) == [
         "您预约的书已在桂花图书室留好，请在4月22日前领取。",
         "桂花图书室已恢复开放，可正常借还。",
     ]
-    assert stored(kept).state == "ready"
+    assert stored(held_request).state == "ready"
 
 
 def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
     town.lend(town.add("老街", town.village), town.world.wang)
     end_office_term(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
+
     assert tasks(town) == ["银杏书屋 · 借用点没有管理员"]
     assert "无人值守" in hears(town, town.world.wang)[0]
+
     appoint_to_office(
         group=town.village.group,
         title="组员",
@@ -271,8 +304,10 @@ def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> N
     town.promise(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)
     ring(wang, town.now)
     run_minute_tick(town.at("2027-05-17 09:00").now)
+
     assert "请在7月19日前告知桂花图书室" in hears(town, wang, "2027-07-05 09:00")[0]
     assert not Loan.objects.filter(why="silent").exists()
+
     run_minute_tick(town.at("2027-07-20 00:00").now)
     assert Loan.objects.filter(why="silent").count() == 10
 
@@ -280,13 +315,15 @@ def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> N
 def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town: Town) -> None:
     wang = town.world.wang
     hall = town.add_room("活动室")
-    rows = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
+    weekly_loans = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
     ring(wang, town.now)
     Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))
+
     assert "届时已停用" in hears(town, wang)[0]
+
     Facility.objects.filter(name="活动室").update(ends_on=None)
     assert "“活动室”已恢复使用" in hears(town, wang, "2027-03-08 09:00")[0]
-    assert ([stored(loan).state for loan in rows], hears(town, wang)) == (["missed", "asked"], [])
+    assert ([stored(loan).state for loan in weekly_loans], hears(town, wang)) == (["missed", "asked"], [])
 
 
 def test_a_request_is_not_agreed_to_once_its_hours_are_over(town: Town) -> None:

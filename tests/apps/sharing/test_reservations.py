@@ -52,9 +52,12 @@ def test_what_can_be_wished(first: str, last: str, hours: tuple[str, ...], weeks
 
 def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
     now = moment("2027-03-01 07:00")
-    first = day("2027-03-02")
-    assert RequestedPeriod(first, day("2027-03-03")).list_spans(now) == [(moment("2027-03-02"), moment("2027-03-04"))]
-    assert RequestedPeriod(first, first, time(14), time(16), weeks=3).list_spans(now) == [
+    first_day = day("2027-03-02")
+
+    assert RequestedPeriod(first_day, day("2027-03-03")).list_spans(now) == [
+        (moment("2027-03-02"), moment("2027-03-04"))
+    ]
+    assert RequestedPeriod(first_day, first_day, time(14), time(16), weeks=3).list_spans(now) == [
         (moment("2027-03-02 14:00"), moment("2027-03-02 16:00")),
         (moment("2027-03-09 14:00"), moment("2027-03-09 16:00")),
         (moment("2027-03-16 14:00"), moment("2027-03-16 16:00")),
@@ -64,18 +67,21 @@ def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
 def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     wang = town.world.wang
+
     assert "每次最多借 7 天" in refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-17")
+
     (loan,) = town.reserve(ladder, wang, "2027-03-10", "2027-03-16")
     assert (loan.due_on, loan.ends_at, loan.overruled) == (day("2027-03-16"), moment("2027-03-17"), False)
     assert refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-16") == "该时段已预约过，请勿重复提交。"
-    long = {
+
+    overlong_request = {
         "item": ladder.item,
         "person": wang,
         "wish": RequestedPeriod(day("2027-04-10"), day("2027-04-17")),
         **town.how,
     }
-    assert "每次最多借 7 天" in refusal_of(reservations.reserve_item, **long)
-    assert reservations.reserve_item(override=True, **long)[0].overruled
+    assert "每次最多借 7 天" in refusal_of(reservations.reserve_item, **overlong_request)
+    assert reservations.reserve_item(override=True, **overlong_request)[0].overruled
 
 
 def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
@@ -83,20 +89,25 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
     wang = town.world.wang
     town.reserve(town.add("三轮车", kind="vehicle"), wang, "2027-03-02")
     town.reserve(ladder, town.world.li, "2027-03-02")
-    weekly = town.reserve(ladder, wang, "2027-03-02", weeks=4)
+    weekly_loans = town.reserve(ladder, wang, "2027-03-02", weeks=4)
+
     assert [refusal_of(town.reserve, ladder, wang, on) for on in ("2027-03-03", "2027-03-04")] == ["", ""]
     assert "已借 3 件，每次限借 3 件" in refusal_of(town.reserve, ladder, wang, "2027-03-05")
-    waiting_list.cancel_loan_request(loan=weekly[1], **town.how)
-    assert [stored(loan).state for loan in weekly] == ["asked", "dropped", "asked", "asked"]
-    waiting_list.cancel_loan_request(loan=weekly[0], whole_series=True, **town.how)
+
+    waiting_list.cancel_loan_request(loan=weekly_loans[1], **town.how)
+    assert [stored(loan).state for loan in weekly_loans] == ["asked", "dropped", "asked", "asked"]
+
+    waiting_list.cancel_loan_request(loan=weekly_loans[0], whole_series=True, **town.how)
     assert refusal_of(town.reserve, ladder, wang, "2027-03-05") == ""
 
 
 def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: Town) -> None:
     ladder = town.add("梯子", kind="tool", count=2)
     wang = town.world.wang
+
     for person in (town.keeper, town.world.li):
         assert town.promise(ladder, person, "2027-03-10", "2027-03-11")[0].state == "ready"
+
     days = ("2027-03-09", "2027-03-10", "2027-03-11", "2027-03-11", "2027-03-12")
     assert [town.reserve(ladder, wang, on)[0].state for on in days] == ["asked", "missed", "missed", "missed", "asked"]
     assert Loan.objects.filter(state="missed", why="taken", closed_at=town.now).count() == 2
@@ -108,37 +119,49 @@ def test_a_room_is_taken_to_the_minute(town: Town) -> None:
     town.reserve(hall, town.world.li, "2027-03-02", hours=(9, 20))
     town.reserve(hall, town.keeper, "2027-03-02", hours=(9, 14))
     times = (("09:00", "14:00"), ("09:00", "14:01"), ("15:59", "18:00"), ("16:00", "18:00"))
-    found = [
-        loans.list_room_loan_bookings([hall.item.facility_id], *(moment(f"2027-03-02 {at}") for at in pair))
-        for pair in times
+    bookings = [
+        loans.list_room_loan_bookings(
+            [hall.item.facility_id], *(moment(f"2027-03-02 {clock_time}") for clock_time in period)
+        )
+        for period in times
     ]
-    assert list(map(len, found)) == [0, 1, 1, 0]
+
+    assert list(map(len, bookings)) == [0, 1, 1, 0]
 
 
 def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
     hall = town.add_room("礼堂")
     wang = town.world.wang
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-09"))
+
     assert "届时已停用" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
-    rows = town.promise(hall, wang, "2027-03-02", weeks=2)
+
+    reserved_loans = town.promise(hall, wang, "2027-03-02", weeks=2)
     request_expiry.expire_loan_requests(now=town.now)
-    assert [stored(loan).state for loan in rows] == ["ready", "ready"]
+    assert [stored(loan).state for loan in reserved_loans] == ["ready", "ready"]
+
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-08"))
     request_expiry.expire_loan_requests(now=town.now)
-    assert [stored(loan).state for loan in rows] == ["ready", "missed"]
+    assert [stored(loan).state for loan in reserved_loans] == ["ready", "missed"]
+
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-02"))
     request_expiry.expire_loan_requests(now=moment("2027-03-03"))
-    assert stored(rows[0]).state == "back"
+    assert stored(reserved_loans[0]).state == "back"
 
 
 def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
-    (later,) = town.at("2027-03-01 09:01").reserve(ladder, town.world.wang, "2027-03-10")
-    (earlier,) = town.at("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
-    (next_day,) = town.reserve(ladder, town.keeper, "2027-03-11")
-    assert reservations.approve_reservation(loan=later, **town.how) == reservations.ApprovalResult([], [], [later])
-    assert reservations.approve_reservation(loan=earlier, **town.how) == reservations.ApprovalResult([earlier], [], [])
-    assert [(stored(loan).state, stored(loan).why) for loan in (later, next_day)] == [
+    (later_request,) = town.at("2027-03-01 09:01").reserve(ladder, town.world.wang, "2027-03-10")
+    (earlier_request,) = town.at("2027-03-01 09:00").reserve(ladder, town.world.li, "2027-03-10")
+    (next_day_request,) = town.reserve(ladder, town.keeper, "2027-03-11")
+
+    assert reservations.approve_reservation(loan=later_request, **town.how) == reservations.ApprovalResult(
+        [], [], [later_request]
+    )
+    assert reservations.approve_reservation(loan=earlier_request, **town.how) == reservations.ApprovalResult(
+        [earlier_request], [], []
+    )
+    assert [(stored(loan).state, stored(loan).why) for loan in (later_request, next_day_request)] == [
         ("missed", "earlier"),
         ("asked", ""),
     ]
@@ -148,12 +171,13 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
     ladder = town.add("梯子", kind="tool", count=2)
     people = (town.world.wang, town.world.li, town.keeper)
     Turn.objects.create(item=ladder.item, person=people[0], year=2027)
-    last, first, second = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
-    assert reservations.approve_reservation(loan=last, **town.how).behind == [last]
-    assert reservations.approve_reservation(loan=second, **town.how).given == [second]
-    assert stored(last).state == "asked"
-    assert reservations.approve_reservation(loan=first, **town.how).given == [first]
-    assert (stored(last).state, stored(last).why) == ("missed", "turn")
+    last_in_turn, first_in_turn, second_in_turn = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
+
+    assert reservations.approve_reservation(loan=last_in_turn, **town.how).behind == [last_in_turn]
+    assert reservations.approve_reservation(loan=second_in_turn, **town.how).given == [second_in_turn]
+    assert stored(last_in_turn).state == "asked"
+    assert reservations.approve_reservation(loan=first_in_turn, **town.how).given == [first_in_turn]
+    assert (stored(last_in_turn).state, stored(last_in_turn).why) == ("missed", "turn")
 
 
 def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> None:
@@ -162,10 +186,13 @@ def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> 
     li = town.world.li
     for state in Loan.State.values:
         town.record(ladder, person=wang, state=state, starts_at=moment("2027-06-01"))
+
     for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
         town.record(ladder, person=li, starts_at=moment(when))
+
     town.record(ladder, person=li, group=town.world.committee, starts_at=moment("2027-06-01"))
     Turn.objects.bulk_create(Turn(item=ladder.item, person=li, year=year) for year in (2026, 2027))
+
     assert loans.count_item_uses_per_borrower(ladder.item, 2027) == {
         ("person", wang.pk): 4,
         ("person", li.pk): 3,
@@ -175,19 +202,21 @@ def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> 
 
 def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
     wang = town.world.wang
-    rows = [
+    reserved_loans = [
         *town.reserve(town.add("电钻", kind="tool"), wang, "2027-03-02"),
         *town.promise(town.add("梯子", kind="tool"), wang, "2027-03-02"),
         *town.promise(town.add_room("礼堂"), wang, "2027-03-02", hours=(14, 16)),
     ]
     request_expiry.expire_loan_requests(now=moment("2027-03-02 23:59"))
-    assert [(stored(loan).state, stored(loan).confirm_by) for loan in rows] == [
+
+    assert [(stored(loan).state, stored(loan).confirm_by) for loan in reserved_loans] == [
         ("asked", None),
         ("ready", None),
         ("ready", None),
     ]
+
     request_expiry.expire_loan_requests(now=moment("2027-03-03 00:00"))
-    assert [(stored(loan).state, stored(loan).why, stored(loan).out_at) for loan in rows] == [
+    assert [(stored(loan).state, stored(loan).why, stored(loan).out_at) for loan in reserved_loans] == [
         ("missed", "lapsed", None),
         ("dropped", "lapsed", None),
         ("back", "", moment("2027-03-02 14:00")),
@@ -201,7 +230,9 @@ def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town:
     town.ask(book, town.world.wang)
     town.at("2027-03-01 07:00").reserve(ladder, town.world.wang, "2027-03-10", weeks=3)
     town.at("2027-03-04 07:00").reserve(ladder, town.world.li, "2027-03-11")
+
     assert town.due_days("sharing.asked") == ["2027-03-02"]
+
     sizes = {name: size for name, _title, size in loans.count_loans_per_tab(town.city, day("2027-03-04"))}
     assert sizes == {"asked": 2, "held": 0, "late": 0, "agreed": 0, "waiting": 1, "out": 1}
     assert [count for _loan, count in loans.group_loans_by_request(loans.list_open_loans(ladder.item))] == [3, 1]
@@ -213,20 +244,29 @@ def count_reminders(when: str) -> int:
 
 
 def test_a_weekly_taker_has_91_days_to_confirm_and_is_reminded_14_days_before(town: Town) -> None:
-    rows = town.promise(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
-    assert {stored(loan).confirm_by for loan in rows} == {day("2027-05-31")}
+    reserved_loans = town.promise(town.add_room("礼堂"), town.world.wang, "2027-05-31", weeks=3)
+
+    assert {stored(loan).confirm_by for loan in reserved_loans} == {day("2027-05-31")}
     assert [count_reminders(when) for when in ("2027-05-16 23:59", "2027-05-17 00:00")] == [0, 1]
+
     ring_everybody(moment("2027-05-17 09:00"))
     assert count_reminders("2027-05-31 23:59") == 1
-    assert [stored(loan).state for loan in rows] == ["ready"] * 3
+    assert [stored(loan).state for loan in reserved_loans] == ["ready"] * 3
+
     request_expiry.expire_loan_requests(now=moment("2027-06-01 00:00"))
-    assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("back", ""), *[("dropped", "silent")] * 2]
+    assert [(stored(loan).state, stored(loan).why) for loan in reserved_loans] == [
+        ("back", ""),
+        *[("dropped", "silent")] * 2,
+    ]
 
 
 def test_confirming_gives_91_days_from_that_day(town: Town) -> None:
-    rows = town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
+    reserved_loans = town.promise(town.add_room("礼堂"), town.world.wang, "2027-09-01", weeks=2)
     request_expiry.expire_loan_requests(now=moment("2027-05-17"))
-    assert reservations.confirm_weekly_reservation(loan=rows[0], **town.at("2027-05-20 00:30").how) == day("2027-08-19")
+
+    assert reservations.confirm_weekly_reservation(loan=reserved_loans[0], **town.at("2027-05-20 00:30").how) == day(
+        "2027-08-19"
+    )
     assert set(Loan.objects.values_list("confirm_by", "reminded")) == {(day("2027-08-19"), False)}
 
 

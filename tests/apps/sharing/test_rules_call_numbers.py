@@ -9,7 +9,7 @@ from tests.boundary_values import refusal_of
 
 def test_call_numbers_are_kept_in_one_form() -> None:
     call_numbers._map_library_classes_to_letters.cache_clear()
-    read = {
+    expected = {
         " ": "",
         "ｉ247.5 ／ 12": "I247.5/12",
         "TP311 8": "TP311/8",
@@ -21,7 +21,8 @@ def test_call_numbers_are_kept_in_one_form() -> None:
         "I 文学": "I",
         "I类": "I",
     }
-    assert {text: parse_call_number(text) for text in read} == read
+
+    assert {text: parse_call_number(text) for text in expected} == expected
 
 
 def test_there_are_22_main_classes() -> None:
@@ -33,17 +34,22 @@ def test_there_are_22_main_classes() -> None:
 def test_a_call_number_has_at_most_forty_signs() -> None:
     longest = "I" + "2" * 39
     assert parse_call_number(longest) == longest
-    for text, shown in ((longest + "2", longest), ("I小说", "I小说"), ("247.5", "247.5")):
-        said = f"无法识别分类“{shown}”。请填写中图法类号或索书号，如 I 或 I247.5/12，也可留空。"
-        assert refusal_of(parse_call_number, text) == said
+
+    for text, quoted_text in ((longest + "2", longest), ("I小说", "I小说"), ("247.5", "247.5")):
+        message = f"无法识别分类“{quoted_text}”。请填写中图法类号或索书号，如 I 或 I247.5/12，也可留空。"
+        assert refusal_of(parse_call_number, text) == message
 
 
 def test_books_stand_by_class_sign_by_sign_and_then_by_the_value_of_their_number() -> None:
     shelf = ["H", "I", "I-49", "I2/3/9", "I2/3/10", "I247.5", "I247.5/9", "I247.5/12", "I247.57", "I25", "T1", "TP3"]
-    keys = [compute_shelf_sort_key(call) for call in shelf]
+    keys = [compute_shelf_sort_key(call_number) for call_number in shelf]
     assert sorted(set(keys)) == keys
 
 
 def test_shelf_keys_stay_as_they_are_stored() -> None:
-    assert [compute_shelf_sort_key(call) for call in ("", "I", "I2.5/12")] == ["", "41", "411821001616161718"]
+    assert [compute_shelf_sort_key(call_number) for call_number in ("", "I", "I2.5/12")] == [
+        "",
+        "41",
+        "411821001616161718",
+    ]
     assert len(compute_shelf_sort_key("I/" + "1A" * 19)) == 160

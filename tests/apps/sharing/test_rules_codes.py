@@ -19,7 +19,7 @@ def test_a_label_is_station_serial_and_check_digit() -> None:
 
 
 def test_an_isbn_becomes_thirteen_digits() -> None:
-    read = {
+    expected = {
         "978-7-02-000220-7": "9787020002207",
         "ISBN 7-02-000220-X/I·221": "9787020002207",
         "isbn-10: 0-306-40615-2": "9780306406157",
@@ -28,27 +28,29 @@ def test_an_isbn_becomes_thirteen_digits() -> None:
         "978702000220701": "9787020002207",
         "978702000220705970": "9787020002207",
     }
-    assert {text: codes.parse_isbn(text) for text in read} == read
+
+    assert {text: codes.parse_isbn(text) for text in expected} == expected
 
 
 def test_only_one_check_digit_makes_an_isbn() -> None:
-    assert [sign for sign in "0123456789X" if codes.parse_isbn(f"030640615{sign}")] == ["2"]
-    assert [sign for sign in "0123456789X" if codes.parse_isbn(f"978030640615{sign}")] == ["7"]
+    assert [check_digit for check_digit in "0123456789X" if codes.parse_isbn(f"030640615{check_digit}")] == ["2"]
+    assert [check_digit for check_digit in "0123456789X" if codes.parse_isbn(f"978030640615{check_digit}")] == ["7"]
     assert {codes.parse_isbn(text) for text in ("", "030640615", "0306406153", "9780306406158", "6901234567892")} == {
         ""
     }
 
 
 def test_an_isbn_field_may_be_empty_or_hold_an_old_book_number() -> None:
-    read = {"0306406152": "9780306406157", " ": "", "10019·1985": "", "R7012•1": ""}
-    assert {text: codes.require_valid_isbn(text) for text in read} == read
+    expected = {"0306406152": "9780306406157", " ": "", "10019·1985": "", "R7012•1": ""}
+    assert {text: codes.require_valid_isbn(text) for text in expected} == expected
 
 
 def test_a_wrong_isbn_is_refused_with_its_cause() -> None:
-    mangled = "书号被表格软件转换成了“9.78702E+12”。请将该列设为“文本”格式后重新填写。"
-    assert refusal_of(codes.require_valid_isbn, "9.78702e+12") == mangled
-    wrong = f"书号“{'1' * 40}”的位数或校验位有误。请对照图书核对，也可留空。"
-    assert refusal_of(codes.require_valid_isbn, "1" * 41) == wrong
+    mangled_message = "书号被表格软件转换成了“9.78702E+12”。请将该列设为“文本”格式后重新填写。"
+    assert refusal_of(codes.require_valid_isbn, "9.78702e+12") == mangled_message
+
+    checksum_message = f"书号“{'1' * 40}”的位数或校验位有误。请对照图书核对，也可留空。"
+    assert refusal_of(codes.require_valid_isbn, "1" * 41) == checksum_message
 
 
 def test_only_marks_around_a_whole_title_are_dropped() -> None:
@@ -58,7 +60,7 @@ def test_only_marks_around_a_whole_title_are_dropped() -> None:
 
 
 def test_years_run_from_1800_to_2099() -> None:
-    read = {
+    expected = {
         "1800": 1800,
         "2099": 2099,
         "2019.3": 2019,
@@ -67,7 +69,8 @@ def test_years_run_from_1800_to_2099() -> None:
         "c1998": 1998,
         "": None,
     }
-    assert {text: codes.parse_publication_year(text) for text in read} == read
+
+    assert {text: codes.parse_publication_year(text) for text in expected} == expected
     for text in ("1799", "2100", "19", "20191", "去年"):
         assert refusal_of(codes.parse_publication_year, text) == f"无法识别年份“{text}”，请填写四位年份，如 2019。"
     assert f"“{'年' * 40}”" in refusal_of(codes.parse_publication_year, "年" * 41)

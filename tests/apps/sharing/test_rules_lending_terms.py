@@ -147,19 +147,22 @@ def test_spare_things_are_counted_at_the_busiest_moment(days: list[tuple[int, in
 
 
 def test_only_what_is_kept_or_out_is_not_spare() -> None:
-    left = {
+    spare_by_state = {
         state: count_spare_copies(1, [loan(may(10), may(12), state)], may(10), may(12), may(1))
         for state in Loan.State.values
     }
-    assert left == {"asked": 1, "ready": 0, "out": 0, "back": 1, "lost": 1, "missed": 1, "dropped": 1}
+    assert spare_by_state == {"asked": 1, "ready": 0, "out": 0, "back": 1, "lost": 1, "missed": 1, "dropped": 1}
 
 
 def test_a_late_thing_is_not_spare_today() -> None:
-    late = [loan(may(1), may(6), "out", due=5)]
-    assert count_spare_copies(1, late, may(10, 9), may(11), may(10, 9)) == 0
-    assert count_spare_copies(1, late, may(11), may(12), may(10, 9)) == 1
+    late_loans = [loan(may(1), may(6), "out", due=5)]
+    assert count_spare_copies(1, late_loans, may(10, 9), may(11), may(10, 9)) == 0
+    assert count_spare_copies(1, late_loans, may(11), may(12), may(10, 9)) == 1
 
 
 def test_with_a_birth_date_the_least_age_is_reached_on_the_birthday():
-    born = date(2013, 6, 30)
-    assert [bool(TERMS.describe_age_objection(2013, date(2027, 6, day), born)) for day in (29, 30)] == [True, False]
+    birth_date = date(2013, 6, 30)
+    assert [bool(TERMS.describe_age_objection(2013, date(2027, 6, day), birth_date)) for day in (29, 30)] == [
+        True,
+        False,
+    ]
