@@ -27,16 +27,18 @@ def print_packages() -> None:
         report = Path(folder, "coverage.json")
         run_coverage("json", "--quiet", "-o", str(report))
         files = json.loads(report.read_text(encoding="utf-8"))["files"]
+
     packages: dict[str, Counter[str]] = defaultdict(Counter)
-    for file, measured in files.items():
+    for file, file_report in files.items():
         package = "/".join(Path(file).parent.relative_to("src/mulin").parts[:2])
-        counts = {name: value for name, value in measured["summary"].items() if isinstance(value, int)}
+        counts = {name: value for name, value in file_report["summary"].items() if isinstance(value, int)}
         packages[package].update(counts)
+
     print(f"{'':<22}{'lines':>18}{'branches':>18}")
-    for package, count in sorted(packages.items()):
-        if count["num_statements"]:
-            lines = format_share(count["covered_lines"], count["num_statements"])
-            print(f"{package:<22}{lines}{format_share(count['covered_branches'], count['num_branches'])}")
+    for package, totals in sorted(packages.items()):
+        if totals["num_statements"]:
+            lines = format_share(totals["covered_lines"], totals["num_statements"])
+            print(f"{package:<22}{lines}{format_share(totals['covered_branches'], totals['num_branches'])}")
 
 
 def main(app: str = "") -> int:
@@ -44,11 +46,13 @@ def main(app: str = "") -> int:
     tests = [f"tests/apps/{app}"] if app else []
     if app and not Path(source).is_dir():
         sys.exit(f"There is no app {app} in src/mulin/apps.")
+
     status = run_coverage(
         "run", "--branch", f"--source={source}", "--omit=*/migrations/*", "-m", "pytest", "-m", "not full", *tests
     )
     if app:
         run_coverage("report", "--show-missing", "--skip-covered")
+
     print_packages()
     return status
 

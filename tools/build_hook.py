@@ -14,9 +14,11 @@ class CompileLoops(BuildHookInterface):
         self.scratch = tempfile.TemporaryDirectory()
         if version == "editable":
             return
+
         for file in Path(self.root, "deploy").glob("*"):  # for `mulin init --service`
             if file.name in {"Caddyfile", "mulin.service"}:
                 build_data["force_include"][str(file)] = f"mulin/deploy/{file.name}"
+
         root = Path(self.root, "src")
         compiled = runpy.run_path(str(root / "mulin" / "compiled.py"))  # the package is not installed yet
         for source in sorted(root.rglob("*.c")):
@@ -24,6 +26,7 @@ class CompileLoops(BuildHookInterface):
             if not compiled["compile_c_library"](source, library):
                 self.app.display_warning(f"{source.relative_to(root)} was not compiled; NumPy will do its work.")
                 continue
+
             build_data["force_include"][str(library)] = str(source.relative_to(root).with_name(library.name))
             build_data["pure_python"] = False
             # loaded by ctypes, so it fits every version of Python

@@ -109,7 +109,7 @@ def add_libraries(site: Path, scratch: Path) -> None:
 
 
 def add_launcher(folder: Path) -> None:
-    """Copy the files that she sees, with the line ends of Windows; Notepad needs the mark to read Chinese."""
+    """Copy the files that the user sees, with Windows line ends; Notepad needs the BOM to read Chinese."""
     for name, target, encoding in (("start.bat", "启动睦邻.bat", "utf-8"), ("readme.txt", "使用说明.txt", "utf-8-sig")):
         text = (ROOT / "deploy/windows" / name).read_text("utf-8")
         (folder / target).write_text(text, encoding, newline="\r\n")

@@ -46,6 +46,7 @@ def prepare_folder(files: list[str], tests: list[str], skipped: list[str]) -> Pa
         (ROOT / name).mkdir(exist_ok=True)
         if not (folder / name).is_symlink():
             (folder / name).symlink_to(Path("../..", name))
+
     project = (ROOT / "pyproject.toml").read_text(encoding="utf-8")
     (folder / "pyproject.toml").write_text(f"{project}\n[tool.mutmut]\n{table}\n", encoding="utf-8")
     return folder
@@ -62,10 +63,11 @@ def print_results(files: list[str]) -> None:
             if status not in NOTICED:
                 diff = get_diff_for_mutant(name, path=Path(file)).splitlines()[2:]
                 print(f"{name}: {status}", *(line for line in diff if line.startswith(("+", "-"))), sep="\n")
+
     counts["total"] = sum(counts.values(), Counter())
-    for file, count in counts.items():
-        if count:
-            print(f"{file}: " + ", ".join(f"{number} {status}" for status, number in sorted(count.items())))
+    for file, status_counts in counts.items():
+        if status_counts:
+            print(f"{file}: " + ", ".join(f"{number} {status}" for status, number in sorted(status_counts.items())))
 
 
 def main() -> int:
@@ -77,20 +79,25 @@ def main() -> int:
     options = parser.parse_args()
     if not options.app and not (options.source and options.tests):
         parser.error("name an app (APP=sharing), or source files and tests (SOURCE=... TESTS=...)")
+
     app = ROOT / f"src/mulin/apps/{options.app}"
-    usual = [path for name in ("rules", "rules.py", "policies.py") if (path := app / name).exists()]
-    sources = options.source or usual or [app / "rules"]
+    default_sources = [path for name in ("rules", "rules.py", "policies.py") if (path := app / name).exists()]
+    sources = options.source or default_sources or [app / "rules"]
     tests = options.tests or [f"tests/apps/{options.app}"]
     if missing := [str(path) for path in [*sources, *map(Path, tests)] if not path.exists()]:
         parser.error(f"not found: {', '.join(missing)}")
+
     files = list_python_files(sources)
     # A string in other letter case says nothing that the same string with "XX" around it does not.
     os.chdir(prepare_folder(files, tests, ["string.lower", "string.upper", *options.skip]))
     # One mutant at a time, because all share one test database. Progress goes to stderr, the results to stdout.
-    run = subprocess.run([sys.executable, "-m", "mutmut", "run", "--max-children", "1"], stdout=sys.stderr, check=False)
-    if run.returncode == 0:
+    process = subprocess.run(
+        [sys.executable, "-m", "mutmut", "run", "--max-children", "1"], stdout=sys.stderr, check=False
+    )
+    if process.returncode == 0:
         print_results(files)
-    return run.returncode
+
+    return process.returncode
 
 
 if __name__ == "__main__":

@@ -46,20 +46,22 @@ shutil.rmtree(create_backup_set(shelf, BackupRetention(), now=now + datetime.tim
 
 def record(args: argparse.Namespace, work: Path, url: str) -> None:
     def run(*command: object, database: str = "") -> None:
-        own = {"PYTHONPATH": str(work / "src"), "MULIN_HOME": str(work / "home"), "DATABASE_URL": database}
-        subprocess.run([*map(str, command)], env={**os.environ, **own}, cwd=work, check=True)  # noqa: S603
+        variables = {"PYTHONPATH": str(work / "src"), "MULIN_HOME": str(work / "home"), "DATABASE_URL": database}
+        subprocess.run([*map(str, command)], env={**os.environ, **variables}, cwd=work, check=True)  # noqa: S603
 
     run("git", "-C", ROOT, "archive", "--output", work / "code.tar", args.commit, "src")
     run("tar", "xf", "code.tar")
     run(sys.executable, "-c", SETUP + BUILD, args.residents, *args.communities)
     run(sys.executable, "-m", "mulin", "move", "--to", url)
-    out = work / "out"
-    shutil.copytree(work / "home", out / "home")
-    run(binaries() / "pg_dump", "--no-owner", "--no-privileges", "--file", out / "postgresql.sql", url)
+
+    output_folder = work / "out"
+    shutil.copytree(work / "home", output_folder / "home")
+    run(binaries() / "pg_dump", "--no-owner", "--no-privileges", "--file", output_folder / "postgresql.sql", url)
     if args.backups:
         for vendor, database in (("sqlite", ""), ("postgresql", url)):
-            run(sys.executable, "-c", SETUP + BACK_UP, out / f"backups-{vendor}", database=database)
-    run("tar", "-C", out, "-cJf", ROOT / "tests/promises/installations" / f"{args.commit}.tar.xz", ".")
+            run(sys.executable, "-c", SETUP + BACK_UP, output_folder / f"backups-{vendor}", database=database)
+
+    run("tar", "-C", output_folder, "-cJf", ROOT / "tests/promises/installations" / f"{args.commit}.tar.xz", ".")
 
 
 parser = argparse.ArgumentParser(description=__doc__)

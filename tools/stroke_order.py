@@ -18,21 +18,28 @@ KINDS = str.maketrans("hspnz", "12345")
 
 
 def main(unihan: str, rime: str) -> None:
-    written = defaultdict(list)
+    spellings = defaultdict(list)
     for row in Path(rime).read_text(encoding="utf-8").splitlines():
         if "\t" in row and not row.startswith("#"):
-            sign, strokes, *_weight = row.split("\t")
-            written[sign].append(strokes.translate(KINDS))
-    lines = defaultdict(list)
+            character, strokes, *_weight = row.split("\t")
+            spellings[character].append(strokes.translate(KINDS))
+
+    characters_by_count = defaultdict(list)
     with bz2.open(unihan, "rt", encoding="utf-8") as rows:
         for row in rows:
             if "\tkTotalStrokes\t" in row and row.startswith("U+"):
                 code, _field, count, *_traditional = row.split()
-                sign = chr(int(code.replace("U+", ""), 16))
+                character = chr(int(code.replace("U+", ""), 16))
                 # Of several ways to write it, the mainland's is the one with the mainland's number of strokes.
-                ways = sorted(written[sign], key=lambda way: (abs(len(way) - int(count)), way))
-                lines[int(count)].append((ways[0] if ways else "6", sign))
-    text = "".join("".join(sign for _way, sign in sorted(lines[n])) + "\n" for n in range(1, max(lines) + 1))
+                candidates = sorted(
+                    spellings[character], key=lambda spelling: (abs(len(spelling) - int(count)), spelling)
+                )
+                characters_by_count[int(count)].append((candidates[0] if candidates else "6", character))
+
+    text = "".join(
+        "".join(character for _way, character in sorted(characters_by_count[n])) + "\n"
+        for n in range(1, max(characters_by_count) + 1)
+    )
     TARGET.write_text(HEAD + text, encoding="utf-8")
 
 

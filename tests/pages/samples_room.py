@@ -31,37 +31,43 @@ ROOMS: dict[str, str] = {}
 @world
 def three_rooms() -> None:
     now = timezone.now()
-    then = now - timedelta(days=8)
+    called_at = now - timedelta(days=8)
     start = now - timedelta(hours=1)
     place = Place.objects.get(path="BG/GH/")
     committee = Group.objects.get(key="GH:committee")
-    people = [add_person(name=name, place=place, by=SYSTEM, now=then) for name in ("陆春梅", "沈国强", "顾秀英")]
-    for which in ("before", "voting", "few"):
-        how: dict[str, Any] = {"by": SYSTEM, "now": then}
-        row = actions.create_meeting(procedure="council", title="北门怎么开", place=place, convenor=committee, **how)
-        number = ROOMS[which] = row.thread.number
-        for order, title in enumerate(("北门装刷卡道闸", "东边绿地划车位"), 1):
-            actions.add_agenda_item(number=number, title=title, **how)
-            actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **how)
-        actions.call_meeting(number=number, starts_at=start, room="二楼", **how)
-        actions.add_to_meeting_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
-        actions.record_notice_posted(number=number, posted_at=then, where="东门", **how)
-        if which == "before":
-            continue
-        how = {"number": number, "by": SYSTEM, "now": start + timedelta(minutes=5)}
-        seats = [actions.sign_in_attendee(person=one, **how).uuid for one in people]
-        actions.open_meeting_sitting(**how)
-        request_floor(item=1, seat=seats[2], side="against", **how)
-        record_meeting_remark(item=1, seat=seats[0], words="门口晚上没有灯", **how)
-        set_spending_options(
-            item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **how
+    people = [add_person(name=name, place=place, by=SYSTEM, now=called_at) for name in ("陆春梅", "沈国强", "顾秀英")]
+    for stage in ("before", "voting", "few"):
+        acting: dict[str, Any] = {"by": SYSTEM, "now": called_at}
+        meeting = actions.create_meeting(
+            procedure="council", title="北门怎么开", place=place, convenor=committee, **acting
         )
-        record_option_ballots(item=1, text="1 2\n1 3\n1 2", **how)
-        motion = propose_motion(item=1, text="北门装刷卡道闸，住户的车不收费", mover=seats[0], **how)
-        second_motion(motion=motion.uuid, seat=seats[1], **how)
-        if which == "few":
+        number = ROOMS[stage] = meeting.thread.number
+        for order, title in enumerate(("北门装刷卡道闸", "东边绿地划车位"), 1):
+            actions.add_agenda_item(number=number, title=title, **acting)
+            actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **acting)
+
+        actions.call_meeting(number=number, starts_at=start, room="二楼", **acting)
+        actions.add_to_meeting_roll(
+            number=number, lines=[actions.NewRollLine("member", person) for person in people], **acting
+        )
+        actions.record_notice_posted(number=number, posted_at=called_at, where="东门", **acting)
+        if stage == "before":
+            continue
+
+        acting = {"number": number, "by": SYSTEM, "now": start + timedelta(minutes=5)}
+        seats = [actions.sign_in_attendee(person=person, **acting).uuid for person in people]
+        actions.open_meeting_sitting(**acting)
+        request_floor(item=1, seat=seats[2], side="against", **acting)
+        record_meeting_remark(item=1, seat=seats[0], words="门口晚上没有灯", **acting)
+        set_spending_options(
+            item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **acting
+        )
+        record_option_ballots(item=1, text="1 2\n1 3\n1 2", **acting)
+        motion = propose_motion(item=1, text="北门装刷卡道闸，住户的车不收费", mover=seats[0], **acting)
+        second_motion(motion=motion.uuid, seat=seats[1], **acting)
+        if stage == "few":
             for seat in seats[1:]:
-                actions.sign_out_attendee(seat=seat, **how)
+                actions.sign_out_attendee(seat=seat, **acting)
 
 
 def of(which: str) -> Any:

@@ -26,8 +26,8 @@ from tests.pages.samples_voice import as_worker
 
 
 def get_or_create_round(kind: str) -> Round:
-    if existing := Round.objects.filter(kind=kind).first():
-        return existing
+    if existing_round := Round.objects.filter(kind=kind).first():
+        return existing_round
 
     now = timezone.now()
     template = TEMPLATES[kind]
@@ -35,6 +35,7 @@ def get_or_create_round(kind: str) -> Round:
         title="寒潮探访", due_on=to_local_date(now), purpose=template.purpose, questions=template.questions
     )
     people = list_person_targets(Person.objects.filter(name__in=["王桂芳", "李志强"]))
+
     (round_,) = create_rounds(kind=kind, terms=terms, targets=TargetList("people", people), by=SYSTEM, now=now)
     record_stop_outcomes(stops=list(round_.stops.filter(person__name="李志强")), outcome="skipped", by=SYSTEM, now=now)
     return round_

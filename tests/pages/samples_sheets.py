@@ -31,10 +31,10 @@ def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
     return get_viewer_by_ref(f"login:{Login.objects.get(username=username).uuid}", today=to_local_date(timezone.now()))
 
 
-def _start(data: bytes, title: str, path: str, by: Viewer) -> Fill:
-    found = Fill.objects.filter(title=title, made_by=by.ref, place_path=path).order_by("pk").first()
-    upload = uploads.Upload(f"{title}.xlsx", data)
-    return found or uploads.start_form_fill(
+def _start(workbook: bytes, title: str, path: str, by: Viewer) -> Fill:
+    existing_fill = Fill.objects.filter(title=title, made_by=by.ref, place_path=path).order_by("pk").first()
+    upload = uploads.Upload(f"{title}.xlsx", workbook)
+    return existing_fill or uploads.start_form_fill(
         upload=upload, place=Place.objects.get(path=path), by=by, now=timezone.now()
     )
 
@@ -52,13 +52,16 @@ def a_collection() -> dict[str, Any]:
         by = _find_viewer("office-1", as_office)
         now = timezone.now()
         fill = _start(COUNTS, "人口统计表", "BG/", by)
-        opened = open_stored_form_file(fill, by, now)
-        assert opened
-        asked = list(Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]))
-        due = to_local_date(now) + timedelta(days=5)
+        opened_form = open_stored_form_file(fill, by, now)
+
+        assert opened_form
+
+        communities = list(Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]))
+        due_on = to_local_date(now) + timedelta(days=5)
         collections.send_form_to_communities(
-            fill=fill, opened=opened, communities=asked, due_on=due, note="周五前报", by=by, now=now
+            fill=fill, opened=opened_form, communities=communities, due_on=due_on, note="周五前报", by=by, now=now
         )
+
     return {"uuid": Collection.objects.get().uuid}
 
 

@@ -28,20 +28,22 @@ def as_office(client: Client) -> None:
 
 @world
 def surveys_in_small() -> None:
-    """One in preparation, one that runs."""
+    """A draft, an open, a finished and a closed survey, and one with long questions."""
     now = timezone.now()
     today = to_local_date(now)
     verbs = ROLES["office"].verbs
     clerk = Viewer(ref="login:made-up", grants=tuple(Grant(verb, "BG/") for verb in verbs))
     place = Place.objects.get(path="BG/")
-    for which in ("draft", "open"):
+
+    for state in ("draft", "open"):
         plan = SurveyPlan(
-            f"您需要什么（{which}）", "定明年先办什么", place, today, today + timedelta(days=9), open_door=True
+            f"您需要什么（{state}）", "定明年先办什么", place, today, today + timedelta(days=9), open_door=True
         )
-        made = lifecycle.create_survey(plan=plan, by=clerk, now=now)
-        NUMBERS[which] = made.thread.number
-        for asked in QUESTIONS:
-            lifecycle.add_survey_question(number=made.thread.number, asked=asked, by=clerk)
+        survey = lifecycle.create_survey(plan=plan, by=clerk, now=now)
+        NUMBERS[state] = survey.thread.number
+        for question in QUESTIONS:
+            lifecycle.add_survey_question(number=survey.thread.number, asked=question, by=clerk)
+
     lifecycle.open_survey(number=NUMBERS["open"], by=clerk, now=now)
     NUMBERS["done"] = finished(place, clerk, 60, questions=(*QUESTIONS, *LONG)).thread.number
     NUMBERS["closed"] = closed(place, clerk).thread.number

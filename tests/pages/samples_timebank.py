@@ -33,29 +33,38 @@ def helps() -> None:
     """Everything between two neighbours: asked, planned, given, to approve, credited, and held because of a circle."""
     wang = Person.objects.get(name="王桂芳")
     li = Person.objects.get(name="李志强")
-    one, two, three = (_keeper(name) for name in "abc")
+    planner, confirmer, approver = (_keeper(name) for name in "abc")
     now = timezone.now()
 
     def help_given(helper: Person, served: Person, days: int, steps: int) -> None:
-        begun = now - timedelta(days=days)
-        said = HelpPlan("visit", helper, served, begun, begun + HOUR)
-        row = helping.schedule_help_session(plan=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
+        began_at = now - timedelta(days=days)
+        plan = HelpPlan("visit", helper, served, began_at, began_at + HOUR)
+        session = helping.schedule_help_session(plan=plan, place_path="BG/GH/3/", by=planner, now=began_at - HOUR)
         if steps > 0:
-            row = helping.record_help_given(row=row, began=begun, ended=begun + HOUR, by=one, now=begun + HOUR)
+            session = helping.record_help_given(
+                row=session, began=began_at, ended=began_at + HOUR, by=planner, now=began_at + HOUR
+            )
         if steps > 1:
-            row = helping.confirm_help(row=row, by=two, now=begun + HOUR)
+            session = helping.confirm_help(row=session, by=confirmer, now=began_at + HOUR)
         if steps > 2:
-            claims.approve_help(row=row, by=three, now=begun + HOUR)
+            claims.approve_help(row=session, by=approver, now=began_at + HOUR)
 
     for days, steps in ((5, 3), (4, 2), (3, 1), (2, 0)):
         help_given(wang, li, days, steps)
     help_given(li, wang, 1, 3)
-    certificates.issue_hours_certificate(person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=one, now=now)
-    helping.request_or_offer_help(person=wang, service="clinic", words="星期三上午", is_offer=False, by=one, now=now)
-    for kind, to, relation in (("grant", None, ""), ("gift", li, "child")):
-        ask = {"person": wang, "kind": kind, "to": to, "relation": relation, "words": "腿脚不便"}
-        applications.create_card_application(**ask, minutes=30, by=two, now=now)
-    helping.request_or_offer_help(person=li, service="repairs", words="", is_offer=True, by=one, now=now)
+
+    # The help above is up to five days old, so in the first days of January it falls into last year.
+    certificates.issue_hours_certificate(
+        person=wang, year=now.year - (now.timetuple().tm_yday < 6), by=planner, now=now
+    )
+
+    helping.request_or_offer_help(
+        person=wang, service="clinic", words="星期三上午", is_offer=False, by=planner, now=now
+    )
+    for kind, recipient, relation in (("grant", None, ""), ("gift", li, "child")):
+        application_fields = {"person": wang, "kind": kind, "to": recipient, "relation": relation, "words": "腿脚不便"}
+        applications.create_card_application(**application_fields, minutes=30, by=confirmer, now=now)
+    helping.request_or_offer_help(person=li, service="repairs", words="", is_offer=True, by=planner, now=now)
 
 
 def at(state: str) -> Callable[[], Mapping[str, Any]]:
@@ -72,18 +81,18 @@ def asked() -> Mapping[str, Any]:
 
 @world
 def a_team() -> None:
-    gh = Place.objects.get(path="BG/GH/")
+    community = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    row = groups.create_group(key="GH:team", kind="team", name="桂花义工队", place=gh, by=SYSTEM, now=now)
-    groups.add_group_member(group=row, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
+    team_group = groups.create_group(key="GH:team", kind="team", name="桂花义工队", place=community, by=SYSTEM, now=now)
+    groups.add_group_member(group=team_group, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
 
 
 @world
 def a_settlement() -> None:
     lines = {"BG/GH/": 90, "BG/YX/": -90}
-    row = Clearing.objects.create(lines=canon.to_canonical_json(lines), drawn_by="a", drawn_at=timezone.now())
+    clearing = Clearing.objects.create(lines=canon.to_canonical_json(lines), drawn_by="a", drawn_at=timezone.now())
     for place in Place.objects.filter(path__in=lines):
-        row.signatures.create(place=place)
+        clearing.signatures.create(place=place)
 
 
 def team() -> Mapping[str, Any]:

@@ -35,7 +35,7 @@ SAID = {
     "done": "水管滴水滴了半个月。",
     "waiting": "门口的石阶松了，下雨天滑。",
 }
-NUMBERS: dict[str, str] = {}  # of the three, each time the rows are made anew
+NUMBERS: dict[str, str] = {}  # thread numbers by the keys of SAID; set anew whenever the sample data is rebuilt
 ENTRY = UUID("7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c0d1")
 STACK = "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c001"
 
@@ -43,39 +43,45 @@ STACK = "7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c001"
 @world
 def a_year_in_small() -> None:
     """One matter on its way, one done and waiting to be judged, one voice nobody has answered."""
-    made = street.build()
+    town = street.build()
     now = timezone.now()
-    due = to_local_date(now) + timedelta(days=2)
-    for which, words in SAID.items():
-        speaker = Speaker(person=made.wang)
+    due_on = to_local_date(now) + timedelta(days=2)
+
+    for state, words in SAID.items():
+        speaker = Speaker(person=town.wang)
         slip = intake.record_voice(
-            by=made.worker,
+            by=town.worker,
             now=now,
             words=words,
             channel="counter",
-            place=made.door,
+            place=town.door,
             speaker=speaker,
             where=ProblemLocation("3 幢二楼", for_unit=True),
             photos=[Photo(street.photo())],
         )
-        NUMBERS[which] = slip.voice.thread.number
-    for which, title in (("running", "3 幢楼道灯不亮"), ("done", "3 幢水管滴水")):
+        NUMBERS[state] = slip.voice.thread.number
+
+    for state, title in (("running", "3 幢楼道灯不亮"), ("done", "3 幢水管滴水")):
         matters.open_matter(
-            number=NUMBERS[which],
+            number=NUMBERS[state],
             title=title,
             description="二楼到三楼，住户看得见。",
             category="shared",
             klass="ordinary",
-            ask=made.property,
-            by=made.worker,
+            ask=town.property,
+            by=town.worker,
             now=now,
         )
         unit_actions.make_commitment(
-            number=NUMBERS[which], what="周六前修好", due=due, by=made.unit, now=now, key=which
+            number=NUMBERS[state], what="周六前修好", due=due_on, by=town.unit, now=now, key=state
         )
+
     for form in Sheet.Form.values:
-        paper_forms.create_coded_paper_forms(form=form, place=made.gh, copies=1, by=made.worker, now=now)
-    alike = intake.record_voice(by=made.worker, now=now, words=SAID["waiting"], channel="counter", place=made.door)
+        paper_forms.create_coded_paper_forms(form=form, place=town.gh, copies=1, by=town.worker, now=now)
+
+    similar_slip = intake.record_voice(
+        by=town.worker, now=now, words=SAID["waiting"], channel="counter", place=town.door
+    )
     topic = Topic.objects.create(
         rank=1,
         place_path="BG/GH/",
@@ -87,7 +93,8 @@ def a_year_in_small() -> None:
         heat=250,
         made_at=now,
     )
-    topic.voices.set([alike.voice])
+    topic.voices.set([similar_slip.voice])
+
     learnt = Learnt.objects.create(
         version=1,
         made_at=now,
@@ -102,30 +109,34 @@ def a_year_in_small() -> None:
         table='{"shared shared":101,"shared utilities":7}',
     )
     Learnt.objects.create(version=2, made_at=now, examples=250, last_decision=0, sha256="1" * 64, in_use=True)
-    joined = matters.open_matter(
-        number=alike.voice.thread.number,
+
+    recategorised_matter = matters.open_matter(
+        number=similar_slip.voice.thread.number,
         title="石阶松了",
         description="单元门口。",
         category="other",
         klass="ordinary",
-        by=made.worker,
+        by=town.worker,
         now=now,
     )
     categories.recategorise_matter(
-        number=joined.thread.number, category="shared", reason="是公共设施", by=made.worker, now=now
+        number=recategorised_matter.thread.number, category="shared", reason="是公共设施", by=town.worker, now=now
     )
+
     assert learnt.right_share == "89.1 %"
-    duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": made.clerk.ref}
-    Route.objects.create(place=made.gh, place_path=made.gh.path, unit=made.property, set_at=now, **duty)
+
+    duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": town.clerk.ref}
+    Route.objects.create(place=town.gh, place_path=town.gh.path, unit=town.property, set_at=now, **duty)
+
     unit_actions.request_call_to_reporting_resident(
-        number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now
+        number=NUMBERS["running"], text="问她周六在不在家", by=town.unit, now=now
     )
     unit_actions.deliver_commitment(
         number=NUMBERS["done"],
         commitment=Commitment.objects.get(matter__thread__number=NUMBERS["done"]).uuid,
         text="换了一段水管",
         photos=[Photo(street.photo())],
-        by=made.unit,
+        by=town.unit,
         now=now,
     )
 
@@ -136,12 +147,13 @@ def sheet_of(form: str) -> dict[str, Any]:
 
 @world
 def a_diary() -> None:
-    """An entry with a person, a thing pressed for, and a voice drawn from it."""
+    """An entry with a tagged person, a follow-up and a voice made from it; and a colleague's handed-over diary."""
     now = timezone.now()
     worker = build_login_viewer(Login.objects.get(username="gh-worker"), today=to_local_date(now))
     worker = replace(worker, grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["worker"].verbs))
     community = Place.objects.get(path="BG/GH/")
-    pressed = entries.Resolution("watched", whom="物业", due_on=to_local_date(now) - timedelta(days=1))
+
+    resolution = entries.Resolution("watched", whom="物业", due_on=to_local_date(now) - timedelta(days=1))
     note = entries.DiaryInput(
         text="灯不亮，儿子不在身边。\n" * 3,
         community=community,
@@ -149,10 +161,11 @@ def a_diary() -> None:
         heard_at=now,
         written_at=now,
         follow_on=to_local_date(now),
-        settled=pressed,
+        settled=resolution,
         uuid=ENTRY,
     )
     entries.save_diary_entry(note=note, by=worker, now=now)
+
     wang = Person.objects.get(name="王桂芳")
     entries.tag_diary_entry(uuid=ENTRY, people=[str(wang.uuid)], household="", by=worker, now=now)
     entries.create_voice_from_diary_entry(
@@ -160,9 +173,9 @@ def a_diary() -> None:
     )
 
     colleague = Login.objects.get(username="gh-colleague")
-    theirs = replace(worker, ref=f"login:{colleague.uuid}", name="gh-colleague")
-    entries.save_diary_entry(note=replace(note, uuid=uuid4()), by=theirs, now=now)
-    hand_over_diary(successor=Login.objects.get(username="gh-worker").uuid, by=theirs, now=now)
+    colleague_viewer = replace(worker, ref=f"login:{colleague.uuid}", name="gh-colleague")
+    entries.save_diary_entry(note=replace(note, uuid=uuid4()), by=colleague_viewer, now=now)
+    hand_over_diary(successor=Login.objects.get(username="gh-worker").uuid, by=colleague_viewer, now=now)
 
 
 def colleague() -> dict[str, Any]:
@@ -200,7 +213,7 @@ def with_slip(which: str, client: Client) -> None:
     client.cookies["session"] = session.session_key
 
 
-running, done, waiting = (partial(of, which) for which in ("running", "done", "waiting"))
+running, done, waiting = (partial(of, state) for state in ("running", "done", "waiting"))
 her_slip = partial(with_slip, "done")
 
 page("voice:say")

@@ -26,27 +26,36 @@ FESTIVAL = "桂花睦邻节"
 
 @world
 def activities() -> None:
-    gh = Place.objects.get(path="BG/GH/")
+    community = Place.objects.get(path="BG/GH/")
     now = timezone.now()
-    people = neighbours(gh, 5)
-    words = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
-    course = Class(gh, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=words)
+    people = neighbours(community, 5)
+
+    description = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
+    course = Class(community, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=description)
     course.sign(people[1], [people[2], "小孙女"], people[3])
     sign_ups.sign_up_helpers(order=1, people=[people[4]], **course.how())
     course.draw()
     attendance.record_attendance(order=1, came=[people[4], "路过的邻居"], number=course.number, by=SYSTEM, now=now)
+
     for name in (NAMES[4], "马兰"):
-        said = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
-        cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **said)
-    words = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
-    festival = Class(gh, day=0, kind="festival", room=room("桂花园", None), words=words)
+        details = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
+        cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **details)
+
+    description = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
+    festival = Class(community, day=0, kind="festival", room=room("桂花园", None), words=description)
     Class(
-        gh, day=0, kind="stall", helpers=2, parent=festival.row, words=ActivityDescription("茶水摊", needs="热水、纸杯")
+        community,
+        day=0,
+        kind="stall",
+        helpers=2,
+        parent=festival.row,
+        words=ActivityDescription("茶水摊", needs="热水、纸杯"),
     )
-    sums = [
+
+    money_lines = [
         money.MoneyLineInput("food", 12_000, to_local_date(now), False, "茶叶", planned) for planned in (True, False)
     ]
-    planning.record_activity_money(sums=sums, number=festival.number, by=SYSTEM, now=now)
+    planning.record_activity_money(sums=money_lines, number=festival.number, by=SYSTEM, now=now)
 
 
 def of(title, **more):
@@ -59,8 +68,8 @@ def as_pupil(client: Client) -> None:
 
 
 def with_receipt(client: Client) -> None:
-    said = {"name": "杨小梅", "door": "5 幢 302", "phone": "00000001078", "key": "sample"}
-    assert client.post(f"/activities/{of(COURSE)()['number']}/join/", said).status_code == 302
+    details = {"name": "杨小梅", "door": "5 幢 302", "phone": "00000001078", "key": "sample"}
+    assert client.post(f"/activities/{of(COURSE)()['number']}/join/", details).status_code == 302
 
 
 office = partial(page, sign_in=as_office, desk=True)

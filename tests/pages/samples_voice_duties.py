@@ -31,10 +31,12 @@ def duties() -> None:
         grants=tuple(gate.Grant(verb, "BG/") for verb in ROLES["office"].verbs),
     )
     acting = {"by": by, "now": timezone.now()}
+
     number = intake.record_voice(words="征地补偿没有给够", channel="counter", place=place, **acting).voice.thread.number
     petitions.receive_petition(number=number, **acting)
     petitions.issue_petition_letter(number=number, verb=ACCEPTED, **acting)
     petitions.record_petition_letter_delivery(number=number, on=timezone.localdate(), way="hand", **acting)
+
     reports.create_mandatory_report(kind="child", place=place, text="孩子两天没有人照看", **acting)
     sheets.create_compliance_sheet(
         kind="impact", subject="结对帮扶", year=2026, answers=dict.fromkeys(QUESTIONS["impact"], "查过了"), **acting

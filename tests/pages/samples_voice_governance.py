@@ -23,15 +23,18 @@ def self_government() -> None:
     place = Place.objects.get(path="BG/GH/")
     now = timezone.now()
     today = timezone.localdate()
-    first, *_others = (person(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
-    demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=first, by=SYSTEM, now=now)
+
+    initiator, *_others = (person(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
+    demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=initiator, by=SYSTEM, now=now)
     mandates.record_mandate(
         place=place, subjects=["report"], record="记录本", starts_on=today, ends_on=today, by=SYSTEM, now=now
     )
+
     sitting = Sitting(place, "yearly_appraisal", "representative", 16, now).open(supervisor(place))
     appraisals.record_committee_ratings(
         votes=dict.fromkeys(sitting.row.roll.filter(capacity="committee"), (12, 3, 1)), **sitting.how
     )
+
     acting = {"by": Viewer(ref=SYSTEM.ref, grants=(Grant("matter.open", place.path),)), "now": now}
     wang = Person.objects.get(name="王桂芳")
     case = mediation.open_mediation_case(
@@ -40,6 +43,7 @@ def self_government() -> None:
     acting["number"] = case.thread.number
     for party in (1, 2):
         mediation.record_party_consent(party=party, answer="private", **acting)
+
     mediation.record_mediation_session(on=today, text="双方都到了", **acting)
     mediation.draft_mediation_agreement(text="重做防水", perform_by=today, **acting)
 

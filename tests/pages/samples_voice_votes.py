@@ -32,9 +32,11 @@ def elections() -> None:
     candidates.update_candidate_profile(
         order=1, woman=False, speech="件件有回音。", pledges=[("装扶手", None)], **poll.how
     )
+
     voters.register_voters(people=[voter, "外出的人", "受托的人"], ground="hukou", **poll.how)
-    away, holder = poll.row.voters.filter(person=None).values_list("uuid", flat=True)
-    voters.record_proxy(voter=away, holder=holder, on=poll.today, **poll.how)
+    absent_voter, proxy_holder = poll.row.voters.filter(person=None).values_list("uuid", flat=True)
+    voters.record_proxy(voter=absent_voter, holder=proxy_holder, on=poll.today, **poll.how)
+
     ballot_boxes.add_ballot_box(name="礼堂投票站", mobile=False, **poll.how)
     ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, **poll.how)
     poll.hang("list")
@@ -45,7 +47,8 @@ def elections() -> None:
         create_group(key=COUNTING, kind="branch", name="银杏里党支部", place=place, by=SYSTEM, now=timezone.now()),
         "party",
     )
-    voters.register_voters(people=[f"党员{n}" for n in range(12)], ground="member", **poll.how)
+
+    voters.register_voters(people=[f"党员{index}" for index in range(12)], ground="member", **poll.how)
     poll.seven(checker="").vote(["o-oooo-"] * 12)
     for order in range(1, 8):
         candidates.confirm_candidate_eligible(order=order, checker="街道党工委", **poll.how)

@@ -15,9 +15,10 @@ from tests.pages.samples_voice import as_office
 @world
 def collective() -> None:
     village = Village(place=Place.objects.get(path="BG/YX/"))
-    row = village.earlier("Z02", counts_from=day(200))
+    contract = village.earlier("Z02", counts_from=day(200))
     village.earlier("Z03", yearly=4000_00, years=15)
-    rent_payments.record_rent_payment(contract=row, due=row.next_due, fen=1000_00, on=day(), **acting())
+    rent_payments.record_rent_payment(contract=contract, due=contract.next_due, fen=1000_00, on=day(), **acting())
+
     village.decide(
         payouts.create_payout_plan(books=village.books, title="年度分配", fen=9000_00, pay_on=day(), **acting(160))
     )

@@ -1,4 +1,4 @@
-"""The four distances, with last month kept."""
+"""The four distances, with last month's figures stored."""
 
 from __future__ import annotations
 
@@ -18,12 +18,16 @@ from tests.pages.samples import not_a_page, page, world
 @world
 def distances() -> None:
     now = timezone.now()
-    home = Place.objects.get(path="BG/GH/")
-    for given in "甲乙丙丁戊己庚辛壬癸":
-        add_person(name=f"老住户{given}", place=home, birth_year=1948, by=SYSTEM, now=now - timedelta(days=70))
-    mapped = Place.objects.get(path="BG/GH/3/")
+    community = Place.objects.get(path="BG/GH/")
+    for given_name in "甲乙丙丁戊己庚辛壬癸":
+        add_person(
+            name=f"老住户{given_name}", place=community, birth_year=1948, by=SYSTEM, now=now - timedelta(days=70)
+        )
+
+    building = Place.objects.get(path="BG/GH/3/")
     for code in map(str, range(1101, 1111)):  # a figure of fewer than ten doors has no list
-        add_place(parent=mapped, kind=Kind.DOOR, code=code, name=f"{code}室", by=SYSTEM, now=now)
+        add_place(parent=building, kind=Kind.DOOR, code=code, name=f"{code}室", by=SYSTEM, now=now)
+
     compute.store_monthly_indicators(now=now)
 
 

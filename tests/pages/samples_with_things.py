@@ -1,4 +1,4 @@
-"""Pages of lending: a station with books, a ladder that two want, a box and a stocktake; and skills."""
+"""Pages of lending (books, a ladder that two people want, a box, a stocktake) and of skills."""
 
 from __future__ import annotations
 
@@ -26,19 +26,20 @@ from tests.pages.samples_voice import as_worker
 
 @world
 def stations() -> None:
-    how = {"by": SYSTEM, "now": timezone.now()}
-    here, there = (
+    acting = {"by": SYSTEM, "now": timezone.now()}
+    station, other_station = (
         stations_actions.open_lending_station(
             facility=facility(name, Place.objects.get(path=f"BG/{code}/")),
             group=Group.objects.get(key=f"{code}:committee"),
-            **how,
+            **acting,
         )
         for code, name in (("GH", "桂花图书室"), ("YX", "银杏书屋"))
     )
+
     wang = _person()
     li = Person.objects.get(name="李志强")
-    book, other, _third, ladder = (
-        cataloguing.add_catalogue_item(facts=facts, station=here, **how)
+    book, returned_book, _third, ladder = (
+        cataloguing.add_catalogue_item(facts=facts, station=station, **acting)
         for facts in (
             ItemDetails("老街往事", author="某某", call_number="I247/1"),
             ItemDetails("家常豆腐"),
@@ -46,24 +47,32 @@ def stations() -> None:
             ItemDetails("人字梯", "tool", about="要有人扶着。"),
         )
     )
-    for copy, days in ((other, 60), (book, 40)):
-        lending.lend_copy(copy=copy, person=wang, station=here, by=SYSTEM, now=how["now"] - timedelta(days=days))
-    lending.return_copy(copy=other, station=here, **how)
-    waiting_list.request_book(item=book.item, person=li, station=here, **how)
+    for copy, days in ((returned_book, 60), (book, 40)):
+        lending.lend_copy(copy=copy, person=wang, station=station, by=SYSTEM, now=acting["now"] - timedelta(days=days))
+
+    lending.return_copy(copy=returned_book, station=station, **acting)
+    waiting_list.request_book(item=book.item, person=li, station=station, **acting)
+
     day = timezone.localdate() + timedelta(days=2)
     for person in (wang, li):
         reservations.reserve_item(
-            item=ladder.item, person=person, wish=reservations.RequestedPeriod(day, day, weeks=2), words="换灯", **how
+            item=ladder.item,
+            person=person,
+            wish=reservations.RequestedPeriod(day, day, weeks=2),
+            words="换灯",
+            **acting,
         )
-    boxes.create_book_box(station=here, target=there, fill=1, **how)
-    stocktaking.record_stocktake_scans(station=here, scans=[other.barcode, "4711"], **how)
-    cart = cataloguing.add_catalogue_item(facts=ItemDetails("手推车", "tool"), station=here, **how)
-    (promised,) = reservations.reserve_item(
-        item=cart.item, person=wang, wish=reservations.RequestedPeriod(day, day), **how
+
+    boxes.create_book_box(station=station, target=other_station, fill=1, **acting)
+    stocktaking.record_stocktake_scans(station=station, scans=[returned_book.barcode, "4711"], **acting)
+
+    cart = cataloguing.add_catalogue_item(facts=ItemDetails("手推车", "tool"), station=station, **acting)
+    (cart_loan,) = reservations.reserve_item(
+        item=cart.item, person=wang, wish=reservations.RequestedPeriod(day, day), **acting
     )
-    reservations.approve_reservation(loan=promised, **how)
-    cataloguing.update_copy_state_and_barcode(copy=cart, state="broken", barcode=cart.barcode, **how)  # a setback
-    skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **how)
+    reservations.approve_reservation(loan=cart_loan, **acting)
+    cataloguing.update_copy_state_and_barcode(copy=cart, state="broken", barcode=cart.barcode, **acting)  # a setback
+    skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **acting)
 
 
 def of(model, **lookup):

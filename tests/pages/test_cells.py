@@ -27,7 +27,7 @@ def table(server: LiveServer, windows: Callable[..., Page]) -> Page:
     for name in NAMES:
         add_person(name=name, place=home, by=SYSTEM, now=timezone.now())
 
-    sample = next(one for one in samples.PAGES if one.name == "people:edit")
+    sample = next(sample for sample in samples.PAGES if sample.name == "people:edit")
     page = windows(server, "m", cookies=sample.cookies(), width=1280)
     page.goto(f"{server.url}/desk/people/?q=亓&cols=relation&cols=mark.contact&cols=mark.remark")
     return page
@@ -47,17 +47,17 @@ def test_thirty_cells_are_corrected_without_the_mouse_or_a_page_load(table: Page
     table.evaluate("window.isFirstLoad = true")
     open_first_cell(table, "relation")
 
-    for row in range(10):
+    for index in range(10):
         table.keyboard.press("End")
         table.keyboard.press("Tab")
-        table.keyboard.insert_text(f"联系人{row}")
+        table.keyboard.insert_text(f"联系人{index}")
         table.keyboard.press("Tab")
-        table.keyboard.insert_text(f"备注{row}")
+        table.keyboard.insert_text(f"备注{index}")
         table.keyboard.press("Tab")
 
     expect(table.locator("[data-cells] [role=status]")).to_contain_text("备注9", timeout=60_000)
-    assert read_column("contact") == [f"联系人{row}" for row in range(10)]
-    assert read_column("remark") == [f"备注{row}" for row in range(10)]
+    assert read_column("contact") == [f"联系人{index}" for index in range(10)]
+    assert read_column("remark") == [f"备注{index}" for index in range(10)]
     assert Person.objects.filter(name__in=NAMES, relation="not_kin").count() == 10
     assert table.evaluate("window.isFirstLoad")
 
@@ -67,8 +67,8 @@ def test_thirty_cells_are_corrected_without_the_mouse_or_a_page_load(table: Page
 
 
 def test_a_conflict_stays_in_its_cell_until_she_decides(table: Page) -> None:
-    first = Person.objects.get(name=NAMES[0])
-    set_resident_column(person=first, kind="remark", value="同事写的", by=SYSTEM, now=timezone.now())
+    person = Person.objects.get(name=NAMES[0])
+    set_resident_column(person=person, kind="remark", value="同事写的", by=SYSTEM, now=timezone.now())
     open_first_cell(table, "mark.remark")
 
     table.keyboard.insert_text("我写的")

@@ -27,17 +27,19 @@ def chrome(server: LiveServer) -> Iterator[Chrome69]:
 
 
 def test_every_page_is_styled_and_fits_a_phone(server: LiveServer, chrome: Chrome69) -> None:
-    wrong = []
+    failures = []
     for sample in {one.name: one for one in reversed(samples.PAGES) if one.status == 200}.values():
         chrome.open(server.url + sample.url(), {**sample.cookies(), "size": "xl"}, (360, 640))
-        wrong += [f"{sample}: {check}" for check in (STYLED, FITS) if not chrome.run(check)]
+        failures += [f"{sample}: {check}" for check in (STYLED, FITS) if not chrome.run(check)]
+
     assert "Chrome/69." in chrome.run("navigator.userAgent")
-    assert not wrong
+    assert not failures
 
 
 def test_a_report_with_a_photo(server: LiveServer, chrome: Chrome69, monkeypatch: pytest.MonkeyPatch) -> None:
     photo = upright_photo()
     monkeypatch.setattr(attachments, "BYTES", len(photo) // 2)
+
     chrome.open(server.url + "/say/")
     chrome.run("""
         addEventListener("htmx:afterSwap", () => { window.suggested = true; });
@@ -46,6 +48,7 @@ def test_a_report_with_a_photo(server: LiveServer, chrome: Chrome69, monkeypatch
         id_words.dispatchEvent(new Event("input", { bubbles: true }));
     """)
     chrome.until("window.suggested")
+
     chrome.run(f"""
         const bytes = Uint8Array.from(atob("{b64encode(photo).decode()}"), (sign) => sign.charCodeAt(0));
         const chosen = new DataTransfer();
@@ -55,6 +58,7 @@ def test_a_report_with_a_photo(server: LiveServer, chrome: Chrome69, monkeypatch
         id_photos.form.querySelector(".button--primary").click();
     """)
     chrome.until("location.pathname.startsWith('/said/')")
+
     assert Attachment.objects.values_list("width", "height").latest("pk") == (1500, 2000)
 
 

@@ -32,8 +32,9 @@ def test_a_namesake_is_chosen_on_purpose(
 ) -> None:
     community = Place.objects.get(code="GH")
     people = [add_person(name="尹秀英", place=community, birth_year=year, by=SYSTEM, now=NOON) for year in (1938, 1942)]
-    cookies = {name: one.value for name, one in signed_in("gh-worker", "worker", community).cookies.items()}
+    cookies = {name: cookie.value for name, cookie in signed_in("gh-worker", "worker", community).cookies.items()}
     page = windows(server, "m", script=script, cookies=cookies, width=width)
+
     page.goto(f"{server.url}/desk/say/")
     expect(page.get_by_label("门牌")).to_be_focused()
     page.keyboard.press("Tab")
@@ -41,13 +42,16 @@ def test_a_namesake_is_chosen_on_purpose(
     page.keyboard.press("Tab")
     page.keyboard.type("门口的石阶松了")
     page.keyboard.press("Enter")
+
     question = page.get_by_role("group", name="有多位同名居民，请选择")
     expect(question.get_by_role("radio").first).to_be_focused()
     page.keyboard.press("Enter")
     page.keyboard.press("Enter")
     expect(question).to_be_visible()
     expect(question.locator(":checked")).to_have_count(0)
+
     assert not Voice.objects.filter(speaker__in=people).exists()
+
     page.keyboard.press("ArrowDown")
     page.keyboard.press("Enter")
     expect(page.get_by_text("已登记，编号")).to_be_visible()

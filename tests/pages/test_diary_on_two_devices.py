@@ -1,4 +1,4 @@
-"""One worker, a phone and a tablet, both without a connection: each entry arrives once, no words take others' place."""
+"""One worker, offline on a phone and a tablet: each entry arrives once and no text overwrites another."""
 
 from __future__ import annotations
 
@@ -22,12 +22,13 @@ def devices(
 ) -> Iterator[tuple[Phone, Phone]]:
     cache.clear()
     street.build()
-    both = [
+    phones = [
         Phone(playwright, tmp_path / name, browser_type_launch_args, live_server.url) for name in ("phone", "tablet")
     ]
-    yield both[0], both[1]
-    for one in both:
-        one.context.close()
+    yield phones[0], phones[1]
+    for phone in phones:
+        phone.context.close()
+
     cache.clear()
 
 
@@ -42,10 +43,12 @@ def test_what_two_devices_hold_arrives_once_and_whole(devices: tuple[Phone, Phon
         cut_off(page)
         pages.append(device.open())
     phone, tablet = pages
+
     write(phone, "两处都有的一条", "2026-03-02T09:00")  # first in the list
-    (shared,) = phone.evaluate("async o => kept.of(o)", owner(phone))
-    tablet.evaluate("async one => kept.put(one)", shared)  # what a new device takes over from the old one
+    (shared_draft,) = phone.evaluate("async o => kept.of(o)", owner(phone))
+    tablet.evaluate("async one => kept.put(one)", shared_draft)  # what a new device takes over from the old one
     tablet = devices[1].open()
+
     for page, name in ((phone, "手机"), (tablet, "平板")):
         change(page, f"两处都有的一条，{name}上改过")
         for minute in range(3):
@@ -56,15 +59,17 @@ def test_what_two_devices_hold_arrives_once_and_whole(devices: tuple[Phone, Phon
         device.context.set_offline(False)
     all_sent(phone)
     all_sent(tablet)
-    for device in devices:  # the answer to what both began with never came: it is sent again
+
+    for device in devices:  # the reply to the shared entry was lost, so both send it again
         page = device.open()
-        page.evaluate("async one => kept.put(one)", shared)
+        page.evaluate("async one => kept.put(one)", shared_draft)
         page.evaluate("() => void dispatchEvent(new Event('online'))")
         all_sent(page)
 
     assert DiaryEntry.objects.count() == 7
-    both = DiaryEntry.objects.get(uuid=shared["uuid"])
-    words = [both.text, *(more.text for more in both.additions.all())]
+    shared_entry = DiaryEntry.objects.get(uuid=shared_draft["uuid"])
+    words = [shared_entry.text, *(addition.text for addition in shared_entry.additions.all())]
     assert sorted(words) == ["两处都有的一条，平板上改过", "两处都有的一条，手机上改过"]
-    others = DiaryEntry.objects.exclude(pk=both.pk).values_list("text", flat=True)
-    assert sorted(others) == [f"{name}{n}" for name in ("平板", "手机") for n in range(3)]
+
+    other_texts = DiaryEntry.objects.exclude(pk=shared_entry.pk).values_list("text", flat=True)
+    assert sorted(other_texts) == [f"{name}{minute}" for name in ("平板", "手机") for minute in range(3)]

@@ -28,7 +28,7 @@ FILL = """async (many) => {
 
 
 def arrived(more_than: int) -> int:
-    """How many are in the diary, once they are more."""
+    """Wait up to 30 seconds for the diary to hold over `more_than` entries, and return their number."""
     deadline = time.monotonic() + 30
     while (count := DiaryEntry.objects.count()) <= more_than and time.monotonic() < deadline:
         time.sleep(0.005)
@@ -42,8 +42,9 @@ def press(page: Page) -> None:
 def killed(times: int, playwright: Playwright, launch: dict[str, Any], home: Path) -> None:
     street.build()
     port = free_port()
-    seen = [0]
+    entry_counts = [0]
     phone = Phone(playwright, home / "profile", launch, f"http://127.0.0.1:{port}")
+
     try:
         for turn in range(times):
             with serving(home, port) as server:
@@ -53,17 +54,22 @@ def killed(times: int, playwright: Playwright, launch: dict[str, Any], home: Pat
                     page.wait_for_selector("[data-diary][data-ready]")
                     page.evaluate(FILL, MANY)
                 press(page)
-                seen.append(arrived(seen[-1] + turn % 4))
+                entry_counts.append(arrived(entry_counts[-1] + turn % 4))
                 server.kill()
-        left = page.evaluate("async o => (await kept.of(o)).length", owner(page))
-        assert 0 < left < MANY, "killed in mid-send"
+
+        unsent_count = page.evaluate("async o => (await kept.of(o)).length", owner(page))
+
+        assert 0 < unsent_count < MANY, "killed in mid-send"
+
         with serving(home, port):
             press(page)
             all_sent(page)
     finally:
         phone.context.close()
-    heard = DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True)
-    assert list(heard) == [f"第{n}件" for n in range(MANY)]
+
+    texts = DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True)
+
+    assert list(texts) == [f"第{index}件" for index in range(MANY)]
 
 
 @pytest.mark.soak  # test_diary_without_a_connection.py loses requests and answers without starting servers

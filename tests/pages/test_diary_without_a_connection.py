@@ -28,9 +28,9 @@ def town(live_server: LiveServer) -> Iterator[LiveServer]:
 def phone(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], town: LiveServer, tmp_path: Path
 ) -> Iterator[Phone]:
-    one = Phone(playwright, tmp_path / "profile", browser_type_launch_args, town.url)
-    yield one
-    one.context.close()
+    device = Phone(playwright, tmp_path / "profile", browser_type_launch_args, town.url)
+    yield device
+    device.context.close()
 
 
 @pytest.mark.browser
@@ -42,10 +42,12 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
     page.wait_for_selector("[data-diary][data-ready]")
     cut_off(phone.page())
     page = phone.open()
-    minutes = [(7 * n) % many for n in range(many)]  # not written in the order in which things were heard
+
+    minutes = [(7 * index) % many for index in range(many)]  # not written in the order in which things were heard
     for minute in minutes:
         write(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")
     assert drafts(page) == many
+
     page.fill("[name=text]", "没写完的半句")
     until(page, "async o => (await kept.noted('typing:' + o))?.text", "没写完的半句")
 
@@ -54,9 +56,9 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
     page = phone.open()
     assert drafts(page) == many
     assert page.input_value("[name=text]") == "没写完的半句"
-    kept = page.evaluate("async o => kept.of(o)", owner(page))
+    stored_drafts = page.evaluate("async o => kept.of(o)", owner(page))
 
-    phone.context.set_offline(False)  # the session went with the browser: nothing is lost, she is asked to sign in
+    phone.context.set_offline(False)  # the session ended with the browser: the worker is asked to sign in
     page.wait_for_selector("[data-standing] a[href*='/in/']")
     assert (drafts(page), DiaryEntry.objects.count()) == (many, 0)
 
@@ -66,14 +68,15 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
     assert (drafts(page), DiaryEntry.objects.count()) == (0, 0)
 
     phone.sign_in("gh-worker")
-    second = phone.context.new_page()  # two tabs send at the same time
-    second.goto(phone.url + HOME)
+    second_tab = phone.context.new_page()  # two tabs send at the same time
+    second_tab.goto(phone.url + HOME)
     page = phone.open()
     all_sent(page)
-    heard = list(DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True))
-    assert heard == [f"第{minute}件" for minute in range(many)]
+    texts = list(DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True))
+    assert texts == [f"第{minute}件" for minute in range(many)]
 
-    page.evaluate("async all => { for (const one of all) await kept.put(one); }", kept)  # the answer never came
+    # As if the server's replies had been lost.
+    page.evaluate("async all => { for (const one of all) await kept.put(one); }", stored_drafts)
     page = phone.open()
     all_sent(page)
     assert DiaryEntry.objects.count() == many
@@ -85,23 +88,25 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, ma
 def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
-    fates = ["request lost", "answer lost", "answer lost"]
+    failures = ["request lost", "answer lost", "answer lost"]
 
     def die(route: Any) -> None:
-        if not fates:
+        if not failures:
             route.continue_()
             return
-        if fates.pop(0) == "answer lost":
+        if failures.pop(0) == "answer lost":
             route.fetch()
         route.abort()
 
     page.route("**/desk/diary/send/", die)
     for minute in range(3):
         write_online(page, f"断线{minute}")
+
     for _ in range(4):
         page.evaluate("dispatchEvent(new Event('online'))")
         page.wait_for_timeout(400)
     all_sent(page)
+
     assert sorted(DiaryEntry.objects.values_list("text", flat=True)) == ["断线0", "断线1", "断线2"]
 
 
@@ -112,21 +117,26 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
     page = phone.open()
     page.route("**/desk/diary/send/", lambda route: route.abort())
     write_online(page, "还没送出")
-    asked: list[str] = []
-    page.once("dialog", lambda dialog: (asked.append(dialog.message), dialog.dismiss()))
+
+    dialog_messages: list[str] = []
+    page.once("dialog", lambda dialog: (dialog_messages.append(dialog.message), dialog.dismiss()))
     page.goto(phone.url + "/desk/menu/")
     with page.expect_navigation(url=f"**{HOME}"), page.expect_event("dialog"):
         page.click("main form[data-kept-owner] button")
+
     page.wait_for_selector("[data-diary][data-open]")
-    assert "1" in asked[0]
-    who = owner(page)
+
+    assert "1" in dialog_messages[0]
+
+    draft_owner = owner(page)
     page.once("dialog", lambda dialog: dialog.accept())
     page.goto(phone.url + "/desk/menu/")
     page.click("main form[data-kept-owner] button")
     page.wait_for_url(lambda url: "/desk/" not in url)
     page.goto(phone.url + "/desk/diary/offline/")
-    assert page.evaluate("async o => (await kept.of(o)).length", who) == 1
+    assert page.evaluate("async o => (await kept.of(o)).length", draft_owner) == 1
     assert page.locator("[data-drafts] li").count() == 0
+
     phone.sign_in("gh-worker")
     page.unroute("**/desk/diary/send/")
     all_sent(phone.open())
@@ -144,6 +154,7 @@ def test_two_keys_draw_a_voice_of_the_words_selected(phone: Phone) -> None:
     page.click("#diary-days .what a")
     page.wait_for_selector("[data-draw-from]")
     page.wait_for_load_state()  # the keys work once the script is there
+
     page.evaluate(
         """() => { const text = document.querySelector('[data-draw-from]').firstChild, range = document.createRange();
         range.setStart(text, 4); range.setEnd(text, 7);
@@ -153,8 +164,10 @@ def test_two_keys_draw_a_voice_of_the_words_selected(phone: Phone) -> None:
     page.wait_for_selector("form .button--primary:focus")
     page.keyboard.press("Enter")
     page.wait_for_selector(".note--success")
-    drawn = DiaryEntry.objects.get().drawn.get().voice
-    assert (drawn.words.text, drawn.channel) == ("灯不亮", "diary")
+
+    voice = DiaryEntry.objects.get().drawn.get().voice
+
+    assert (voice.words.text, voice.channel) == ("灯不亮", "diary")
 
 
 @pytest.mark.browser
@@ -164,7 +177,9 @@ def test_a_browser_without_service_workers_is_warned_beforehand(phone: Phone) ->
     page = phone.open()
     page.wait_for_selector("[data-diary][data-ready]")
     warning = page.get_by_text("无法离线打开日记")
+
     assert warning.is_hidden()
+
     page.add_init_script("delete Navigator.prototype.serviceWorker")
     page.reload()
     warning.wait_for()

@@ -39,9 +39,9 @@ STORED_TEXT = """async () => {
 def phones(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], town: LiveServer, tmp_path: Path
 ) -> Iterator[list[Phone]]:
-    both = [Phone(playwright, tmp_path / name, browser_type_launch_args, town.url) for name in ("first", "second")]
-    yield both
-    for phone in both:
+    devices = [Phone(playwright, tmp_path / name, browser_type_launch_args, town.url) for name in ("first", "second")]
+    yield devices
+    for phone in devices:
         phone.context.close()
 
 
@@ -104,8 +104,8 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     answer(second, "704", "还好", "正常")
     second.wait_for_selector("[data-door-outbox]:has-text('704')")
 
-    stored = second.evaluate(STORED_TEXT)
-    assert [word for word in (*DOORS, "低保老人", "137001", "%E4%B8%8D%E8%88%92") if word in stored] == []
+    stored_text = second.evaluate(STORED_TEXT)
+    assert [word for word in (*DOORS, "低保老人", "137001", "%E4%B8%8D%E8%88%92") if word in stored_text] == []
     assert not Attempt.objects.exists()
 
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}

@@ -49,6 +49,7 @@ def test_they_can_be_thrown_away(window: Page) -> None:
     kept(window).reload()
     window.locator(".draft button").click()
     expect(window.locator("#id_words")).to_have_value("")
+
     assert window.evaluate(KEPT) is None
 
 
@@ -61,6 +62,7 @@ def test_lost_connection_keeps_them(window: Page, server: LiveServer) -> None:
         window.wait_for_url("chrome-error://**")
     finally:
         window.context.set_offline(False)
+
     window.goto(server.url + "/gallery/")
     expect(window.locator("#id_words")).to_have_value(WORDS)
 
@@ -71,12 +73,15 @@ def test_refused_form_keeps_them_and_an_accepted_one_lets_them_go(window: Page) 
     window.locator("form[data-draft] button.button--primary").click()
     expect(window.locator("#errors").first).to_be_visible()
     expect(window.locator("#id_words")).to_have_value(WORDS)
+
     assert WORDS in window.evaluate(KEPT)
+
     window.locator("#id_door").fill("3-201")
     window.locator("#id_about").select_option("repair")
     window.locator("form[data-draft] button.button--primary").click()
     expect(window.locator(".note--success[role=status]")).to_contain_text("已收到")
     assert window.evaluate(KEPT) is None
+
     expect(window.locator("#id_words")).to_have_value("")
 
 
@@ -90,15 +95,17 @@ def test_secret_fields_are_never_kept(window: Page) -> None:
         }"""
     )
     kept(window)
+
     assert "834921" not in window.evaluate(KEPT)
 
 
 def test_form_is_sent_once(window: Page) -> None:
-    sent = []
-    window.on("request", lambda request: sent.append(request.url) if request.method == "POST" else None)
+    posted_urls = []
+    window.on("request", lambda request: posted_urls.append(request.url) if request.method == "POST" else None)
     kept(window)
     window.locator("#id_door").fill("3-201")
     window.locator("#id_about").select_option("repair")
+
     window.evaluate(
         """() => {
           const button = document.querySelector("form[data-draft] button.button--primary");
@@ -107,30 +114,36 @@ def test_form_is_sent_once(window: Page) -> None:
         }"""
     )
     expect(window.locator(".note--success[role=status]")).to_be_visible()
-    assert len(sent) == 1
+
+    assert len(posted_urls) == 1
+
     expect(window.locator("form[data-draft] button.button--primary")).to_be_enabled()
 
 
 def test_words_typed_past_the_end_of_a_session_are_there_after_signing_in(
     server: LiveServer, windows: Callable[..., Page]
 ) -> None:
-    sample = next(one for one in samples.PAGES if one.name == "voice:voice_desk")
+    sample = next(sample for sample in samples.PAGES if sample.name == "voice:voice_desk")
     page = windows(server, "m", cookies=sample.cookies(), width=1280)
-    answer = f"{sample.url()}?do=answer"
-    page.goto(server.url + answer)
-    box = page.locator("form:has(#id_text)")
-    box.get_by_role("textbox").fill(WORDS)
+    answer_url = f"{sample.url()}?do=answer"
+    page.goto(server.url + answer_url)
+
+    answer_form = page.locator("form:has(#id_text)")
+    answer_form.get_by_role("textbox").fill(WORDS)
     Session.objects.all().delete()
-    box.get_by_role("button", name="当场答复").click()
+    answer_form.get_by_role("button", name="当场答复").click()
     expect(page.locator("textarea[readonly]")).to_have_value(WORDS)
+
     assert not faults(page, "m")
+
     page.get_by_role("link", name="重新登录").click()
-    assert parse_qs(urlsplit(page.url).query) == {"next": [answer]}
-    windows(server, "m", cookies=sample.cookies(), width=1280).goto(server.url + answer)
-    expect(box.get_by_role("textbox")).to_be_visible()
-    expect(box.get_by_role("textbox")).to_have_value(WORDS)
+    assert parse_qs(urlsplit(page.url).query) == {"next": [answer_url]}
+
+    windows(server, "m", cookies=sample.cookies(), width=1280).goto(server.url + answer_url)
+    expect(answer_form.get_by_role("textbox")).to_be_visible()
+    expect(answer_form.get_by_role("textbox")).to_have_value(WORDS)
     page.goto(f"{server.url}{sample.url()}?do=refer")
-    expect(box.get_by_role("textbox")).to_have_value("")
+    expect(answer_form.get_by_role("textbox")).to_have_value("")
 
 
 def open_as_worker(server: LiveServer, windows: Callable[..., Page], url: str) -> Page:
@@ -164,6 +177,7 @@ def test_an_edit_sent_again_after_signing_in_keeps_a_colleagues_change(
     system = {"by": SYSTEM, "now": timezone.now()}
     person = add_person(name="祁松年", place=Person.objects.get(name="王桂芳").place, birth_year=1941, **system)
     url = f"/desk/people/{person.uuid}/edit/"
+
     page = open_as_worker(server, windows, url)
     page.locator("[name=name]").fill("祁松林")
     Session.objects.all().delete()

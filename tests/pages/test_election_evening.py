@@ -24,6 +24,7 @@ PAPERS = ["o-ooo--"] * 4 + ["ox-ooo-"] * 2 + ["-oo--oo"]
 def send(page: Page, do: str, **fields: object) -> None:
     with page.expect_navigation():
         page.locator(f"main a.button--primary[href$='do={do}']").click()
+
     form = page.locator(f"form:has([name=do][value={do}])")
     for name, value in fields.items():
         field = form.locator(f"[name={name}]")
@@ -31,6 +32,7 @@ def send(page: Page, do: str, **fields: object) -> None:
             form.locator(f"[name={name}][value={value}]").check()
         else:
             field.check() if value is True else field.fill(str(value))
+
     with page.expect_navigation():
         form.locator("button").last.click()
 
@@ -43,6 +45,7 @@ def press(page: Page, words: str) -> None:
 def hear(page: Page, number: int, marks: str) -> None:
     expect(page.locator("[data-typing][data-open] [data-number]")).to_have_text(str(number))
     for line, mark in enumerate(marks, 1):
+        # A candidate's number is typed once for a vote in favour ("o"), twice for one against ("x").
         page.keyboard.type(str(line) * "-ox".index(mark))
     page.keyboard.press("Enter")
     expect(page.locator("[data-number]")).to_have_text(str(number + 1))
@@ -52,9 +55,9 @@ def hear(page: Page, number: int, marks: str) -> None:
 def devices(browser: Browser) -> Iterator[list[Page]]:
     cache.clear()
     contexts = [browser.new_context(**CONTEXT) for _ in range(4)]
-    yield [one.new_page() for one in contexts]
-    for one in contexts:
-        one.close()
+    yield [context.new_page() for context in contexts]
+    for context in contexts:
+        context.close()
     cache.clear()
 
 
@@ -62,9 +65,9 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
     world = build()
     poll = Poll(world.committee).representatives(7, 7).seven()
     url = live_server.url
-    keeper, first, second, judge = devices
-    jar = signed_in("office-1", "office", world.street).cookies.items()
-    keeper.context.add_cookies([{"name": key, "value": one.value, "url": url} for key, one in jar])
+    keeper, first, second, scrutineer = devices
+    cookies = signed_in("office-1", "office", world.street).cookies.items()
+    keeper.context.add_cookies([{"name": key, "value": cookie.value, "url": url} for key, cookie in cookies])
 
     def desk(name: str) -> Page:
         keeper.goto(url + reverse(f"election:{name}", args=[poll.number]))
@@ -73,16 +76,18 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
     def begin() -> None:
         send(desk("day"), "print", printed=9)
         send(keeper, "papers", issued=7, left=2, returned=7)
-        crew = dict(zip(("caller", "first", "second", "scrutineer"), (f"{one} 不在册" for one in CREW), strict=True))
+        crew = dict(
+            zip(("caller", "first", "second", "scrutineer"), (f"{cookie} 不在册" for cookie in CREW), strict=True)
+        )
         send(keeper, "table", on_paper="no", declared=True, **crew)
-        for page, role in ((first, "first"), (second, "second"), (judge, "scrutineer")):
+        for page, role in ((first, "first"), (second, "second"), (scrutineer, "scrutineer")):
             page.goto("about:blank")
             page.goto(f"{url}/count/#{keeper.locator(f'[data-code={role}]').text_content()}")
             press(page, "进入计票")
 
     def end() -> None:
-        expect(judge.get_by_text("核对一致 7 张")).to_be_visible()
-        press(judge, "完成本桌计票")
+        expect(scrutineer.get_by_text("核对一致 7 张")).to_be_visible()
+        press(scrutineer, "完成本桌计票")
         send(desk("keep"), "announce")
 
     begin()
@@ -93,11 +98,12 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
         hear(second, number, "o-oo-o-" if number == 2 else marks)
         if number == 2:
             expect(keeper.get_by_text("第 1 桌第 2 张：两人录入不一致")).to_be_visible()
-            press(judge, "以甲为准")
+            press(scrutineer, "以甲为准")
             cut_off(second)
         if number == 4:
             second.reload()  # as after a power cut: the device alone knows where it was
     assert not Sheet.objects.filter(number__gt=2).exclude(second="").exists()
+
     second.context.set_offline(False)
     end()
     expect(keeper.get_by_text("尚有 1 个缺额")).to_be_visible()
@@ -107,7 +113,10 @@ def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
         for page in (first, second):
             hear(page, number, "o-" if number < 4 else "-o" if number < 6 else "xx")
     end()
+
     send(keeper, "offices")
-    judge.goto(url + reverse("community", args=["GH"]))
-    expect(judge.locator("[aria-labelledby=holders] li > b")).to_have_text(["丁一", "刘四", "李五", "冯三", "陈六"])
+    scrutineer.goto(url + reverse("community", args=["GH"]))
+    expect(scrutineer.locator("[aria-labelledby=holders] li > b")).to_have_text(
+        ["丁一", "刘四", "李五", "冯三", "陈六"]
+    )
     assert list(checks.run_integrity_checks()) == []

@@ -42,10 +42,12 @@ def build_workbook() -> bytes:
         ["周小燕", "银河湾三号楼502", 1988],
     ):
         town.append(row)
+
     town.merge_cells("B2:B3")
     village = book.create_sheet("荷塘村")
     for row in (["姓名", "组别", "门牌"], ["吴根宝", "六组", "1号"], ["郑阿娥", "2", "15"]):
         village.append(row)
+
     book.save(file := io.BytesIO())
     return file.getvalue()
 
@@ -70,6 +72,7 @@ def import_residents(page: Page) -> None:
     page.get_by_label("名单文件").set_input_files(file)
     press(page, "上传并检查")
     press(page, "依次导入全部")
+
     page.get_by_label("是，统一为“桂花园”").check()
     press(page, "按以上选择重新检查")
     expect(page.get_by_role("table", name="桂花社区 · 桂花园")).to_contain_text("1、2")
@@ -77,6 +80,7 @@ def import_residents(page: Page) -> None:
     press(page, "继续检查“荷塘村”")
     press(page, "确认导入")
     press(page, "返回开通清单", "link")
+
     assert list(Person.objects.order_by("pk").values_list("place__name", flat=True)) == [
         "3幢2单元201",
         "3幢2单元201",
@@ -95,23 +99,28 @@ def set_up(page: Page, checklist: str) -> None:
     type_lines(page, "填写工作人员", "王芳 书记 桂花社区\n吴明 安和物业 wuming")
     with page.expect_navigation():
         page.locator("main .button--primary").click()
+
     page.goto(checklist)
     press(page, "查看默认分工", "link")
     press(page, "预览")
     expect(page.locator("main")).to_contain_text("以下小区无物业，物业类事项由居（村）委会承办：银河湾。")
     press(page, "保存")
+
     press(page, "填写值班电话", "link")
     page.get_by_label("百果街道").fill("0571-88000000")
     page.get_by_label("荷塘村").fill("0571-88003333")
     press(page, "保存")
+
     press(page, "保存恢复密钥", "link")
     page.get_by_label("请输入纸上所记密钥的最后 4 位").fill(derive_recovery_key(django_settings.SECRET_KEY)[-4:])
     press(page, "已妥善保管")
+
     press(page, "备份", "link")
     press(page, "立即备份")
     page.goto("about:blank")  # its progress bar would ask the database while the backup reads it
     while run_next_job(timezone.now):
         pass
+
     page.goto(checklist)
     expect(page.locator("main")).to_contain_text("共 10 步，已完成 9 步")
 
@@ -123,16 +132,18 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
     cache.clear()
+
     url = live_server.url
-    name, first = create_or_reset_admin(
+    username, first_password = create_or_reset_admin(
         name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now()
     )
     page = windows(live_server, "m", width=1280)
     page.goto(f"{url}/in/staff/")
-    page.get_by_label("登录名").fill(name)
-    page.locator("[name=password]").fill(first)
+    page.get_by_label("登录名").fill(username)
+    page.locator("[name=password]").fill(first_password)
     with page.expect_navigation():
         page.keyboard.press("Enter")
+
     page.locator("[name=password]").fill(PASSWORD)
     page.locator("[name=again]").fill(PASSWORD)
     with page.expect_navigation():
@@ -141,8 +152,9 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
         page.locator("[name=code]").fill(code(SecondFactor.objects.get()))
         page.keyboard.press("Enter")
     page.wait_for_url(f"{url}/desk/setup/")
+
     set_up(page, f"{url}/desk/setup/")
-    administrator = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
+    admin_cookies = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
 
     page = windows(live_server, "m")
     page.goto(f"{url}/say/?community={Place.objects.get(name='桂花社区').code}")
@@ -152,7 +164,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     number = page.url.split("/")[-2]
     secret = re.findall(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", page.locator("main").inner_text().replace(number, ""))[0]
 
-    page = windows(live_server, "m", cookies=administrator, width=1280)
+    page = windows(live_server, "m", cookies=admin_cookies, width=1280)
     page.goto(f"{url}/desk/setup/")
     expect(page.locator("main")).to_contain_text("开通已完成")
     page.goto(f"{url}/desk/voice/{number}/")

@@ -55,7 +55,9 @@ def test_enter_saves_and_shift_enter_breaks_the_line(window: Page) -> None:
     text.fill("灯")
     text.press("Shift+Enter")
     expect(text).to_have_value("灯\n")
+
     assert form.get_attribute("data-saved") is None
+
     text.press("Enter")
     expect(form).to_have_attribute("data-saved", "1")
 
@@ -66,15 +68,18 @@ def test_enter_that_chooses_a_word_does_not_save(window: Page) -> None:
         """() => document.querySelector("#planted").dispatchEvent(
           new KeyboardEvent("keydown", {key: "Enter", isComposing: true, bubbles: true, cancelable: true}))"""
     )
+
     assert window.locator("form.line").get_attribute("data-saved") is None
 
 
 def test_one_press_ticks_a_page_full_of_boxes(server: LiveServer, windows: Callable[..., Page]) -> None:
-    matters = Sample("voice:desk", sign_in=as_worker)
-    window = windows(server, "m", width=1280, cookies=matters.cookies())
-    window.goto(server.url + matters.url())
-    rows = window.locator("tbody [type=checkbox]").count()
-    assert rows > 1
+    matter_list = Sample("voice:desk", sign_in=as_worker)
+    window = windows(server, "m", width=1280, cookies=matter_list.cookies())
+    window.goto(server.url + matter_list.url())
+    checkbox_count = window.locator("tbody [type=checkbox]").count()
+
+    assert checkbox_count > 1
+
     window.locator("[data-tick-page]").check()
-    assert window.locator("tbody [type=checkbox]:checked").count() == rows
+    assert window.locator("tbody [type=checkbox]:checked").count() == checkbox_count
     assert window.locator(".filters [type=checkbox]:checked").count() == 0, "boxes of another form stay as they are"

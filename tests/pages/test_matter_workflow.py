@@ -60,42 +60,48 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     resident.get_by_label("您住在哪个社区").select_option(label=community.name)
     resident.get_by_label("您要反映的事").fill("门口的台阶缺了一块，雨天滑。")
     resident.get_by_label("在哪里").fill("3 幢门口")
+
     large = {"name": "large.jpg", "mimeType": "image/jpeg", "buffer": photo(size=(4000, 3000))}
     small = {"name": "small.jpg", "mimeType": "image/jpeg", "buffer": photo()}
     resident.get_by_label("照片").set_input_files([large, small, small])
     resident.get_by_role("button", name="发给社区").click()
     resident.wait_for_url("**/said/**")
-    slip = resident.locator("main").inner_text()
-    number = re.search(r"GH-\d{4}-\d{6}-\d", slip)
-    secret = re.search(r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", slip.replace(number.group() if number else "", ""))
-    assert number is not None
-    assert secret is not None
-    said = number.group()
+
+    slip_text = resident.locator("main").inner_text()
+    number_match = re.search(r"GH-\d{4}-\d{6}-\d", slip_text)
+    secret_match = re.search(
+        r"\b[0-9A-Z]{4}-[0-9A-Z]{4}\b(?!-)", slip_text.replace(number_match.group() if number_match else "", "")
+    )
+    assert number_match is not None
+    assert secret_match is not None
+    matter_number = number_match.group()
 
     worker = windows(
         server, "m", script=script, cookies=carried(signed_in("gh-worker", "worker", community)), width=1280
     )
-    worker.goto(f"{server.url}/desk/voice/{said}/")
+    worker.goto(f"{server.url}/desk/voice/{matter_number}/")
     begin(worker, "受理")
     worker.get_by_label("标题").fill("大门台阶缺一块")
     worker.get_by_label(re.compile("^说明")).fill("雨天容易滑倒，要补平。")
     worker.get_by_label("类别").select_option("shared")
     worker.get_by_label("承办单位").select_option(label="桂花新村物业")
     send(worker, "受理")
-    assert worker.url.endswith(f"/desk/matter/{said}/")
+    assert worker.url.endswith(f"/desk/matter/{matter_number}/")
 
     staff = Login.objects.get(username="unit-gh-property")
     unit = windows(server, "m", script=script, cookies=carried(signed_in(staff.username, None, community)), width=1280)
-    unit.goto(f"{server.url}/unit/matter/{said}/")
+    unit.goto(f"{server.url}/unit/matter/{matter_number}/")
     assert "雨天滑" not in unit.locator("main").inner_text()
     assert "3 幢门口" in unit.locator("main").inner_text()
     assert unit.locator(".timeline img").count() == 3
+
     begin_instead(unit, "签收")
     send(unit, "签收")
     begin_instead(unit, "承诺时限")
     unit.get_by_label("承诺内容").fill("补好台阶")
     unit.get_by_label("承诺办结日期").fill(due)
     send(unit, "承诺时限")
+
     unit.get_by_label("办理结果").fill("台阶补平了")
     unit.get_by_label("照片或单据").set_input_files(
         {"name": "after.jpg", "mimeType": "image/jpeg", "buffer": photo(size=(400, 300))}
@@ -103,10 +109,11 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     send(unit, "办结")
 
     resident = windows(server, "m", script=script)
-    resident.goto(f"{server.url}/slip/?number={said}")
-    resident.get_by_label("密码").fill(secret.group().lower())
+    resident.goto(f"{server.url}/slip/?number={matter_number}")
+    resident.get_by_label("密码").fill(secret_match.group().lower())
     resident.get_by_role("button", name="查询").click()
-    resident.wait_for_url(f"**/slip/{said}/")
+    resident.wait_for_url(f"**/slip/{matter_number}/")
+
     resident.get_by_role("button", name="没解决").click()
     resident.locator("summary", has_text="您满意吗").click()
     resident.locator("input[name=heard][value=yes]").check()
@@ -114,23 +121,25 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     resident.get_by_label("还有哪些问题没解决").fill(WHY)
     resident.get_by_role("button", name="发送补充").click()
     resident.wait_for_load_state()
-    resident.goto(f"{server.url}/t/{said}/")
+
+    resident.goto(f"{server.url}/t/{matter_number}/")
     assert "未解决，重新办理" in resident.locator("main").inner_text()
     assert resident.locator("figure.photo img").count() == 1
 
     unit = windows(server, "m", script=script, cookies=carried(signed_in(staff.username, None, community)), width=1280)
-    unit.goto(f"{server.url}/unit/matter/{said}/")
+    unit.goto(f"{server.url}/unit/matter/{matter_number}/")
     assert unit.locator("main section").first.inner_text().count(WHY) == 1
+
     unit.locator("summary", has_text="更多操作").click()
     unit.get_by_role("link", name="答复反映人").first.click()
     unit.get_by_label("答复内容").fill("明天再补一次")
     send(unit, "答复反映人")
-    matter = Matter.objects.get(thread__number=said)
+    matter = Matter.objects.get(thread__number=matter_number)
     assert (matter.level, matter.round, matter.phase) == (1, 2, "open")
 
-    her = Client()
-    her.post("/slip/", {"number": said, "secret": secret.group()})
-    resident = windows(server, "m", script=script, cookies=carried(her))
-    resident.goto(f"{server.url}/slip/{said}/")
+    resident_client = Client()
+    resident_client.post("/slip/", {"number": matter_number, "secret": secret_match.group()})
+    resident = windows(server, "m", script=script, cookies=carried(resident_client))
+    resident.goto(f"{server.url}/slip/{matter_number}/")
     assert "明天再补一次" in resident.locator("main section").first.inner_text()
     assert list(checks.run_integrity_checks()) == []

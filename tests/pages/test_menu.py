@@ -16,7 +16,7 @@ pytestmark = pytest.mark.browser
 
 
 def as_worker() -> dict[str, str]:
-    return next(one for one in samples.PAGES if one.name == "menu").cookies()
+    return next(sample for sample in samples.PAGES if sample.name == "menu").cookies()
 
 
 def test_numbers_are_asked_for_once_and_again_after_a_form(server: LiveServer, windows: Callable[..., Page]) -> None:
@@ -25,14 +25,15 @@ def test_numbers_are_asked_for_once_and_again_after_a_form(server: LiveServer, w
     page.evaluate("sessionStorage.clear()")
     answers = iter([{"desk": 7}, {"desk": 6}])
     page.route("**/desk/menu/counts/", lambda route: route.fulfill(json=next(answers)))
-    number = page.locator(".side [data-count=desk]")
+    badge = page.locator(".side [data-count=desk]")
+
     try:
         page.goto(server.url + "/gallery/?density=desk")
-        expect(number).to_have_text("7")
+        expect(badge).to_have_text("7")
         page.reload(wait_until="networkidle")
-        expect(number).to_have_text("7")
+        expect(badge).to_have_text("7")
         page.locator("form[data-draft]").evaluate("(form) => { form.noValidate = true; form.requestSubmit(); }")
-        expect(number).to_have_text("6")
+        expect(badge).to_have_text("6")
     finally:  # the window is used by the next test
         page.unroute("**/desk/menu/counts/")
 
@@ -46,12 +47,12 @@ def test_with_a_mouse_the_frame_keeps_its_measures_and_menus_close(server: LiveS
         check_page(page, server.url + "/gallery/?density=desk", "m", desk=True)
         assert page.locator(".timeline time").first.evaluate("(one) => getComputedStyle(one).fontSize") == "14px"
 
-        account = page.locator(".me > summary")
-        way_out = page.get_by_role("button", name="退出登录")
-        account.click()
-        expect(way_out).to_be_visible()
+        account_menu = page.locator(".me > summary")
+        sign_out_button = page.get_by_role("button", name="退出登录")
+        account_menu.click()
+        expect(sign_out_button).to_be_visible()
         page.keyboard.press("Escape")
-        expect(way_out).to_be_hidden()
-        account.click()
+        expect(sign_out_button).to_be_hidden()
+        account_menu.click()
         page.locator("h1").click()
-        expect(way_out).to_be_hidden()
+        expect(sign_out_button).to_be_hidden()

@@ -18,12 +18,14 @@ Window = Callable[..., Page]
 
 
 def test_every_address_is_sampled_or_said_to_be_no_page() -> None:
-    known = {sample.name for sample in samples.PAGES} | set(samples.NOT_PAGES)
-    named = {name for name, _view in samples.addresses()}
-    assert named, "the URLconf is empty"
-    missing = sorted(named - known)
+    declared_names = {sample.name for sample in samples.PAGES} | set(samples.NOT_PAGES)
+    url_names = {name for name, _view in samples.addresses()}
+
+    assert url_names, "the URLconf is empty"
+
+    missing = sorted(url_names - declared_names)
     assert not missing, f"a sample is missing in tests/pages/samples_*.py: {missing}"
-    assert not {sample.name for sample in samples.PAGES} - named, "samples of pages that are not there"
+    assert not {sample.name for sample in samples.PAGES} - url_names, "samples of pages that are not there"
 
 
 def visits() -> list[object]:
@@ -41,31 +43,36 @@ def look_at(sample: Sample, url: str, window: Page, *, frame: bool) -> None:
     The first state of a page also in English and, for residents, in the large print. Staff pages stay at 320 px.
     With MULIN_SOAK every state gets all of it.
     """
-    first = SOAK or sample is next(one for one in samples.PAGES if one.name == sample.name)
-    phone = SOAK or not sample.desk
-    how = {"desk": sample.desk, "frame": frame}
-    sent = check_page(window, url, "xl", status=sample.status, axe=False, **how)
-    assert not needs_script(window, sent), url
-    if phone:
+    check_fully = SOAK or sample is next(other for other in samples.PAGES if other.name == sample.name)
+    resize_window = SOAK or not sample.desk
+    options = {"desk": sample.desk, "frame": frame}
+    served_html = check_page(window, url, "xl", status=sample.status, axe=False, **options)
+
+    assert not needs_script(window, served_html), url
+
+    if resize_window:
         window.set_viewport_size(WINDOWS["m"])
-    for size in ("l", "m") if first and phone else ("m",):
+
+    for size in ("l", "m") if check_fully and resize_window else ("m",):
         resized(window, size)
-        assert not faults(window, size, axe=size == "m", **how), f"{url} at {size}"
-    if phone:
+        assert not faults(window, size, axe=size == "m", **options), f"{url} at {size}"
+
+    if resize_window:
         window.set_viewport_size(WINDOWS["xl"])
-    if first and (SOAK or has_own_script(sent)):
+
+    if check_fully and (SOAK or has_own_script(served_html)):
         window.context.add_cookies([{"name": "language", "value": "en", "url": urljoin(url, "/")}])
-        check_page(window, url, "xl", status=sample.status, axe=False, **how)
+        check_page(window, url, "xl", status=sample.status, axe=False, **options)
         window.context.clear_cookies(name="language")
-    elif first:
+    elif check_fully:
         into_english(window)
-        assert not faults(window, "xl", axe=False, **how), f"{url} in English"
+        assert not faults(window, "xl", axe=False, **options), f"{url} in English"
 
 
 @pytest.mark.browser
 @pytest.mark.parametrize("pages", visits())
 def test_pages_are_kind_to_old_eyes_and_hands(pages: list[Sample], server: LiveServer, windows: Window) -> None:
-    """The frame, which differs only by visitor, is checked in full on her first page."""
+    """The frame differs only by visitor, so it is checked in full on each visitor's first page."""
     first, *others = pages
     url = server.url + first.url()  # it may make rows that the sign-in needs
     window = windows(server, "xl", cookies=first.cookies())
@@ -108,6 +115,7 @@ def test_form_that_lost_its_token_gives_the_words_back(server: LiveServer, windo
     window.locator("#id_answer_1").check()
     window.context.clear_cookies(name="csrf")
     window.locator("form[data-draft] button.button--primary").click()
+
     assert window.locator("textarea[readonly]").first.input_value() == "楼道灯坏了三天，晚上下楼我不敢走。"
     assert window.locator(".trouble a.button--primary").get_attribute("href") == server.url + "/gallery/"
 
@@ -138,13 +146,14 @@ def test_quick_look_leaves_these_to_axe(
     window = windows(server, "m")
     window.goto(server.url + "/slip/")
     window.evaluate(PLANT, [html, style])
-    assert [found.partition(":")[0] for found in accessible(window)] == [fault]
+
+    assert [finding.partition(":")[0] for finding in accessible(window)] == [fault]
 
 
 @pytest.mark.browser
 def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
     window = windows(server, "m")
-    sent = check_page(window, server.url + "/slip/", "m")
+    served_html = check_page(window, server.url + "/slip/", "m")
     window.evaluate(
         """() => {
           const link = Object.assign(document.createElement("a"), {href: "/", textContent: "x", className: "planted"});
@@ -159,7 +168,8 @@ def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
           document.title = "";
         }"""
     )
-    found = "\n".join([*faults(window, "m", axe=False), *needs_script(window, sent)])
+    findings = "\n".join([*faults(window, "m", axe=False), *needs_script(window, served_html)])
+
     for fault in (
         "small: <a planted>",
         "tiny: <a planted>",
@@ -171,4 +181,4 @@ def test_rules_can_fail(server: LiveServer, windows: Window) -> None:
         "image-alt",
         "heading: only by script",
     ):
-        assert fault in found
+        assert fault in findings

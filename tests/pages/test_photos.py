@@ -30,10 +30,12 @@ def test_a_photo_over_the_limit_arrives_small_and_upright(
     photo = upright_photo()
     window = windows(server, "m")
     monkeypatch.setattr(attachments, "BYTES", len(photo) // 2)
+
     window.goto(server.url + "/say/")
     window.locator("#id_community").select_option(index=1)
     window.locator("#id_words").fill("井盖松了")
     window.evaluate("addEventListener('change', (event) => event.target.files && event.target.form.requestSubmit())")
     window.locator("#id_photos").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": photo})
     window.wait_for_url("**/said/**")
+
     assert Attachment.objects.values_list("width", "height").latest("pk") == (1500, 2000)

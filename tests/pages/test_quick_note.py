@@ -34,15 +34,18 @@ def test_a_fault_with_a_photo_is_reported_and_a_refused_one_is_mended(phone: Pho
     page.goto(f"{phone.url}/desk/")
     page.click(".bar__main")
     page.wait_for_selector(READY)
+
     take_photo(page, b"no picture")
     report(page, "车棚的灯不亮")
     page.wait_for_selector("[data-drafts] .field__error:has-text('文件不是照片')")
+
     page.click("[data-drafts] button:has-text('修改')")
     page.click("[data-photos] button")
     take_photo(page, photo())
     page.click("form[data-note] .button--primary")
     page.wait_for_selector("[data-arrived] a")
     voice = Voice.objects.get()
+
     assert (voice.words.text, voice.where, voice.thread.attachments.count()) == ("车棚的灯不亮", "北门车棚", 1)
     assert voice.thread.number in page.inner_text("[data-arrived]")
 
@@ -50,8 +53,9 @@ def test_a_fault_with_a_photo_is_reported_and_a_refused_one_is_mended(phone: Pho
 def test_a_report_made_without_a_connection_is_sent_from_the_first_page(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.page()
-    page.goto(f"{phone.url}/desk/")  # she has never opened the form
+    page.goto(f"{phone.url}/desk/")  # the worker has never opened the form
     until(page, "async () => (await navigator.serviceWorker.getRegistrations())[0]?.active?.state", "activated")
+
     cut_off(page)
     page.click(".bar__main")
     page.wait_for_selector(READY)

@@ -36,21 +36,23 @@ def phones(
     settings: Any,
 ) -> Iterator[Phones]:
     settings.MEDIA_ROOT = tmp_path / "files"
-    opened: list[Phone] = []
+    opened_phones: list[Phone] = []
 
     def open_phone(*, silent: bool = False) -> Phone:
         switches = ["--use-fake-ui-for-media-stream", "--use-fake-device-for-media-stream"]
         if silent:  # else the device beeps
-            heard = tmp_path / "silence.wav"
-            heard.write_bytes(wav(loud=0))
-            switches.append(f"--use-file-for-fake-audio-capture={heard}")
-        launch = {**browser_type_launch_args, "args": [*browser_type_launch_args["args"], *switches]}
-        opened.append(Phone(playwright, tmp_path / f"profile-{len(opened)}", launch, live_server.url))
-        return opened[-1]
+            silence_file = tmp_path / "silence.wav"
+            silence_file.write_bytes(wav(loud=0))
+            switches.append(f"--use-file-for-fake-audio-capture={silence_file}")
+        launch_args = {**browser_type_launch_args, "args": [*browser_type_launch_args["args"], *switches]}
+        opened_phones.append(
+            Phone(playwright, tmp_path / f"profile-{len(opened_phones)}", launch_args, live_server.url)
+        )
+        return opened_phones[-1]
 
     yield open_phone
-    for one in opened:
-        one.context.close()
+    for phone in opened_phones:
+        phone.context.close()
 
 
 def speak(page: Page) -> None:
@@ -62,28 +64,32 @@ def speak(page: Page) -> None:
 def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     world = street.build()
     phone = phones()
-    her = phone.page()
-    her.goto(f"{phone.url}/say/")
-    her.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
-    her.get_by_label("问题在我家中").check()  # without a door, so the form comes back
-    speak(her)
-    her.get_by_role("button", name="点击结束录音").click()
-    expect(her.locator("[data-state]")).to_contain_text("录好了，还没发出。")
-    assert her.locator("audio").evaluate(PLAY) is None
-    her.get_by_role("button", name="发给社区").first.click()
-    expect(her.locator("[data-state]")).to_contain_text("刚才的录音已保留")
-    assert her.locator("audio").evaluate(PLAY) is None
-    her.get_by_label("问题在我家中").uncheck()
-    her.get_by_role("button", name="发给社区").first.click()
-    her.wait_for_url("**/said/**")
+    resident = phone.page()
+    resident.goto(f"{phone.url}/say/")
+    resident.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
+    resident.get_by_label("问题在我家中").check()  # without a door, so the form comes back
+
+    speak(resident)
+    resident.get_by_role("button", name="点击结束录音").click()
+    expect(resident.locator("[data-state]")).to_contain_text("录好了，还没发出。")
+    assert resident.locator("audio").evaluate(PLAY) is None
+
+    resident.get_by_role("button", name="发给社区").first.click()
+    expect(resident.locator("[data-state]")).to_contain_text("刚才的录音已保留")
+    assert resident.locator("audio").evaluate(PLAY) is None
+
+    resident.get_by_label("问题在我家中").uncheck()
+    resident.get_by_role("button", name="发给社区").first.click()
+    resident.wait_for_url("**/said/**")
+
     number = Voice.objects.get().thread.number
     run_jobs()
     assert [path.suffix for path in list_files()] == [".m4a"]
 
-    desk = phones()
-    desk.sign_in("gh-worker")
-    worker = desk.page()
-    worker.goto(f"{desk.url}/desk/voice/{number}/?do=open")
+    worker_phone = phones()
+    worker_phone.sign_in("gh-worker")
+    worker = worker_phone.page()
+    worker.goto(f"{worker_phone.url}/desk/voice/{number}/?do=open")
     assert worker.locator("audio").first.evaluate(PLAY) is None
     worker.get_by_label("标题").fill("大门台阶缺一块")
     worker.locator("[name=description]").fill("雨天容易滑倒。")
@@ -91,23 +97,24 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     worker.get_by_label("承办单位").select_option(label=world.property.name)
     worker.get_by_role("button", name="受理", exact=True).click()
     worker.wait_for_url("**/desk/matter/**")
-    unit = {"number": number, "by": world.unit, "now": timezone.now()}
-    unit_actions.make_commitment(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **unit)
+
+    acting = {"number": number, "by": world.unit, "now": timezone.now()}
+    unit_actions.make_commitment(what="补好", due=to_local_date(timezone.now()) + timedelta(days=2), **acting)
     unit_actions.deliver_commitment(
-        commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **unit
+        commitment=Commitment.objects.get().uuid, text="补好了", photos=[Photo(street.photo())], **acting
     )
 
-    her.goto(f"{phone.url}/slip/{number}/")
-    her.get_by_role("button", name="解决了", exact=True).click()
-    her.get_by_text("录音、拍照").click()
-    speak(her)
-    her.get_by_role("button", name="发送补充").click()  # while it still records
-    expect(her.get_by_text("已发给社区，谢谢您")).to_be_visible()
+    resident.goto(f"{phone.url}/slip/{number}/")
+    resident.get_by_role("button", name="解决了", exact=True).click()
+    resident.get_by_text("录音、拍照").click()
+    speak(resident)
+    resident.get_by_role("button", name="发送补充").click()  # while it still records
+    expect(resident.get_by_text("已发给社区，谢谢您")).to_be_visible()
     assert (Matter.objects.get().outcome, len(list_files())) == ("solved", 2)
 
-    her.goto(f"{phone.url}/slip/{number}/forget/")
-    her.get_by_role("button", name="撤回并删除原话").click()
-    expect(her.get_by_text("原话已按您的要求删除")).to_be_visible()
+    resident.goto(f"{phone.url}/slip/{number}/forget/")
+    resident.get_by_role("button", name="撤回并删除原话").click()
+    expect(resident.get_by_text("原话已按您的要求删除")).to_be_visible()
     assert list_files() == []
     assert list(checks.run_integrity_checks()) == []
 
@@ -118,15 +125,18 @@ def test_silence_and_a_microphone_that_never_opens(phones: Phones) -> None:
     page = phone.page()
     page.goto(f"{phone.url}/say/")
     page.get_by_label("您要反映的事").fill("楼道灯不亮")
+
     speak(page)
     page.get_by_role("button", name="点击结束录音").click()
     expect(page.locator("[data-state]")).to_contain_text("录音没有声音")
     expect(page.locator("[name=recording]")).to_be_hidden()
+
     page.evaluate("() => { navigator.mediaDevices.getUserMedia = () => new Promise(() => {}); }")
     page.click("[data-key]")
     page.clock.fast_forward(16_000)
     expect(page.locator("[data-state]")).to_contain_text("麦克风未能开启")
     expect(page.locator("[name=recording]")).to_be_visible()
+
     assert page.input_value("[name=words]") == "楼道灯不亮"
 
 
@@ -137,11 +147,13 @@ def test_it_stops_at_a_minute_and_sends_where_a_file_input_cannot_be_filled(phon
     page.add_init_script("window.DataTransfer = undefined")
     page.goto(f"{phone.url}/say/")
     page.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
+
     speak(page)
     page.clock.fast_forward(60_000)
     expect(page.locator("[data-state]")).to_contain_text("满 60 秒")
     page.get_by_role("button", name="发给社区").first.click()
     page.wait_for_url("**/said/**")
+
     assert [path.suffix for path in list_files()] == [".webm"]
 
 
@@ -152,6 +164,7 @@ def test_a_quick_note_is_recorded_without_a_connection(phones: Phones) -> None:
     page = phone.page()
     page.goto(f"{phone.url}/desk/")
     until(page, "async () => (await navigator.serviceWorker.getRegistrations())[0]?.active?.state", "activated")
+
     cut_off(page)
     page.click(".bar__main")
     page.wait_for_selector("form[data-note][data-open]")
@@ -160,6 +173,8 @@ def test_a_quick_note_is_recorded_without_a_connection(phones: Phones) -> None:
     page.click("form[data-note] .button--primary")
     page.wait_for_selector("[data-drafts] li")
     expect(page.locator("[data-preview]")).to_be_hidden()
+
     page.context.set_offline(False)
     page.wait_for_selector("[data-arrived] a")
+
     assert (Voice.objects.get().only_aloud, len(list_files())) == (True, 1)

@@ -1,4 +1,4 @@
-"""An evening in a hall whose connection dies: what was written there arrives once, and one goes on with it."""
+"""The meeting room without a connection: work goes on, and what was written offline arrives once."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 
 class Laptop(Phone):
-    """Whoever keeps the meeting."""
+    """The laptop of the person who takes the minutes."""
 
     evening: Evening
 
@@ -38,17 +38,18 @@ def laptop(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], live_server: LiveServer, tmp_path: Path
 ) -> Iterator[Laptop]:
     cache.clear()
-    one = Laptop(playwright, tmp_path / "profile", browser_type_launch_args, live_server.url)
-    one.evening = begin()
-    jar = one.evening.keeper.cookies.items()
-    one.context.add_cookies([{"name": key, "value": value.value, "url": one.url} for key, value in jar])  # type: ignore[misc]
-    yield one
-    one.context.close()
+    device = Laptop(playwright, tmp_path / "profile", browser_type_launch_args, live_server.url)
+    device.evening = begin()
+    cookies = device.evening.keeper.cookies.items()
+    device.context.add_cookies([{"name": key, "value": cookie.value, "url": device.url} for key, cookie in cookies])  # type: ignore[misc]
+
+    yield device
+    device.context.close()
     cache.clear()
 
 
 def typed(page: Page, field: str, text: str) -> None:
-    """Type into a field and press Enter; it is empty again when it was kept."""
+    """Type into a field, press Enter, and wait until it is empty again, which shows that the text was stored."""
     page.fill(f"#{field}", text)
     page.press(f"#{field}", "Enter")
     expect(page.locator(f"#{field}")).to_have_value("")
@@ -74,6 +75,7 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     says(page, "1", "北门晚上没有灯")
     says(page, "沈国强", "垃圾没人收")
     says(page, "3", "车没地方停")
+
     page.click("#move summary")
     page.fill("#mover", "1")
     page.fill("#moves", "北门装道闸")
@@ -90,20 +92,22 @@ def test_remarks_and_a_motion_written_without_a_connection_are_there_once(laptop
     page.fill("#hand-no", "1")
     page.press("#hand-no", "Enter")
     expect(page.locator(".room__moved[data-state=passed]")).to_contain_text("北门装道闸")
-    said = set(Remark.objects.values_list("text__text", "seat__name"))
-    assert said == {("北门晚上没有灯", "陆春梅"), ("垃圾没人收", "沈国强"), ("车没地方停", "顾秀英")}
+
+    remarks = set(Remark.objects.values_list("text__text", "seat__name"))
+    assert remarks == {("北门晚上没有灯", "陆春梅"), ("垃圾没人收", "沈国强"), ("车没地方停", "顾秀英")}
     assert Voice.objects.count() == Remark.objects.count() == 3
     assert Motion.objects.get().state == "passed"
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_a_whole_evening_without_a_connection(laptop: Laptop) -> None:
-    """Opened once before; then signing in, opening, moving, counting, all of it arrives when there is one again."""
+    """After the room was opened once online, sign-ins, the opening, a motion and its vote all work offline."""
     page = laptop.open()
     page.wait_for_selector("#room[data-ready]")
     cut_off(page)
     for name in NAMES[:5]:
         typed(page, "coming", name)
+
     page.click("#begin button")
     says(page, "陆春梅", "灯坏了")
     page.click("#move summary")
@@ -115,8 +119,10 @@ def test_a_whole_evening_without_a_connection(laptop: Laptop) -> None:
     page.fill("#hand-yes", "5")
     page.press("#hand-yes", "Enter")
     expect(page.locator("#hand-yes")).to_have_value("")
+
     laptop.context.set_offline(False)
     expect(page.locator("[data-drafts]")).to_have_text("", timeout=45_000)
+
     assert Attendance.objects.count() == 5
     assert Remark.objects.get().seat.name == "陆春梅"
     assert Motion.objects.get().state == "passed"
@@ -136,6 +142,7 @@ def test_on_a_slow_line_seats_are_given_in_the_order_of_coming(laptop: Laptop) -
         typed(page, "coming", name)
         page.wait_for_timeout(400)
     expect(page.locator(".room__seats li:not([data-expected])")).to_have_count(5)
+
     assert list(Attendance.objects.order_by("pk").values_list("name", flat=True)) == list(NAMES[:5])
     assert list(Attendance.objects.order_by("came_at", "pk").values_list("name", flat=True)) == list(NAMES[:5])
 
@@ -147,37 +154,45 @@ def test_the_evening_by_keyboard(laptop: Laptop) -> None:
         page.keyboard.type(letters)
         page.keyboard.press("Enter")
         expect(page.locator("#coming")).to_have_value("")
+
     page.click("#begin button")
     expect(page.locator("#who")).to_be_focused()
     for hand in ("1+", "2+", "3-"):
         page.keyboard.type(hand)
         page.keyboard.press("Enter")
         expect(page.locator("#who")).to_have_value("")
+
     expect(page.locator("#queue li")).to_have_count(3)
     page.focus("#words")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-speaker]")).to_have_text("1 陆春梅")
     expect(page.locator("[data-call]")).to_contain_text("3 顾秀英")  # against, after one who was for
+
     page.keyboard.type("道闸好")
     page.keyboard.press("Enter")
     expect(page.locator("#said-1")).to_contain_text("道闸好")
+
     page.focus("#words")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-speaker]")).to_have_text("3 顾秀英")
     for _repeat in range(12):  # held down: nobody is written down, nobody else is called
         page.keyboard.down("ArrowDown")
+
     page.keyboard.up("ArrowDown")
     page.keyboard.type("a b")
     expect(page.locator("#words")).to_have_value("a b")
+
     page.fill("#words", "")
     page.keyboard.press("ArrowDown")
     expect(page.locator("[data-call]")).to_be_focused()
     expect(page.locator("[data-speaker]")).to_have_text("3 顾秀英")
-    for _repeat in range(12):  # she said nothing to write down; only the next one gets the floor
+    for _repeat in range(12):  # the speaker said nothing to write down; only the next one gets the floor
         page.keyboard.down("Enter")
+
     page.keyboard.up("Enter")
     expect(page.locator("#said-1 li")).to_have_count(2)
     expect(page.locator("[data-speaker]")).to_have_text("2 沈国强")
+
     page.keyboard.press("Escape")
     expect(page.locator("#coming")).to_be_focused()
     page.keyboard.type("没有这个人")
@@ -189,21 +204,25 @@ def test_the_evening_by_keyboard(laptop: Laptop) -> None:
 def test_a_result_stays_with_its_item_when_a_colleague_was_quicker(laptop: Laptop) -> None:
     for name in NAMES[:5]:
         laptop.evening.sends("come", who=name)
+
     laptop.evening.sends("open")
     page = laptop.open()
     page.click("#result summary")
     page.fill("#settled", "装道闸")
+
     laptop.evening.sends("result", item=1, text="先不装")
     typed(page, "coming", NAMES[5])  # brings the colleague's entry without waiting for the next poll
     page.wait_for_selector("#room[data-item='2']")
     page.click("#result .button--primary")
     expect(page.locator("#room")).to_contain_text("已登记结果")
+
     assert not AgendaItem.objects.get(order=2).disposition
 
 
 def test_an_item_that_a_colleague_removed_leaves_the_open_page(laptop: Laptop) -> None:
     page = laptop.open()
     evening = laptop.evening
+
     evening.keeper.post(f"/desk/meetings/{evening.number}/items/1/", {"reason": "写错了"})
     typed(page, "coming", NAMES[0])  # brings the colleague's entry without waiting for the next poll
     expect(page.locator(".room__item > summary h2")).to_have_text(["1 第2件事"])

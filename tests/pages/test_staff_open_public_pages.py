@@ -20,26 +20,29 @@ STAFF = (("worker", "BG/GH/"), ("secretary", "BG/YX/"), ("office", "BG/"), ("cal
 def test_every_sampled_page_that_a_passer_by_opens(sampled: Callable[[], None]) -> None:
     sampled()
     urls = {sample.url() for sample in samples.PAGES if not sample.desk}
-    public = sorted(url for url in urls if Client().get(url).status_code == 200)
-    assert len(public) > 60
-    shut = []
+    public_urls = sorted(url for url in urls if Client().get(url).status_code == 200)
+
+    assert len(public_urls) > 60
+
+    refusals = []
     for role, path in STAFF:
         browser = client(role, Place.objects.get(path=path), f"passing-{role}")
-        shut += [(role, url) for url in public if browser.get(url, follow=True).status_code != 200]
-    assert shut == []
+        refusals += [(role, url) for url in public_urls if browser.get(url, follow=True).status_code != 200]
+    assert refusals == []
 
 
 def test_no_policy_hides_from_staff_what_it_shows_a_passer_by(sampled: Callable[[], None]) -> None:
     sampled()
     staff = [viewer(role, Place.objects.get(path=path)) for role, path in STAFF]
-    public = 0
+    public_policy_count = 0
     hidden = []
     for model, purpose in product(gate.get_registered_policies(), ("read", "list", "search")):
         rows = model.objects.all()  # type: ignore[attr-defined]
         if shown := set(gate.filter_visible(rows, gate.ANONYMOUS, purpose)):
-            public += 1
+            public_policy_count += 1
             hidden += [
                 (model, purpose, one.name) for one in staff if shown - set(gate.filter_visible(rows, one, purpose))
             ]
-    assert public > 60
+
+    assert public_policy_count > 60
     assert hidden == []

@@ -20,7 +20,7 @@ ON_PAPER = ("3", "1", "13", "5", "2", "213", "2")  # age, then the six questions
 
 
 class Keys:
-    """A keyboard that counts; there is no mouse."""
+    """A keyboard that counts the keys pressed."""
 
     def __init__(self, page: Page) -> None:
         self.page = page
@@ -42,7 +42,7 @@ def desk(live_server: LiveServer, windows: Callable[..., Page]) -> tuple[Page, s
     surveys.homes(6)
     survey = surveys.drawn(world, 6)
     Survey.objects.filter(pk=survey.pk).update(closes_on=date(2099, 1, 1))
-    cookies = {name: one.value for name, one in signed_in("office-1", "office", world.street).cookies.items()}
+    cookies = {name: cookie.value for name, cookie in signed_in("office-1", "office", world.street).cookies.items()}
     return windows(live_server, "m", width=1280, cookies=cookies), live_server.url, survey
 
 
@@ -52,6 +52,7 @@ def test_one_form_takes_a_key_for_each_sign_one_between_fields_and_enter(desk: t
     page.goto(f"{url}/desk/survey/{survey.thread.number}/")
     page.get_by_role("button", name="录入纸质问卷").press("Enter")
     page.wait_for_url("**/stack/**")
+
     for turn, code in enumerate(codes[:2], 1):
         expect(page.locator("[name=code]")).to_be_focused()
         keys = Keys(page)
@@ -62,8 +63,9 @@ def test_one_form_takes_a_key_for_each_sign_one_between_fields_and_enter(desk: t
         keys.press("Enter")
         expect(page.get_by_text(f"本批已录 {turn} 份")).to_be_visible()
         assert keys.pressed <= 8 + sum(len(number) for number in ON_PAPER) + len(ON_PAPER) + 1 == 26
-    kept = SurveyAnswer.objects.values_list("values", "age", "door")
-    assert set(kept) == {('{"q1":[1],"q2":[1,3],"q3":[5],"q4":[2],"q5":[2,1,3],"q6":[2]}', "60-74", "paper")}
+
+    stored_answers = SurveyAnswer.objects.values_list("values", "age", "door")
+    assert set(stored_answers) == {('{"q1":[1],"q2":[1,3],"q3":[5],"q4":[2],"q5":[2,1,3],"q6":[2]}', "60-74", "paper")}
 
     expect(page.locator("[name=code]")).to_be_focused()
     keys = Keys(page)  # called to the door with a form half typed
@@ -71,6 +73,7 @@ def test_one_form_takes_a_key_for_each_sign_one_between_fields_and_enter(desk: t
     keys.press("Tab")
     keys.type("4")
     page.wait_for_timeout(600)
+
     page.goto(f"{url}/desk/survey/{survey.thread.number}/")
     page.get_by_role("link", name="继续上一批").press("Enter")
     expect(page.get_by_text("本批已录 2 份")).to_be_visible()
@@ -83,6 +86,7 @@ def test_the_code_of_a_scanned_form_is_filled_in_and_leaves_the_address(desk: tu
     code = surveys.codes(survey)[0]
     page.goto(f"{url}/survey/{survey.thread.number}/answer/#{code}")
     expect(page.locator("[name=code]")).to_have_value(code)
+
     assert code not in page.url
 
 
@@ -93,6 +97,7 @@ def test_what_was_wrong_is_marked_and_typing_puts_the_right_thing_in_its_place(d
     for text in (surveys.codes(survey)[0], "9", "1"):
         keys.type(text)
         keys.press("Tab")
+
     keys.press("Enter")
     expect(page.get_by_role("alert")).to_contain_text("年龄请填 1 至 4")
     expect(page.locator("[name=age]")).to_be_focused()
@@ -103,7 +108,7 @@ def test_what_was_wrong_is_marked_and_typing_puts_the_right_thing_in_its_place(d
 def test_a_question_that_hangs_on_an_answer_comes_with_it(desk: tuple[Page, str, Survey]) -> None:
     page, url, survey = desk
     page.goto(f"{url}/survey/{survey.thread.number}/answer/")
-    hanging = page.get_by_role("group", name="食堂多远走得到")
-    expect(hanging).to_be_hidden()
+    conditional_question = page.get_by_role("group", name="食堂多远走得到")
+    expect(conditional_question).to_be_hidden()
     page.get_by_label("吃饭").check()
-    expect(hanging).to_be_visible()
+    expect(conditional_question).to_be_visible()

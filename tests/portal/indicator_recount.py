@@ -31,10 +31,19 @@ class Recount:
         self.first = month
         self.last = (month + 32 * DAY).replace(day=1) - DAY
         self.values = defaultdict(list)
-        self.people = {one.pk: one for one in Person.objects.all()}
-        self.doors = [one.path for one in Place.objects.all() if one.kind == "door"]
-        for part in (self.voices, self.care, self.contacts, self.nearby, self.residents, self.places, self.survey):
-            part()
+        self.people = {person.pk: person for person in Person.objects.all()}
+        self.doors = [place.path for place in Place.objects.all() if place.kind == "door"]
+        for count_part in (
+            self.voices,
+            self.care,
+            self.contacts,
+            self.nearby,
+            self.residents,
+            self.places,
+            self.survey,
+        ):
+            count_part()
+
         self.sums = {
             (key, place): (sorted(some)[len(some) // 2] if key == "walk" else sum(some), len(some))
             for (key, place), some in self.values.items()
@@ -63,6 +72,7 @@ class Recount:
                 self.add("answered", one.place_path, bool(one.answered_at) and one.answered_at < one.answer_due)
             if one.end_month == month and one.result not in {"merged", "unjudged", "withdrawn", ""}:
                 self.add("solved", one.place_path, one.result == "solved")
+
         for one in Voice.objects.all():
             if self.within(one.heard_at) and one.state != "mistake":
                 self.add("closed-at-once", one.place_path, one.state not in {"waiting", "linked"})
@@ -84,15 +94,18 @@ class Recount:
         for person, one in needs.items():
             if one.risk > 2:
                 self.add("helped", self.people[person].place_path, person in helped)
+
         for one in going:
             if not one.walk_guessed:
                 self.add("walk", self.people[one.person_id].place_path, max(1, (one.walk + 59) // 60))
+
         for one in Visit.objects.select_related("pair").order_by("-state"):
             if (
                 one.state in {"ended", "confirmed"}
                 and self.first - 30 * DAY <= to_local_date(one.ended_at) <= self.last
             ):
                 visits[one.pair.person_id][to_local_date(one.ended_at)] = one.state == "confirmed"
+
         for person in helped:
             every = needs[person].every if person in needs else 7
             began = min(to_local_date(one.began_at) for one in pairs if one.person_id == person)
@@ -100,10 +113,12 @@ class Recount:
             seen = visits[person]
             if due > self.last and not seen:
                 continue
+
             late = not any(seen.values())
             for day in (self.first + n * DAY for n in range(-30, self.last.day)):
                 late |= day >= self.first and (day > due or (day == due and not seen.get(day)))
                 due = day + every * DAY if seen.get(day) else due
+
             self.add("visited", self.people[person].place_path, not late)
 
     def contacts(self):
@@ -120,48 +135,51 @@ class Recount:
                 self.add("contact-asked", door, max(waits) <= DAY)
                 self.add("contact", door, max(waits) <= DAY)
                 unasked.discard(door)
+
         for door in unasked:
             if not any(door.startswith(path) for path in named):
                 self.add("contact", door, False)
 
     def nearby(self):
-        known = load_walking_map(start_of_day(self.last))
-        if known is None:
+        walking_map = load_walking_map(start_of_day(self.last))
+        if walking_map is None:
             return
+
         held = [one for one in Occasion.objects.all() if self.within(one.starts_at, 3) and not one.cancelled]
         points = np.array(list({(one.room.lon_e7, one.room.lat_e7) for one in held if one.came and one.room}))
-        seconds = np.full((len(known.buildings), 1), -1)
+        seconds = np.full((len(walking_map.buildings), 1), -1)
         if len(points):
-            cost = reach.costs(known.net, reach.walkers()["old"])
-            rooms = reach.snap(known.net, *points.T)
-            seconds = reach.many_to_many(cost, known.doors, rooms, 600).dense()
+            cost = reach.costs(walking_map.net, reach.walkers()["old"])
+            rooms = reach.snap(walking_map.net, *points.T)
+            seconds = reach.many_to_many(cost, walking_map.doors, rooms, 600).dense()
+
         for door in self.doors:
-            at = known.number.get("/".join(door.split("/")[:-2]) + "/")
-            if at is not None and known.doors.edge[at] >= 0:
-                self.add("nearby", door, seconds[at].max() >= 0)
+            building_index = walking_map.number.get("/".join(door.split("/")[:-2]) + "/")
+            if building_index is not None and walking_map.doors.edge[building_index] >= 0:
+                self.add("nearby", door, seconds[building_index].max() >= 0)
 
     def residents(self):
-        came = {
-            one.person_id
-            for one in Presence.objects.select_related("occasion")
-            if self.within(one.occasion.starts_at, 12) and not one.occasion.cancelled
+        attendee_ids = {
+            presence.person_id
+            for presence in Presence.objects.select_related("occasion")
+            if self.within(presence.occasion.starts_at, 12) and not presence.occasion.cancelled
         }
         deeds = [
-            *((one.speaker_id, one.heard_at) for one in Voice.objects.all() if one.state != "mistake"),
-            *((one.person_id, one.came_at) for one in Attendance.objects.all()),
-            *((one.helper_id, one.ended) for one in Help.objects.all() if one.state == "credited"),
+            *((voice.speaker_id, voice.heard_at) for voice in Voice.objects.all() if voice.state != "mistake"),
+            *((attendance.person_id, attendance.came_at) for attendance in Attendance.objects.all()),
+            *((session.helper_id, session.ended) for session in Help.objects.all() if session.state == "credited"),
             *Visit.objects.filter(state="confirmed").values_list("pair__helper__person", "ended_at"),
             *Loan.objects.exclude(out_at=None).values_list("person", "out_at"),
         ]
-        active = came | {person for person, at in deeds if self.within(at, 12)}
-        for pk, one in self.people.items():
-            if self.by_the_end(one.added_at) and self.here(pk):
-                self.add("came", one.place_path, pk in came)
-                self.add("took-part", one.place_path, pk in active)
+        active_ids = attendee_ids | {person for person, at in deeds if self.within(at, 12)}
+        for person_id, one in self.people.items():
+            if self.by_the_end(one.added_at) and self.here(person_id):
+                self.add("came", one.place_path, person_id in attendee_ids)
+                self.add("took-part", one.place_path, person_id in active_ids)
                 # without a birth date, she is only sure to be 75 once that year is over
                 born = one.birth_date.timetuple()[:3] if one.birth_date else ((one.birth_year or 9999) + 1, 1, 1)
                 if (born[0] + 75, *born[1:]) <= self.last.timetuple()[:3]:
-                    self.add("came-old", one.place_path, pk in came)
+                    self.add("came-old", one.place_path, person_id in attendee_ids)
 
     def places(self):
         for one in SignUp.objects.select_related("activity", "person"):
@@ -185,7 +203,7 @@ class Recount:
 
 
 def of(rows):
-    """The same of what the product counted."""
+    """Put the product's figures into the form of `Recount.sums`."""
     return {
         (row.key, row.place): (row.value if row.key == "walk" else row.good, row.n)
         for row in rows

@@ -1,4 +1,4 @@
-"""What has to happen for the tasks that no app's scenario brings about; each function continues a scene."""
+"""Set-up for the tasks that no app's scenario creates; each function continues a scene."""
 
 from __future__ import annotations
 
@@ -115,9 +115,9 @@ def answer_hotline_ticket(s: Scene) -> None:
 def fail_to_solve_twice(s: Scene) -> None:
     number = open_matter(s)
     verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "card"}
-    for unit in (s.world.unit, s.worker):
+    for finisher in (s.world.unit, s.worker):
         finishing.finish_matter(
-            number=number, text="换了", photos=[], without_photo=True, key=uuid4().hex, by=unit, now=s.wait(hours=1)
+            number=number, text="换了", photos=[], without_photo=True, key=uuid4().hex, by=finisher, now=s.wait(hours=1)
         )
         evaluations.record_evaluation(voice=number, **verdict, by=resident(s.world.wang), now=s.wait(hours=1))
 

@@ -1,7 +1,4 @@
-"""Brings a task about, and lets its assignee work on it through the pages.
-
-The situations are the apps' own scenarios (`test_action_permissions.py`), played until the task appears.
-"""
+"""Create a task, and let its assignee work on it through the pages."""
 
 from __future__ import annotations
 
@@ -63,6 +60,7 @@ class Case:
         ends_by: str = "",
     ) -> None:
         assert bool(steps) != bool(ends_by)
+
         self.scenario = scenario
         self.steps = steps
         self.before = before
@@ -138,7 +136,7 @@ class TaskScene(Scene):
 
 
 class Assignee:
-    """The person in whose name a task stands, at her browser."""
+    """The person to whom a task is assigned, signed in with a test client."""
 
     def __init__(self, scene: TaskScene) -> None:
         sighting = scene.find_task()
@@ -151,40 +149,40 @@ class Assignee:
 
         # A unit's task names nobody: it is for whoever signs in for the unit.
         assignee = find_task_assignees([task], seen_by, today, now)[compute_task_hash(task)]
-        ref = assignee.ref if seen_by.grants else seen_by.ref
-        assert ref, "the task is in nobody's name"
+        assignee_ref = assignee.ref if seen_by.grants else seen_by.ref
+        assert assignee_ref, "the task is in nobody's name"
 
-        login = Login.objects.get(uuid=ref.removeprefix("login:"))
+        login = Login.objects.get(uuid=assignee_ref.removeprefix("login:"))
         self.viewer = build_login_viewer(login, today=today)
         self.client: Client = signed_in(login.username, None, scene.world.gh)
 
     def has_task(self) -> bool:
-        """Return whether the task is in her list."""
-        listed = list_open_tasks(self.viewer, now=timezone.now(), only=self.task.kind.name)
-        return self.task.key in {task.key for task in listed}
+        """Return whether the task is in the assignee's list."""
+        open_tasks = list_open_tasks(self.viewer, now=timezone.now(), only=self.task.kind.name)
+        return self.task.key in {task.key for task in open_tasks}
 
     def open_page(self, path: str) -> Page:
-        """Open a page, which must be there for her."""
-        answer = self.client.get(path, follow=True)
-        assert answer.status_code == 200, f"{self.viewer.name} cannot open {path}"
-        return Page(answer.wsgi_request.get_full_path(), {}, answer)
+        """Open a page and assert that the assignee may see it."""
+        response = self.client.get(path, follow=True)
+        assert response.status_code == 200, f"{self.viewer.name} cannot open {path}"
+        return Page(response.wsgi_request.get_full_path(), {}, response)
 
     def take_step(self, step: Step, page: Page) -> Page:
         """Go from a page to the step's form and send it; return the page that answers."""
         page, form = self._find_form(step.marks, page)
-        entered = fill_in(form, page)
+        form_values = fill_in(form, page)
         for name, value in step.fields.items():
             field = next(field for field in form.fields.values() if name in field.name.split("-"))
-            entered[field.name] = value(field, self.task) if callable(value) else value
+            form_values[field.name] = value(field, self.task) if callable(value) else value
 
-        answer = self.client.post(form.action, entered, follow=True)
+        response = self.client.post(form.action, form_values, follow=True)
 
-        reply = Page(answer.wsgi_request.get_full_path(), {}, answer)
-        assert answer.status_code == 200, (str(form), read_notices(reply))
+        reply = Page(response.wsgi_request.get_full_path(), {}, response)
+        assert response.status_code == 200, (str(form), read_notices(reply))
         return reply
 
     def _find_form(self, marks: Sequence[str], page: Page) -> tuple[Page, Form]:
-        """Follow the marks from a page, or else from the task's page, to which she can always go back."""
+        """Follow the marks from the given page or, if it lacks the first one, from the task's own page."""
         if marks and not (list_post_forms(page, marks[0]) or list_links(page, marks[0])):
             page = self.open_page(self.task.url)
 
@@ -229,16 +227,16 @@ def fill_in(form: Form, page: Page) -> dict[str, object]:
         return {}
 
     element = list(page.tree.iter("form"))[list(page.forms()).index(form)]
-    proposed = defaultdict[str, list[str]](list)
+    proposed_values = defaultdict[str, list[str]](list)
     for name, value in element.form_values():
-        proposed[name].append(value)
+        proposed_values[name].append(value)
 
-    entered: dict[str, object] = dict(proposed)
-    plausible = filled(form)
+    form_values: dict[str, object] = dict(proposed_values)
+    plausible_values = filled(form)
     for name in element.xpath(".//*[@required or self::button]/@name"):
-        if not "".join(proposed[name]).strip():
-            entered[name] = plausible[name]
-    return entered
+        if not "".join(proposed_values[name]).strip():
+            form_values[name] = plausible_values[name]
+    return form_values
 
 
 def read_notices(page: Page) -> list[str]:

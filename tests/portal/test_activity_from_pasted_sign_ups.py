@@ -27,16 +27,17 @@ def copy_post(walk: Walk) -> str:
 def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
     walk = Walk(worker)
     walk.follow("导入群接龙报名")
-    lines = [f"{n}. {one.name} 3幢201 {one.phone}" for n, one in enumerate(people, 1)]
+    lines = [f"{position}. {person.name} 3幢201 {person.phone}" for position, person in enumerate(people, 1)]
     walk.submit("下一步", text="\n".join(["#接龙", "手机课报名", *lines]))
     walk.submit("确认加入名单")
     return walk.presses
 
 
 def let_them_scan(worker: Client, number: str, people: list[Person]) -> int:
-    for one in people:
-        said = {"name": one.name, "door": "3-201", "phone": one.phone}
-        assert Client().post(f"/activities/{number}/join/", said).status_code == 302
+    for person in people:
+        details = {"name": person.name, "door": "3-201", "phone": person.phone}
+        assert Client().post(f"/activities/{number}/join/", details).status_code == 302
+
     walk = Walk(worker)
     walk.follow("核对扫码报名")
     walk.submit("确认")
@@ -47,19 +48,20 @@ def let_them_scan(worker: Client, number: str, people: list[Person]) -> int:
 def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, time_machine: Any) -> None:
     world = build()
     people = neighbours(world.door, 30)
-    for n, one in enumerate(people):
-        one.phone = f"139000020{n:02}"
+    for index, person in enumerate(people):
+        person.phone = f"139000020{index:02}"
     Person.objects.bulk_update(people, ["phone"])
     worker = signed_in("gh-worker", "worker", world.gh)
+
     announcing = Walk(worker)
     announcing.follow("发布活动")
-    when = {"day": str(to_local_date(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
-    announcing.submit("发布活动", kind="course", title="手机课", places="20", **when)
+    schedule = {"day": str(to_local_date(at(5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
+    announcing.submit("发布活动", kind="course", title="手机课", places="20", **schedule)
     assert "无需邻里卡" in copy_post(announcing)
     course = Activity.objects.get()
 
-    taking = take_sign_ups(worker, course.number, people)
-    assert [row.person for row in course.sign_ups.filter(state="entered").order_by("pk")] == people
+    sign_up_presses = take_sign_ups(worker, course.number, people)
+    assert [sign_up.person for sign_up in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
     closing = at(2, 17)
     night = at(3, 0.1)
@@ -67,17 +69,20 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     lottery.advance_due_lotteries(now=closing)
     record_missing_daily_checksums(to_local_date(night), now=night)
     lottery.advance_due_lotteries(now=night)
+
     time_machine.move_to(morning)
     posting = Walk(signed_in("gh-colleague", "worker", world.gh))
     posting.follow("张贴抽签结果")
     post = copy_post(posting)
-    won = course.sign_ups.filter(state="in").order_by("pk")
+
+    winning_sign_ups = course.sign_ups.filter(state="in").order_by("pk")
     if take_sign_ups is paste_the_list:
-        winners = "\n".join(f"{people.index(row.person) + 1}. {row.who}" for row in won)
+        winners = "\n".join(f"{people.index(sign_up.person) + 1}. {sign_up.who}" for sign_up in winning_sign_ups)
     else:
-        winners = "、".join(sorted(row.code for row in won))
-    assert ("共 30 人报名，抽取 20 个名额" in post, winners in post, len(won)) == (True, True, 20)
-    assert announcing.presses + taking + posting.presses == presses
+        winners = "、".join(sorted(sign_up.code for sign_up in winning_sign_ups))
+
+    assert ("共 30 人报名，抽取 20 个名额" in post, winners in post, len(winning_sign_ups)) == (True, True, 20)
+    assert announcing.presses + sign_up_presses + posting.presses == presses
 
     posting.follow("张贴抽签结果")
     posting.submit("确认已张贴")

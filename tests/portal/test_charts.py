@@ -14,37 +14,42 @@ from tests.markup import compact_markup
 
 @given(st.lists(st.integers(0, 10**9), min_size=1, max_size=4), st.integers(0, 10**9))
 def test_parts_lie_end_to_end_and_never_leave_the_drawing(values: list[int], more: int) -> None:
-    most = sum(values) + more
-    drawn = charts.compute_bar_segments(values, most)
-    assert [part.value for part in drawn] == values
+    maximum = sum(values) + more
+    segments = charts.compute_bar_segments(values, maximum)
+
+    assert [segment.value for segment in segments] == values
+
     edge = 0
-    for part in drawn:
-        assert part.x == edge
-        assert part.width >= 0
-        edge += part.width
+    for segment in segments:
+        assert segment.x == edge
+        assert segment.width >= 0
+        edge += segment.width
     assert edge <= charts.WIDTH
-    if not more and most:
+    if not more and maximum:
         assert edge == charts.WIDTH
 
 
 def test_bars_carry_their_figures_and_names() -> None:
-    drawn = charts.render_bar_chart("今年收到的反映", [("停车", 50), ("<b>", 100), ("其他", 0)], unit="句")
-    assert re.findall(r'class="chart__bar"[^>]*width="(\d+)"', drawn) == ["500", "1000", "0"]
-    assert "50 句" in drawn
-    assert "&lt;b&gt;" in drawn
-    assert "<caption>今年收到的反映</caption>" in drawn
-    assert "style=" not in drawn
+    markup = charts.render_bar_chart("今年收到的反映", [("停车", 50), ("<b>", 100), ("其他", 0)], unit="句")
+
+    assert re.findall(r'class="chart__bar"[^>]*width="(\d+)"', markup) == ["500", "1000", "0"]
+    assert "50 句" in markup
+    assert "&lt;b&gt;" in markup
+    assert "<caption>今年收到的反映</caption>" in markup
+    assert "style=" not in markup
 
 
 def test_stacked_bars_keep_the_order_of_the_key() -> None:
-    drawn = charts.render_stacked_bar_chart("办得怎样", ["解决了", "没解决"], [("甲", [3, 1]), ("乙", [0, 2])])
-    assert re.findall(r'class="chart__part--(\d)" x="(\d+)" y="2" width="(\d+)"', drawn) == [
+    markup = charts.render_stacked_bar_chart("办得怎样", ["解决了", "没解决"], [("甲", [3, 1]), ("乙", [0, 2])])
+
+    assert re.findall(r'class="chart__part--(\d)" x="(\d+)" y="2" width="(\d+)"', markup) == [
         ("1", "0", "750"),
         ("2", "750", "250"),
         ("1", "0", "0"),
         ("2", "0", "500"),
     ]
-    cell = compact_markup(drawn).partition('data-label="没解决">')[2].partition("</td>")[0]
+
+    cell = compact_markup(markup).partition('data-label="没解决">')[2].partition("</td>")[0]
     assert cell.endswith(">1")
     assert "chart__swatch" in cell, "the key stands beside the figure where the heads are folded away"
 

@@ -42,9 +42,9 @@ def town() -> Iterator[world.World]:
 
 
 def body(address: str, browser: Client | None = None) -> str:
-    page = (browser or Client()).get(address)
-    assert page.status_code == 200, address
-    return page.content.decode()
+    response = (browser or Client()).get(address)
+    assert response.status_code == 200, address
+    return response.content.decode()
 
 
 def a_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timedelta = timedelta(days=9)) -> str:
@@ -57,6 +57,7 @@ def a_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead: timed
 def test_a_newcomer_reads_whom_to_ring_before_anything_else(town: world.World) -> None:
     a_talk(town)
     text = body("/community/GH/").partition("<main")[2]
+
     assert 0 < text.index("tel:00000000011") < text.index("查进度、作评价") < text.index("晾衣绳放在哪里")
     assert "方素琴，主任" in text
     assert "每天 8:30 到 17:30" in text
@@ -67,6 +68,7 @@ def test_a_newcomer_reads_whom_to_ring_before_anything_else(town: world.World) -
 def test_a_community_says_what_belongs_to_it_and_how_to_get_back(town: world.World) -> None:
     Place.objects.create(kind="compound", parent=town.gh, code="B", path="BG/GH/B/", name="桂花北院", name_key="-")
     about = body("/community/GH/").partition('id="about"')[2].partition("</section>")[0]
+
     assert 'href="/#homes"' in about
     assert "桂花北院" in about
 
@@ -75,6 +77,7 @@ def test_what_comes_next_stands_on_the_first_page_today_included(town: world.Wor
     a_talk(town)
     a_talk(town, "车棚的钥匙")
     text = body("/").partition("<main")[2]
+
     assert text.index('id="coming"') < text.index("晾衣绳放在哪里") < text.index("车棚的钥匙")
 
 
@@ -84,11 +87,11 @@ def test_the_first_page_leads_to_every_community(town: world.World) -> None:
     assert "/community/YX/" in text
 
 
-def _sent(part: str) -> int:
-    """How many bytes travel: files of ours are compressed once, what is drawn is sent as it is."""
-    if part.startswith("/face/"):
-        return len(Client().get(part).content)
-    return len(gzip.compress(Path(str(finders.find(part.removeprefix("/static/")))).read_bytes()))
+def _sent(asset_url: str) -> int:
+    """Return the bytes sent: static files are gzipped, and generated ones are sent as they are."""
+    if asset_url.startswith("/face/"):
+        return len(Client().get(asset_url).content)
+    return len(gzip.compress(Path(str(finders.find(asset_url.removeprefix("/static/")))).read_bytes()))
 
 
 @pytest.mark.parametrize("address", ["/", "/community/GH/", "/calendar/"])
@@ -98,24 +101,32 @@ def test_a_public_page_asks_few_questions_and_is_light(town: world.World, addres
     reader.get(address)
     with no_query_per_row():
         text = body(address, reader)
-    parts = set(re.findall(r'(?:href|src)="(/(?:static|face)/[^"#]+)', text))
-    assert len(parts) > 4
-    files = [_sent(part) for part in parts]
-    assert len(text.encode()) + sum(files) < HEAVIEST
+
+    asset_urls = set(re.findall(r'(?:href|src)="(/(?:static|face)/[^"#]+)', text))
+
+    assert len(asset_urls) > 4
+
+    asset_sizes = [_sent(asset_url) for asset_url in asset_urls]
+    assert len(text.encode()) + sum(asset_sizes) < HEAVIEST
 
 
 def test_a_page_that_did_not_change_is_not_sent_again(town: world.World) -> None:
-    first = Client().get("/community/GH/")
-    assert (first["Cache-Control"], "Cookie" in first["Vary"]) == ("no-cache", True)
-    known = {"headers": {"If-None-Match": first["ETag"]}}
-    assert Client().get("/community/GH/", **known).status_code == 304
+    first_response = Client().get("/community/GH/")
+
+    assert (first_response["Cache-Control"], "Cookie" in first_response["Vary"]) == ("no-cache", True)
+
+    with_etag = {"headers": {"If-None-Match": first_response["ETag"]}}
+    assert Client().get("/community/GH/", **with_etag).status_code == 304
+
     in_english = Client()
     in_english.cookies["language"] = "en"
-    assert in_english.get("/community/GH/", **known).status_code == 200
+    assert in_english.get("/community/GH/", **with_etag).status_code == 200
+
     a_talk(town)
-    assert Client().get("/community/GH/", **known).status_code == 200
-    worker = signed_in("gh-colleague", "secretary", town.gh).get("/community/GH/")
-    assert "no-store" in worker["Cache-Control"]
+    assert Client().get("/community/GH/", **with_etag).status_code == 200
+
+    staff_response = signed_in("gh-colleague", "secretary", town.gh).get("/community/GH/")
+    assert "no-store" in staff_response["Cache-Control"]
 
 
 @pytest.mark.parametrize("address", ["/", "/community/GH/", "/calendar/"])
@@ -123,18 +134,20 @@ def test_a_page_that_did_not_change_is_not_built_again(
     town: world.World, address: str, django_assert_num_queries: object, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
-    first = Client().get(address)
+    first_response = Client().get(address)
     with django_assert_num_queries(2):  # type: ignore[operator]  # whether anything was written since
-        again = Client().get(address, headers={"If-None-Match": first["ETag"]})
-        other = Client().get(address)
-    assert (again.status_code, again["Cache-Control"]) == (304, "no-cache")
-    assert (other.content, other["ETag"]) == (first.content, first["ETag"])
+        conditional_response = Client().get(address, headers={"If-None-Match": first_response["ETag"]})
+        plain_response = Client().get(address)
+    assert (conditional_response.status_code, conditional_response["Cache-Control"]) == (304, "no-cache")
+    assert (plain_response.content, plain_response["ETag"]) == (first_response.content, first_response["ETag"])
+
     a_talk(town, "新的一件事", ahead=timedelta(minutes=1))  # within the month that the calendar shows
-    assert "新的一件事" in Client().get(address, headers={"If-None-Match": first["ETag"]}).content.decode()
+    assert "新的一件事" in Client().get(address, headers={"If-None-Match": first_response["ETag"]}).content.decode()
 
 
 def test_everybody_finds_places_meetings_and_matters(town: world.World) -> None:
     number = a_talk(town)
+
     assert f"/meetings/{number}/" in body(f"/search/?q={quote('晾衣绳')}")
     assert "未找到相关内容" in body(f"/search/?q={quote('王桂芳')}"), (
         "a neighbour is found by nobody who does not work there"
@@ -145,19 +158,21 @@ def test_everybody_finds_places_meetings_and_matters(town: world.World) -> None:
 
 def test_search_engines_are_kept_from_what_may_be_taken_back(town: world.World) -> None:
     number = a_talk(town)
-    closed = re.findall(r"^Disallow: (.+)$", body("/robots.txt"), re.MULTILINE)
-    named = [urlsplit(url).path for url in re.findall("<loc>(.+?)</loc>", body("/sitemap.xml"))]
-    assert {"/", "/community/GH/", f"/meetings/{number}/"} <= set(named)
-    assert [path for path in named if path.startswith(tuple(closed))] == []
-    assert [path for path in named if Client().get(path).status_code != 200] == []
-    assert {"/t/", "/slip/", "/desk/"} <= set(closed)
+    disallowed_paths = re.findall(r"^Disallow: (.+)$", body("/robots.txt"), re.MULTILINE)
+    sitemap_paths = [urlsplit(url).path for url in re.findall("<loc>(.+?)</loc>", body("/sitemap.xml"))]
+
+    assert {"/", "/community/GH/", f"/meetings/{number}/"} <= set(sitemap_paths)
+    assert [path for path in sitemap_paths if path.startswith(tuple(disallowed_paths))] == []
+    assert [path for path in sitemap_paths if Client().get(path).status_code != 200] == []
+    assert {"/t/", "/slip/", "/desk/"} <= set(disallowed_paths)
 
 
 def test_what_is_new_can_be_followed_by_community(town: world.World) -> None:
     a_talk(town)
-    found = Client().get("/news.atom?place=BG/GH/")
-    titles = re.findall("<title>(.+?)</title>", found.content.decode())
+    response = Client().get("/news.atom?place=BG/GH/")
+    titles = re.findall("<title>(.+?)</title>", response.content.decode())
+
     assert titles == ["桂花新村社区：最新动态", "会议：晾衣绳放在哪里"]
     assert "晾衣绳" not in body("/news.atom?place=BG/YX/")
-    assert Client().get("/news.atom", headers={"If-Modified-Since": found["Last-Modified"]}).status_code == 304
+    assert Client().get("/news.atom", headers={"If-Modified-Since": response["Last-Modified"]}).status_code == 304
     assert Client().get("/news.atom?place=BG/GH/3/").status_code == 404

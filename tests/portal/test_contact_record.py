@@ -26,9 +26,9 @@ def ring(street: NewStreet, name: str, button: str) -> Page:
 
 
 def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> None:
-    saved = note_visit(street, "高立群", text="见到本人，女儿春节不回来")
+    saved_page = note_visit(street, "高立群", text="见到本人，女儿春节不回来")
 
-    assert "已根据内容记为：高立群，见到了" in saved.text
+    assert "已根据内容记为：高立群，见到了" in saved_page.text
     assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary", "office")] == ["今天"] * 3
     record = open_record(street, "高立群", role="secretary").text
     assert "已联系 · 王芳" in record
@@ -108,10 +108,10 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
     assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
     assert read_last_visit(street, "钱美芳") == "无走访记录"
 
-    seen = note_visit(street, "钱美芳", result="seen")
+    visit_page = note_visit(street, "钱美芳", result="seen")
     assert list_urgent_tasks(street) == []
 
-    seen.follow("登记走访结果").submit(result="")
+    visit_page.follow("登记走访结果").submit(result="")
     assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
 
 
@@ -141,10 +141,10 @@ def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStree
 def test_a_search_goes_up_to_the_secretary_and_may_end_in_a_death(street: NewStreet) -> None:
     mark_as_alone("钱美芳")
     note_visit(street, "钱美芳", result="missed")
-    first = FollowUp.objects.get()
-    assert first.owner == street.logins["worker"]
+    follow_up = FollowUp.objects.get()
+    assert follow_up.owner == street.logins["worker"]
 
-    page = street.open(f"/desk/care/follow-ups/{first.uuid}/", "worker")
+    page = street.open(f"/desk/care/follow-ups/{follow_up.uuid}/", "worker")
     assert re.search("未联系上.*上门走访 · 王芳", page.text)
     page = page.follow_main_button().submit(result="missing").follow_main_button().submit(result="missing")
     assert "请立即电话告知桂明月" in page.text

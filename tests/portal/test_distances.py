@@ -1,4 +1,4 @@
-"""The four distances: counted twice, kept as counted, never told of a few, and not to be dressed up."""
+"""The four distances: recounted independently, stored unchanged, hidden for small groups, and hard to manipulate."""
 
 from __future__ import annotations
 
@@ -55,15 +55,15 @@ APRIL = date(2026, 4, 1)
 @pytest.fixture
 def world(db: None, time_machine) -> World:
     time_machine.move_to(start_of_day(APRIL) + timedelta(hours=9))
-    made = build()
-    Street(made).heard()
-    return made
+    new_world = build()
+    Street(new_world).heard()
+    return new_world
 
 
 def settle(path: str, many: int) -> None:
     place = Place.objects.get(path=path)
-    rows = [Person(name="邻", name_key="邻", place=place, place_path=path, added_at=NOON) for _ in range(many)]
-    search.index_people(Person.objects.bulk_create(rows))
+    residents = [Person(name="邻", name_key="邻", place=place, place_path=path, added_at=NOON) for _ in range(many)]
+    search.index_people(Person.objects.bulk_create(residents))
 
 
 def keep(month: date = MARCH, days: int = 0) -> None:
@@ -76,7 +76,7 @@ def page(key: str = "", place: str = "") -> str:
 
 @pytest.fixture
 def probe(world: World):
-    """Only one figure is counted, of the cases that the test names: so many good of so many at each place."""
+    """A function that defines the only indicator, "probe", from `{place: (good cases, all cases)}`."""
     for path in ("BG/GH/", "BG/YX/"):
         settle(path, 20)
 
@@ -143,18 +143,21 @@ def look_after(world: World, everybody: list[Person], chance: random.Random) -> 
 
 
 def gather(world: World, everybody: list[Person], chance: random.Random) -> None:
-    for n, (metres, days) in enumerate(((100, 3), (1300, -100), (1300, 40))):
+    for index, (metres, days) in enumerate(((100, 3), (1300, -100), (1300, 40))):
         room = Facility.objects.create(need="room", place_path="BG/GH/", starts_on=MARCH, **street_map.at(metres))
-        thread = Thread.objects.order_by("pk")[n]
-        row = Activity.objects.create(
+        thread = Thread.objects.order_by("pk")[index]
+        activity = Activity.objects.create(
             thread=thread, place=world.gh, place_path="BG/GH/", places=5, closes_at=later(days=days)
         )
+
         times = {"starts_at": later(days=days), "ends_at": later(days=days, hours=1), "changed_at": NOON}
-        occasion = Occasion.objects.create(activity=row, order=1, room=room, came=8, **times)
-        Presence.objects.bulk_create(Presence(occasion=occasion, person=one) for one in chance.sample(everybody, 8))
+        occasion = Occasion.objects.create(activity=activity, order=1, room=room, came=8, **times)
+        Presence.objects.bulk_create(
+            Presence(occasion=occasion, person=resident) for resident in chance.sample(everybody, 8)
+        )
         SignUp.objects.bulk_create(
-            SignUp(activity=row, person=one, state=chance.choice(SignUp.State.values), signed_at=NOON)
-            for one in chance.sample(everybody, 20)
+            SignUp(activity=activity, person=resident, state=chance.choice(SignUp.State.values), signed_at=NOON)
+            for resident in chance.sample(everybody, 20)
         )
 
 
@@ -179,54 +182,69 @@ def ask(world: World) -> None:
 
 
 def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_wall(world: World) -> None:
-    chance = random.Random(1)  # noqa: S311
+    rng = random.Random(1)  # noqa: S311
     street_map.survey()
     for code, metres in (("1", 150), ("2", 1200)):
         street_map.house(world.gh, code, metres)
-    everybody = [person(world, f"邻{n}", "12"[n % 2], "YX" if n % 3 == 0 else "GH") for n in range(60)]
-    Person.objects.filter(pk__in=[one.pk for one in everybody[::2]]).update(birth_year=1951)
-    Person.objects.filter(pk=everybody[1].pk).update(left_on=date(2026, 3, 20))
-    speak(world, chance)
-    for part in (look_after, gather):
-        part(world, everybody, chance)
-    ask(world)
-    keep()
-    again = indicator_recount.Recount(MARCH).sums
-    assert indicator_recount.of(Measured.objects.all()) == again
-    every = indicator_definitions.list_indicators_in_force(MARCH)
-    assert [one.key for one in every if not 0 < again[one.key, "BG/"][0] < again[one.key, "BG/"][1]] == []
 
-    good, n = again["answered", "BG/"]
-    assert f"{n} 件中有 {good} 件" in page()
+    everybody = [person(world, f"邻{index}", "12"[index % 2], "YX" if index % 3 == 0 else "GH") for index in range(60)]
+    Person.objects.filter(pk__in=[resident.pk for resident in everybody[::2]]).update(birth_year=1951)
+    Person.objects.filter(pk=everybody[1].pk).update(left_on=date(2026, 3, 20))
+
+    speak(world, rng)
+    for part in (look_after, gather):
+        part(world, everybody, rng)
+    ask(world)
+
+    keep()
+    recount = indicator_recount.Recount(MARCH).sums
+    assert indicator_recount.of(Measured.objects.all()) == recount
+    indicators = indicator_definitions.list_indicators_in_force(MARCH)
+    assert [
+        indicator.key
+        for indicator in indicators
+        if not 0 < recount[indicator.key, "BG/"][0] < recount[indicator.key, "BG/"][1]
+    ] == []
+
+    good, total = recount["answered", "BG/"]
+    assert f"{total} 件中有 {good} 件" in page()
     rows = page("answered/rows")
-    assert (rows.count("：是"), rows.count("：不是")) == (good, n - good)
-    for path in ("", *(f"{one.key}/" for one in every), "nearby/rows/"):
+    assert (rows.count("：是"), rows.count("：不是")) == (good, total - good)
+
+    for path in ("", *(f"{indicator.key}/" for indicator in indicators), "nearby/rows/"):
         with no_query_per_row():
             Client().get(f"/distances/{path}")
     assert Client().get("/distances/helped/rows/").status_code == 404
-    wall = "".join(text_of(Client().get("/distances.pdf").content).split())
-    assert all(words in wall for words in (f"{n}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"))
-    assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / n)
-    quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
-    spoiler = "未列为事项的反映（百分比，截至上月底）"
-    assert f"；{spoiler}：6；" in next(format_block_paragraphs(quoted))
-    assert (spoiler, 6) in [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
-    asked = {"place": "BG/", "since": quoted.since, "until": quoted.until}
-    assert f"{spoiler}：6<" in Client().get(reverse("figure", args=[quoted.figure]), asked).text
-    card = SimpleNamespace(home="", place_path="BG/", card=SimpleNamespace(figures=[quoted.figure]))
-    assert (spoiler, "6") in [(str(one.title), one.value) for one in list_statistics_with_caveats(card, APRIL)]
 
-    shown = page("respect")
-    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in shown
-    assert "每 100 户有 29 户未访问到" in shown
+    wall = "".join(text_of(Client().get("/distances.pdf").content).split())
+    assert all(words in wall for words in (f"{total}件中有{good}件", "有6条当场答复", "有6条已超过一天", "共1页"))
+    assert figures.find_quotable_figure("distance-answered").ask("BG/", MARCH, APRIL) == round(100 * good / total)
+
+    quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
+    caveat = "未列为事项的反映（百分比，截至上月底）"
+    assert f"；{caveat}：6；" in next(format_block_paragraphs(quoted))
+    assert (caveat, 6) in [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
+
+    query = {"place": "BG/", "since": quoted.since, "until": quoted.until}
+    assert f"{caveat}：6<" in Client().get(reverse("figure", args=[quoted.figure]), query).text
+    card = SimpleNamespace(home="", place_path="BG/", card=SimpleNamespace(figures=[quoted.figure]))
+    assert (caveat, "6") in [
+        (str(statistic.title), statistic.value) for statistic in list_statistics_with_caveats(card, APRIL)
+    ]
+
+    html = page("respect")
+    assert "80 人作答，其中 50 人回答“是”。另有 32 户被抽中，但未访问到或未作答。" in html
+    assert "每 100 户有 29 户未访问到" in html
     assert "每100户有29户未访问到" in wall
-    for key, spoiler in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
-        assert f'href="/distances/{spoiler}/' in page(key)
-    assert again["contact-asked", "BG/"] == (1, 2)
-    assert again["contact", "BG/"][0] == 1, "one answer does not count for the neighbours"
+
+    for key, caveat in (("answered", "solved"), ("helped", "visited"), ("nearby", "came")):
+        assert f'href="/distances/{caveat}/' in page(key)
+
+    assert recount["contact-asked", "BG/"] == (1, 2)
+    assert recount["contact", "BG/"][0] == 1, "one answer does not count for the neighbours"
     assert Client().get("/distances/contact/rows/?place=BG/GH/")["Location"] == "/distances/contact/?place=BG%2FGH%2F"
-    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in shown
-    assert "居住不满五年的居民" in shown
+    assert "50% 的回答由工作人员代填。有 40 份在一小时内" in html
+    assert "居住不满五年的居民" in html
 
 
 def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
@@ -237,6 +255,7 @@ def test_the_rows_tell_the_rounds_of_one_case_apart(probe) -> None:
         replace(indicator_definitions.find_indicator_definition("probe", 1), rows="threads", count=lambda _span: cases)
     )
     keep()
+
     assert (page("probe/rows").count("：是<"), page("probe/rows").count("：不是（重新办理后")) == (10, 1)
 
 
@@ -249,16 +268,17 @@ def test_a_year_without_a_survey_is_a_gap(probe, time_machine) -> None:
     keep()
     time_machine.move_to(start_of_day(date(2028, 2, 2)))
     keep(date(2028, 1, 1))
-    shown = page("probe")
-    assert "近一年未调查" in shown
-    assert shown.count(">未调查<") == 2
+    html = page("probe")
+
+    assert "近一年未调查" in html
+    assert html.count(">未调查<") == 2
 
 
 def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World) -> None:
     homes(10)
     office = signed_in("office-1", "office", world.street)
     survey = yearly.prepare_yearly_survey(by=world.clerk, now=NOON)
-    how = {"number": survey.thread.number, "by": world.clerk}
+    acting = {"number": survey.thread.number, "by": world.clerk}
     assert survey.thread.number in office.post("/desk/surveys/", {"yearly": "1"})["Location"]
     assert signed_in("gh-worker", "secretary", world.gh).post("/desk/surveys/", {"yearly": "1"}).status_code == 404
     plan = lifecycle.SurveyPlan(
@@ -269,30 +289,31 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
         with pytest.raises(Refusal, match=words):
             action(**facts)
 
-    refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **how)
-    refused("不能修改", lifecycle.remove_survey_question, question="q3", **how)
-    refused("不能修改", editing.move_question_up, question="q3", **how)
-    refused("只能修改日期", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **how)
-    refused("请先抽样", lifecycle.open_survey, now=NOON, **how)
-    refused("至少为 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **how)
-    sampling.announce_sampling_method(seed="一", total=22, fixed=False, now=NOON, **how)
-    refused("只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **how)
+    refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **acting)
+    refused("不能修改", lifecycle.remove_survey_question, question="q3", **acting)
+    refused("不能修改", editing.move_question_up, question="q3", **acting)
+    refused("只能修改日期", editing.update_survey_plan, plan=replace(plan, youngest=60), now=NOON, **acting)
+    refused("请先抽样", lifecycle.open_survey, now=NOON, **acting)
+    refused("至少为 22 户", sampling.announce_sampling_method, seed="一", total=5, fixed=False, now=NOON, **acting)
+    sampling.announce_sampling_method(seed="一", total=22, fixed=False, now=NOON, **acting)
+    refused("只能公布一次", sampling.announce_sampling_method, seed="二", total=22, fixed=False, now=NOON, **acting)
     record_daily_checksum(to_local_date(NOON), now=later(days=1))
-    sampling.draw_survey_sample(now=later(days=1), **how)
-    lifecycle.open_survey(now=later(days=1), **how)
+    sampling.draw_survey_sample(now=later(days=1), **acting)
+    lifecycle.open_survey(now=later(days=1), **acting)
     texts = ["您觉得自己是这儿的人吗？", "是", "不是", "说不好"]
-    refused("不能修改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **how)
-    refused("不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **how)
+    refused("不能修改", editing.correct_question_typos, question="q1", texts=texts, now=later(days=2), **acting)
+    refused("不能再延长", editing.extend_survey_deadline, closes_on=date(2026, 5, 1), now=later(days=40), **acting)
     refused("每年一次", yearly.prepare_yearly_survey, by=world.clerk, now=later(days=200))
     assert yearly.prepare_yearly_survey(by=world.clerk, now=later(days=300)) != survey
 
 
 def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: World) -> None:
     assert "暂无数据。每月 1 日" in page()
+
     settle("BG/GH/", 20)
     nightly.queue_due_nightly_jobs(start_of_day(APRIL) + timedelta(hours=3))
-    asked = jobs.enqueue_job(compute.JOB, by=SYSTEM, now=NOON, key=f"{compute.JOB}:2026-04-01")
-    type(asked).objects.exclude(pk=asked.pk).delete()
+    job = jobs.enqueue_job(compute.JOB, by=SYSTEM, now=NOON, key=f"{compute.JOB}:2026-04-01")
+    type(job).objects.exclude(pk=job.pk).delete()
     assert run_next_job(lambda: start_of_day(APRIL) + timedelta(hours=3)).state == "done"
     assert "按时答复的事项：暂无应答复的事项。" in page()
 
@@ -306,8 +327,11 @@ def test_a_few_are_not_told_nor_given_away_by_a_difference(world: World, probe) 
         {"BG/GH/": (20, 40), "BG/YX/": (3, 30), f"{third}A/": (9, 45), third: (1, 5), village: (4, 9), hamlet: (6, 12)}
     )
     keep()
-    told = [place for place in ("BG/", "BG/GH/", "BG/YX/", third, village, hamlet) if "每百有" in page(place=place)]
-    assert told == ["BG/", "BG/GH/", "BG/YX/", third]
+    shown_places = [
+        place for place in ("BG/", "BG/GH/", "BG/YX/", third, village, hamlet) if "每百有" in page(place=place)
+    ]
+
+    assert shown_places == ["BG/", "BG/GH/", "BG/YX/", third]
     assert "10 / 21" in page("probe"), "the villages together"
     assert "9 / 45" not in page("probe"), "the community less its old compound would be five"
 
@@ -316,6 +340,7 @@ def test_a_community_of_nine_residents_is_not_told_however_many_doors_it_has(wor
     Person.objects.filter(pk__in=list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))[:11]).delete()
     probe({"BG/GH/": (20, 40), "BG/YX/": (3, 30), community(world, "SL"): (9, 50)})
     keep()
+
     assert ["每百有" in page(place=place) for place in ("BG/YX/", "BG/GH/", "BG/SL/")] == [False, False, True]
 
 
@@ -324,16 +349,19 @@ def test_places_stand_by_the_map_and_differ_only_beyond_chance(world: World, pro
     Place.objects.filter(pk=world.gh.pk).update(lat_e7=1, lon_e7=0)
     probe({"BG/GH/": (99, 100), "BG/YX/": (7, 10), community(world, "SL"): (160, 200)}, chance=True)
     keep()
-    shown = page("probe")
-    assert shown.index("银杏里社区") < shown.index("桂花新村社区")
-    assert (shown.count("明显较高"), shown.count("明显较低")) == (1, 0)
+    html = page("probe")
+
+    assert html.index("银杏里社区") < html.index("桂花新村社区")
+    assert (html.count("明显较高"), html.count("明显较低")) == (1, 0)
 
 
 def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, probe, capsys) -> None:
     probe({"BG/GH/": (10, 20)})
     keep()
     keep(days=1)
+
     assert set(Measured.objects.values_list("turn", flat=True)) == {0}
+
     request = people.create_data_request(
         person=world.li, kind="erasure", proof="identity", by=world.clerk, now=later(days=31)
     )
@@ -341,15 +369,18 @@ def test_what_was_kept_stays_and_a_correction_stands_beside_it(world: World, pro
     probe({"BG/GH/": (10, 19)})
     assert verifying.run_register_verification() == 0
     assert "2026-03 BG/GH/:试：保存值为 10/20，重新统计为 10/19；此后有人依法删除" in capsys.readouterr().out
+
     keep(days=3)
     keep(days=4)
     assert set(Measured.objects.values_list("turn", flat=True)) == {0, 1}
     assert all(words in page() for words in ("每百有 50。", "4月4日重新统计为 53%", "依法删除"))
+
     with pytest.raises(DatabaseError), transaction.atomic():
         Measured.objects.update(good=20)
+
     appendonly.remove_append_only_triggers()
     Measured.objects.filter(key="probe", turn=0).update(good=20)
-    assert "2026-03 保存的四个距离与台账不一致" in [one.what for one in checks.run_integrity_checks()]
+    assert "2026-03 保存的四个距离与台账不一致" in [fault.what for fault in checks.run_integrity_checks()]
 
 
 def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
@@ -357,6 +388,7 @@ def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
     with participation._SOURCES.override({"loans": lambda _span: borrowers}, clear=True):
         keep()
         assert Measured.objects.get(key="took-part", place="BG/").good == 1
+
         borrowers.clear()
         keep(days=1)
         assert not Measured.objects.exclude(turn=0).exists()
@@ -369,7 +401,9 @@ def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(worl
     keep()
     time_machine.move_to(start_of_day(date(2026, 5, 2)))
     keep(APRIL)
+
     assert "20/40。" in page()
+
     time_machine.move_to(start_of_day(date(2026, 6, 2)))
     keep(date(2026, 5, 1))
     assert "30/30。" in page()
@@ -394,17 +428,20 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
 ) -> None:
     probe({"BG/GH/": (20, 100), "BG/YX/": (20, 100)}, chance=True)
     keep()
-    new = Place.objects.create(kind="community", code="XQ", path="BG/XQ/", name="新区", parent=world.street)
-    moved = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))[:10]
-    Person.objects.filter(pk__in=moved).update(place=new, place_path=new.path)
+
+    new_community = Place.objects.create(kind="community", code="XQ", path="BG/XQ/", name="新区", parent=world.street)
+    moved_ids = list(Person.objects.filter(place=world.yx).values_list("pk", flat=True))[:10]
+    Person.objects.filter(pk__in=moved_ids).update(place=new_community, place_path=new_community.path)
     probe({"BG/GH/": (80, 100), "BG/YX/": (45, 50), "BG/XQ/": (5, 50)}, chance=True)
     time_machine.move_to(start_of_day(date(2027, 4, 2)))
     keep(date(2027, 3, 1))
+
     assert "2026年3月为 20%。本期明显上升。" in page(place="BG/GH/")
     assert "两期数据不可比" in page(place="BG/YX/")
     assert "去年无可比数据" in page(place="BG/XQ/")
+
     spans = [
         news.NewsPeriod("BG/", start_of_day(date(2027, month, 1)), start_of_day(date(2027, month + 1, 1)))
         for month in (4, 5)
     ]
-    assert [sum(one.key == "distances:2026" for one in news.collect_stories(span)) for span in spans] == [1, 0]
+    assert [sum(story.key == "distances:2026" for story in news.collect_stories(span)) for span in spans] == [1, 0]

@@ -31,14 +31,14 @@ def test_the_url_map_names_these_pages(code: int, view: object) -> None:
 
 
 def test_missing_page(client: Client) -> None:
-    answer = client.get("/there-is-no-such-page/")
-    assert answer.status_code == 404
-    assert "页面不存在" in answer.content.decode()
+    response = client.get("/there-is-no-such-page/")
+    assert response.status_code == 404
+    assert "页面不存在" in response.content.decode()
 
 
 def test_too_much_is_413_and_nonsense_400(rf: RequestFactory) -> None:
-    large = errors.handle_bad_request(rf.get("/"), RequestDataTooBig())
-    assert (large.status_code, "照片过大" in large.content.decode()) == (413, True)
+    response = errors.handle_bad_request(rf.get("/"), RequestDataTooBig())
+    assert (response.status_code, "照片过大" in response.content.decode()) == (413, True)
     assert errors.handle_bad_request(rf.get("/"), SuspiciousOperation()).status_code == 400
 
 
@@ -50,9 +50,11 @@ def test_our_own_fault_asks_nothing_of_the_database(rf: RequestFactory, django_a
     request = rf.get("/")
     request.COOKIES["size"] = "xl"
     with django_assert_num_queries(0):
-        answer = errors.handle_server_error(request)
-    page = answer.content.decode()
-    assert answer.status_code == 500
+        response = errors.handle_server_error(request)
+
+    page = response.content.decode()
+
+    assert response.status_code == 500
     assert "系统出错了" in page
     assert "之前提交的内容不受影响" in page
     assert 'data-size="xl"' in page
@@ -62,9 +64,10 @@ def test_our_own_fault_asks_nothing_of_the_database(rf: RequestFactory, django_a
 def test_lost_token_gives_the_words_back_but_no_secret() -> None:
     client = Client(enforce_csrf_checks=True)
     fields = {"words": WORDS, "pin": SECRET, "password": SECRET, "csrfmiddlewaretoken": SECRET, "empty": " "}
-    answer = client.post("/gallery/?q=1", fields, headers={"Referer": "http://testserver/gallery/?q=1"})
-    page = answer.content.decode()
-    assert answer.status_code == 403
+    response = client.post("/gallery/?q=1", fields, headers={"Referer": "http://testserver/gallery/?q=1"})
+    page = response.content.decode()
+
+    assert response.status_code == 403
     assert "楼道灯坏了三天 &lt;b&gt;" in page
     assert "<b>三天" not in page
     assert SECRET not in page
@@ -74,19 +77,21 @@ def test_lost_token_gives_the_words_back_but_no_secret() -> None:
 
 def test_the_way_back_never_leaves_the_house() -> None:
     client = Client(enforce_csrf_checks=True)
-    answer = client.post("/gallery/", {"words": WORDS}, headers={"Referer": "http://evil.example/"})
-    page = answer.content.decode()
+    response = client.post("/gallery/", {"words": WORDS}, headers={"Referer": "http://evil.example/"})
+    page = response.content.decode()
+
     assert "evil.example" not in page
     assert 'href="/gallery/"' in page
 
 
 @pytest.mark.parametrize(("cause", "status"), [(OperationalError("server closed the connection"), 503), (None, 400)])
 def test_a_session_the_database_could_not_keep_is_not_her_fault(cause: Exception | None, status: int) -> None:
-    """Django says of both that the session is gone."""
-    missing = UpdateError()
-    missing.__context__ = cause
+    """Django raises SessionInterrupted both for a deleted session and for a database error."""
+    update_error = UpdateError()
+    update_error.__context__ = cause
     try:
-        raise SessionInterrupted("gone") from missing  # noqa: TRY301 - as Django does
-    except SessionInterrupted as gone:
-        answer = errors.handle_bad_request(RequestFactory().get("/"), gone)
-    assert answer.status_code == status
+        raise SessionInterrupted("gone") from update_error  # noqa: TRY301 - as Django does
+    except SessionInterrupted as interruption:
+        response = errors.handle_bad_request(RequestFactory().get("/"), interruption)
+
+    assert response.status_code == status

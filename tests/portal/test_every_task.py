@@ -275,6 +275,7 @@ def test_staff_get_no_task_about_their_own_affairs(kind: str, party: str, play: 
     colleague = Assignee(scene).viewer
     outsider = replace(colleague, person=str(scene.person("赵春兰").uuid))
     involved = replace(colleague, person=str(getattr(scene.world, party).uuid))
+
     assert (count_tasks(kind, outsider), count_tasks(kind, involved)) == (1, 0)
 
 
@@ -288,5 +289,6 @@ def test_a_card_whose_closure_is_applied_for_waits_only_for_the_second_person(pl
     scene = play("hours.close", CASES["hours.close"])
     applicant = Assignee(scene)
     applicant.take_step(Step(), applicant.open_page(applicant.task.url))
+
     assert count_tasks("hours.application", applicant.viewer) == 0
     assert (count_tasks("hours.close", scene.clerk), count_tasks("hours.application", scene.clerk)) == (0, 1)

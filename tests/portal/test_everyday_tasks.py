@@ -29,7 +29,7 @@ PHONE = "//main | //nav[@class='bar']"
 
 
 class Walk:
-    """Somebody who starts at 待办 and counts her presses. A closed menu costs one; typing costs none."""
+    """A user who starts at 待办 and whose presses are counted. A closed menu costs one; typing costs none."""
 
     def __init__(self, browser: Client, screen: str = DESK) -> None:
         self.browser = browser
@@ -39,6 +39,7 @@ class Walk:
 
     def _load(self, answer: Any) -> None:
         assert answer.status_code == 200
+
         self.answer = answer
         if "html" in answer["Content-Type"]:
             self.page = lxml.html.fromstring(answer.text)
@@ -50,14 +51,16 @@ class Walk:
         """Count a press on the nearest such element, and return it."""
         shown = [one for part in self.page.xpath(self.screen) for one in part.iter(tag)]
         found = [one for one in shown if re.match(label, " ".join(one.text_content().split()))]
+
         assert found, f"the page offers no {label}"
+
         cost, nearest = min((len(one.xpath("ancestor::details[not(@open)]")), n) for n, one in enumerate(found))
         self.presses += 1 + cost
         return found[nearest]
 
     def search(self, words: str) -> None:
         """Type into the first search box on the screen and press Enter."""
-        box = next(one for part in self.page.xpath(self.screen) for one in part.xpath(".//input[@name='q']"))
+        box = next(field for part in self.page.xpath(self.screen) for field in part.xpath(".//input[@name='q']"))
         self.presses += 1
         address = self._resolve(box.xpath("ancestor::form")[0].get("action", ""))
         self._load(self.browser.get(address, {"q": words}, follow=True))
@@ -95,6 +98,7 @@ def test_ring_a_resident(worker: Client, screen: str, entry: str, presses: int) 
     walk = Walk(worker, screen)
     walk.follow(entry)
     walk.submit("拨打.*王桂芳")
+
     assert (walk.press("a", "000-?0000-?1001").get("href"), walk.presses) == ("tel:00000001001", presses)
 
 
@@ -105,6 +109,7 @@ def test_see_who_lives_in_a_building(worker: Client, screen: str, entry: str, pr
     walk = Walk(worker, screen)
     for label in (entry, "3 幢", "住户名单"):
         walk.follow(label)
+
     assert ({row[0] for row in read_rows(walk.answer.text)}, walk.presses) == ({"王桂芳", "李志强"}, presses)
 
 
@@ -116,12 +121,15 @@ def test_export_one_firms_overdue_matters_of_last_month(world: World, time_machi
     ):
         number = heard(world, now=later(days=days)).voice.thread.number
         opened(world, number, title=title, ask=unit, now=later(days=days, hours=1))
+
     time_machine.move_to(later(days=50))
     walk = Walk(signed_in("office-1", "office", world.street))
     for label in ("逾期事项", "桂花新村物业.*上月", "导出 1 件"):
         walk.follow(label)
+
     sheet = openpyxl.load_workbook(io.BytesIO(walk.answer.getvalue())).worksheets[0]
     titles = {"上月的灯", "上月的水", "本月的灯"} & {cell for row in sheet.values for cell in row}
+
     assert (titles, walk.presses) == ({"上月的灯"}, 3)
 
 
@@ -132,6 +140,7 @@ def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
     picture = SimpleUploadedFile("lamp.jpg", photo(), "image/jpeg")
     walk.submit("保存", text="路灯不亮", **{camera.name: picture, choice.name: choice.get("value")})
     voice = Voice.objects.get()
+
     assert (voice.words.text, voice.state, walk.presses) == ("路灯不亮", "waiting", 4)
     assert "<img" in worker.get(f"/desk/voice/{voice.thread.number}/").text.partition("<main")[2]
 
@@ -142,6 +151,7 @@ def test_find_what_is_mine_today(world: World, worker: Client) -> None:
     heard(world, "铁门夜里响", by=world.colleague)
     walk = Walk(worker)
     walk.follow("我的 ?1$")
+
     assert ([row[0] for row in read_rows(walk.answer.text)], walk.presses) == (["受理新诉求：水管漏了"], 1)
 
 
@@ -161,6 +171,7 @@ def test_record_that_a_resident_moved_out(world: World, worker: Client, screen: 
     walk = open_resident_action(worker, screen, "迁出或去世登记", "迁出登记")
     walk.submit("迁出或去世登记")
     world.wang.refresh_from_db()
+
     assert (world.wang.left_on, walk.presses) == (date(2026, 3, 3), 4)
     assert [link.text_content().strip() for link in walk.page.xpath("//nav[contains(@class, 'frequent')]/a")][:2] == [
         "编辑档案",
@@ -173,6 +184,7 @@ def test_change_a_telephone_number(world: World, worker: Client, screen: str) ->
     walk = open_resident_action(worker, screen, "编辑档案", "编辑")
     walk.submit("保存", phone="000-0000-1999")
     world.wang.refresh_from_db()
+
     assert (world.wang.phone[-4:], walk.presses) == ("1999", 4)
 
 
@@ -208,6 +220,7 @@ def test_ask_for_an_extension(world: World, name: str, role: str | None, labels:
     for label in (*labels, "申请延期"):
         walk.follow(label)
     walk.submit("申请延期", due="2026-03-09", text="灯还没到")
+
     assert (Commitment.objects.get(what="修楼道灯").wanted_on, walk.presses) == (date(2026, 3, 9), 4)
 
 
@@ -219,13 +232,16 @@ def test_decide_one_of_several_extensions(
         unit_actions.propose_commitment_date(
             number=number, due=date(2026, 3, 9), text="没到货", by=world.unit, now=timezone.now()
         )
+
     walk = Walk(worker)
     for label in ("审核延期", "楼道灯", "审核延期"):
         walk.follow(label)
+
     assert "disabled" in walk.page.xpath("//main//form//button")[0].attrib, "Enter must not decide"
+
     walk.submit(button)
-    row = Commitment.objects.get(what="修楼道灯")
-    assert (row.due_on, row.asks, walk.presses) == (due, False, 4)
+    commitment = Commitment.objects.get(what="修楼道灯")
+    assert (commitment.due_on, commitment.asks, walk.presses) == (due, False, 4)
 
 
 @pytest.mark.usefixtures("promised")
@@ -235,12 +251,14 @@ def test_write_on_a_running_matter(worker: Client, act: str) -> None:
     for label in ("在办事项", "楼道灯", act):
         walk.follow(label)
     walk.submit(act, text="师傅明天上午来")
+
     assert ("师傅明天上午来" in walk.page.get_element_by_id("history").text_content(), walk.presses) == (True, 4)
 
 
 def test_the_shortcuts_open_and_are_offered_only_to_those_who_may(world: World, worker: Client) -> None:
     links = Walk(worker).page.xpath("//ul[@class='start__acts']//a")
     titles = ["查找居民", "查看楼栋", "走访逾期名单", "活动报名", "发布活动", "借书还书", "写公告"]
+
     assert [link.text for link in links] == titles
     assert {worker.get(link.get("href"), follow=True).status_code for link in links} == {200}
     for name, role, place in (("unit-gh-property", None, world.gh), ("callback", "callback", world.street)):

@@ -30,6 +30,7 @@ def arrive(role: str) -> Client:
     system = {"by": SYSTEM, "now": timezone.now()}
     street = add_place(parent=None, kind="street", code="BG", name="百果街道", **system)
     community = add_place(parent=street, kind="community", code="GH", name="桂花社区", **system)
+
     if role in ROLES:
         place = street if role in {"office", "steward", "callback", "deputy"} else community
         login = actions.create_staff_login(username="zhou", display_name="周敏", place=place, **system)
@@ -41,6 +42,7 @@ def arrive(role: str) -> Client:
     elif role == "resident":
         issued = actions.issue_neighbour_card(add_person(name="王桂芳", place=community, **system), **system)
         client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+
     return client
 
 
@@ -60,21 +62,25 @@ def list_pages() -> Iterator[str]:
 def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
     client = arrive(role)
     faults = []
-    offered = set()
-    empty = 0
+    step_urls = set()
+    empty_page_count = 0
     for url in list_pages():
-        answer = client.get(url)
-        if answer.status_code != 200 or 'class="empty"' not in answer.content.decode(errors="replace"):
+        response = client.get(url)
+        if response.status_code != 200 or 'class="empty"' not in response.content.decode(errors="replace"):
             continue
-        page = lxml.html.fromstring(answer.content.decode())
-        empty = empty + 1
+
+        page = lxml.html.fromstring(response.content.decode())
+        empty_page_count = empty_page_count + 1
         purpose, step = (page.xpath(f"string(//*[@data-{part}])") for part in ("purpose", "step"))
         if url != "/gallery/" and not (purpose and step and "请先由完成" not in step):
-            faults.append(answer.resolver_match.view_name)
-        offered |= set(page.xpath("//a[@data-step]/@href"))
-    faults += [url for url in sorted(offered) if client.get(url, follow=True).status_code != 200]
+            faults.append(response.resolver_match.view_name)
+
+        step_urls |= set(page.xpath("//a[@data-step]/@href"))
+
+    faults += [url for url in sorted(step_urls) if client.get(url, follow=True).status_code != 200]
+
     assert not faults, " ".join(faults)
-    assert empty >= 10
+    assert empty_page_count >= 10
 
 
 def test_the_step_is_a_link_for_who_may_take_it() -> None:

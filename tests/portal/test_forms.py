@@ -15,6 +15,7 @@ def html(**data: str) -> str:
 
 def test_mistake_is_told_beside_the_field_and_in_the_summary() -> None:
     page = html(words="<i>楼道灯</i>")
+
     assert 'href="#id_door"' in page
     assert re.search(
         r'<input[^>]*name="door"[^>]*aria-invalid="true"[^>]*aria-describedby="id_door_helptext id_door_error"', page

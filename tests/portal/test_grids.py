@@ -55,10 +55,12 @@ def town() -> Town:
     world = build()
     Person.objects.all().delete()
     roll = build_roll(world)
-    made = Town(world, roll, *build_grids(world.gh, roll), client("secretary", world.gh), client("worker", world.gh))
+    new_town = Town(
+        world, roll, *build_grids(world.gh, roll), client("secretary", world.gh), client("worker", world.gh)
+    )
     Login.objects.filter(username="worker-gh").update(display_name="白小雨")
-    Grid.objects.filter(pk=made.second.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
-    return made
+    Grid.objects.filter(pk=new_town.second.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
+    return new_town
 
 
 def report(town: Town, key: str, words: str) -> None:
@@ -77,12 +79,15 @@ def read_counts(page: str) -> list[str]:
 
 def test_a_new_grid_takes_buildings_and_doors_from_others(town: Town) -> None:
     page = town.secretary.get("/desk/grids/new/")
+
     assert page.context["form"].initial["name"] == "第3网格"
     assert "桂花新村 3幢，现属第2网格" in page.text
-    sent = {"name": "第三网格", "places": [town.roll.buildings["3"].uuid], "doors": "2-201", "key": "k" * 22}
-    assert [town.secretary.post("/desk/grids/new/", sent).status_code for _twice in range(2)] == [302, 302]
-    homes = [GridMap().get_grid_name(town.roll[key].place_path) for key in ("lu", "zhou", "jiang", "xu")]
-    assert (homes, Grid.objects.count()) == (["第1网格", "第三网格", "第三网格", ""], 3)
+
+    fields = {"name": "第三网格", "places": [town.roll.buildings["3"].uuid], "doors": "2-201", "key": "k" * 22}
+    assert [town.secretary.post("/desk/grids/new/", fields).status_code for _twice in range(2)] == [302, 302]
+
+    grid_names = [GridMap().get_grid_name(town.roll[key].place_path) for key in ("lu", "zhou", "jiang", "xu")]
+    assert (grid_names, Grid.objects.count()) == (["第1网格", "第三网格", "第三网格", ""], 3)
 
 
 @pytest.mark.parametrize(
@@ -101,11 +106,13 @@ def test_a_grid_that_cannot_be_is_refused(town: Town, sent: dict[str, str], said
 
 def test_an_edit_does_not_overwrite_a_newer_one_and_a_worker_cannot_edit(town: Town) -> None:
     url = f"/desk/grids/{town.second.uuid}/"
-    sent = {**town.secretary.get(f"{url}?do=edit").context["form"].initial, "do": "edit"}
-    assert town.bai.post(url, sent).status_code == 404
-    assert town.secretary.post(url, {**sent, "name": "南片网格"}).status_code == 302
-    assert "该网格已被他人修改" in town.secretary.post(url, {**sent, "name": "北片网格"}).text
+    fields = {**town.secretary.get(f"{url}?do=edit").context["form"].initial, "do": "edit"}
+
+    assert town.bai.post(url, fields).status_code == 404
+    assert town.secretary.post(url, {**fields, "name": "南片网格"}).status_code == 302
+    assert "该网格已被他人修改" in town.secretary.post(url, {**fields, "name": "北片网格"}).text
     assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "南片网格"
+
     town.secretary.post(url, {"do": "remove"})
     assert GridMap().get_grid_name(town.roll["jiang"].place_path) == "第1网格"  # which names the compound
 
@@ -115,14 +122,19 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
     Person.objects.filter(pk=town.roll["long"].pk).update(place=town.world.gh, place_path="BG/GH/", household=None)
     with no_query_per_row():
         page = town.secretary.get("/desk/grids/").text
+
     first, second, rest = read_rows(page)
+
     assert first[:4] + first[6:] == ["第1网格", "未指定", "3", "6 另 1 人不详", "1", "4", "0"]
     assert second[:4] == ["第2网格", "白小雨", "3", "3 另 1 人不详"]
     assert rest[:4] == ["未划入网格", "", "0", "1"]
+
     for cell in lxml.html.fromstring(page).xpath("//tbody//td[@class='num'][position() > 1]"):
-        listed = town.secretary.get(cell.find("a").get("href")).context
-        assert str(listed["page"].paginator.count) == cell.find("a").text
-        assert (f"另 {listed['uncounted']} 人不详" if listed.get("uncounted") else None) == cell.findtext("small")
+        list_context = town.secretary.get(cell.find("a").get("href")).context
+        assert str(list_context["page"].paginator.count) == cell.find("a").text
+        assert (f"另 {list_context['uncounted']} 人不详" if list_context.get("uncounted") else None) == cell.findtext(
+            "small"
+        )
 
 
 def test_the_administrator_counts_no_marks(town: Town) -> None:
@@ -135,15 +147,17 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
     report(town, "jiang", "楼道的灯不亮")
     report(town, "lu", "下水道堵了")
     report(town, "zhou", "树枝挡了窗")
-    wanted = {
+
+    expected_by_url = {
         "/desk/people/?": (["第1网格 6", "第2网格 4", "未划入网格 0"], 4),
         "/desk/buildings/?": (["第1网格 2", "第2网格 1", "未划入网格 1"], 1),
         "/desk/tasks/?kind=voice.waiting&": (["第1网格 2", "第2网格 1", "未划入网格 0"], 1),
         f"{reverse('voice:pile')}?": ([], 1),
     }
-    for url, (counts, rows) in wanted.items():
+    for url, (counts, row_count) in expected_by_url.items():
         page = town.secretary.get(f"{url}grid={town.second.uuid}").text
-        assert (read_counts(page), ["第2网格" in row for row in read_rows(page)]) == (counts, [True] * rows), url
+        assert (read_counts(page), ["第2网格" in row for row in read_rows(page)]) == (counts, [True] * row_count), url
+
     assert read_counts(town.secretary.get("/desk/").text) == ["第1网格 2", "第2网格 1"]
     for name in ("voice:desk", "care:desk", "care:visits", "care:helpers"):
         assert read_counts(town.secretary.get(reverse(name)).text) == ["第1网格 0", "第2网格 0", "未划入网格 0"]
@@ -153,11 +167,13 @@ def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
     report(town, "jiang", "楼道的灯不亮")
     number = Voice.objects.get().thread.number
     by = get_viewer("secretary-gh")
-    words = {"title": "楼道灯不亮", "description": "二楼到三楼", "category": "shared", "klass": "ordinary"}
-    matters.open_matter(number=number, by=by, now=timezone.now(), **words)
+    matter_fields = {"title": "楼道灯不亮", "description": "二楼到三楼", "category": "shared", "klass": "ordinary"}
+    matters.open_matter(number=number, by=by, now=timezone.now(), **matter_fields)
+
     assert read_counts(town.secretary.get(reverse("reports:community")).text) == ["第1网格 0", "第2网格 1"]
     assert [row[-1] for row in read_rows(town.secretary.get("/desk/grids/").text)] == ["0", "1", "0"]
-    pages = (town.secretary.get(reverse("voice:desk"), {"grid": one.uuid}).text for one in (town.first, town.second))
+
+    pages = (town.secretary.get(reverse("voice:desk"), {"grid": grid.uuid}).text for grid in (town.first, town.second))
     assert [len(read_rows(page)) for page in pages] == [0, 1]
 
 
@@ -169,8 +185,10 @@ def list_hands(username: str = "worker-gh") -> list[tuple[str, str, bool]]:
 def test_a_report_goes_to_its_grids_worker_until_a_colleague_takes_it(town: Town) -> None:
     report(town, "jiang", "灯不亮")
     report(town, "lu", "管道堵了")
+
     assert list_hands() == [("灯不亮", "白小雨", True), ("管道堵了", "secretary", False)]
     assert "灯不亮" in town.bai.get("/desk/?view=mine").text
+
     town.secretary.post("/desk/tasks/", {"pile": "voice.waiting"})
     assert list_hands()[0] == ("灯不亮", "secretary", False)
 
@@ -179,7 +197,9 @@ def test_a_report_goes_to_its_grids_worker_until_a_colleague_takes_it(town: Town
 def test_when_she_has_left_nothing_waits_for_her_and_the_secretary_is_asked(town: Town, how: str) -> None:
     report(town, "jiang", "灯不亮")
     hers = RoleGrant.objects.filter(login__username="worker-gh")
+
     assert list_hands("secretary-gh") == [("灯不亮", "白小雨", False)]
+
     if how == "closed":
         Login.objects.filter(username="worker-gh").update(is_active=False)
     else:
@@ -194,9 +214,12 @@ def test_her_stand_in_gets_the_grids_tasks(town: Town) -> None:
     report(town, "jiang", "灯不亮")
     client("worker", town.world.yx)
     today = to_local_date(timezone.now())
-    hers = RoleGrant.objects.get(login__username="worker-gh")
-    other = Login.objects.get(username="worker-yx")
-    RoleGrant.objects.create(login=other, role="worker", place=town.world.gh, starts_on=today, stands_for=hers)
+    worker_grant = RoleGrant.objects.get(login__username="worker-gh")
+    stand_in = Login.objects.get(username="worker-yx")
+    RoleGrant.objects.create(
+        login=stand_in, role="worker", place=town.world.gh, starts_on=today, stands_for=worker_grant
+    )
+
     assert list_hands("worker-yx") == [("灯不亮", "worker", True)]
 
 
@@ -205,19 +228,22 @@ def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
     jiang = town.roll["jiang"]
     appoint_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)
     page = Client().get("/near-you/?community=GH").text
+
     assert all(words in page for words in ("白小雨", "第2网格", "桂花新村 3幢", "000-0000-0022"))
-    assert [one.name for one in contacts.list_nearest_contacts(town.roll["lu"].place_path)] == ["老陈"]
+    assert [contact.name for contact in contacts.list_nearest_contacts(town.roll["lu"].place_path)] == ["老陈"]
+
     ((contact, until),) = contacts.list_contacts_with_deadlines(jiang)
     assert (contact.name, until) == ("白小雨", None)
+
     for _twice in range(2):
         create_contact_request(
             contact=contacts.get_contact_or_404(contact.uuid, jiang, SYSTEM), person=jiang, by=SYSTEM, now=now
         )
-    assert [(one.name, until) for one, until in contacts.list_contacts_with_deadlines(jiang)] == [
+    assert [(contact.name, until) for contact, until in contacts.list_contacts_with_deadlines(jiang)] == [
         ("白小雨", now + timedelta(days=1))
     ]
     assert [row[2] for row in read_rows(town.bai.get("/desk/care/asks/").text)] == ["白小雨"]
-    assert [one.name for one in contacts.select_community_contacts("BG/GH/")] == ["老陈"]
+    assert [contact.name for contact in contacts.select_community_contacts("BG/GH/")] == ["老陈"]
 
 
 def test_a_worker_with_two_grids_has_each_grids_requests_kept_apart(town: Town) -> None:
@@ -225,21 +251,25 @@ def test_a_worker_with_two_grids_has_each_grids_requests_kept_apart(town: Town) 
     lu = town.roll["lu"]
     jiang = town.roll["jiang"]
     Grid.objects.filter(pk=town.first.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
-    asked = []
+    requested_contacts = []
     for grid, person in ((town.first, lu), (town.second, jiang)):
         contact = contacts.get_contact_or_404(grid.uuid, person, SYSTEM)
         assert (contact.name, contact.phone) == ("白小雨", "000-0000-0022")
-        asked.append(create_contact_request(contact=contact, person=person, by=SYSTEM, now=now).contact)
-        assert [until for _one, until in contacts.list_contacts_with_deadlines(person)] == [now + timedelta(days=1)]
-    assert [one.set_by for one in asked] == [f"grid:{town.first.uuid}", f"grid:{town.second.uuid}"]
+        requested_contacts.append(create_contact_request(contact=contact, person=person, by=SYSTEM, now=now).contact)
+        assert [until for _contact, until in contacts.list_contacts_with_deadlines(person)] == [now + timedelta(days=1)]
+
+    assert [contact.set_by for contact in requested_contacts] == [f"grid:{town.first.uuid}", f"grid:{town.second.uuid}"]
 
 
 def test_a_grids_places_are_worded_without_doors(town: Town) -> None:
     compound = town.roll.buildings["1"].parent
     buildings = [
-        Place.objects.create(kind="building", code=str(n), name=f"{n}幢", path=f"{compound.path}{n}/", parent=compound)
-        for n in (8, 9, 10, 12, 13)
+        Place.objects.create(
+            kind="building", code=str(number), name=f"{number}幢", path=f"{compound.path}{number}/", parent=compound
+        )
+        for number in (8, 9, 10, 12, 13)
     ]
+
     assert (
         describe_grid_area([town.roll["wu"].place, *buildings])
         == "桂花新村 8幢至10幢、12幢、13幢；桂花北院 2幢（部分）"

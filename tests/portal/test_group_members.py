@@ -21,7 +21,7 @@ from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 
 
 def list_member_names(street: NewStreet) -> list[str]:
-    return [row.person.name for row in street.branch.memberships.filter(ends_on=None).order_by("pk")]
+    return [membership.person.name for membership in street.branch.memberships.filter(ends_on=None).order_by("pk")]
 
 
 def read_year_row(page: Page, label: str) -> list[str]:
@@ -48,18 +48,21 @@ def test_an_uploaded_roll_adds_only_its_party_members(street: NewStreet) -> None
 
     street.open_branch().follow("添加成员").submit(file=SimpleUploadedFile("名册.csv", table.encode("gbk"))).submit()
 
-    assert {row.person for row in street.branch.memberships.all()} == {street.people["王建国"], street.people["孙国平"]}
+    assert {membership.person for membership in street.branch.memberships.all()} == {
+        street.people["王建国"],
+        street.people["孙国平"],
+    }
 
 
 def test_a_residents_import_offers_membership_and_can_be_undone(street: NewStreet) -> None:
     table = "姓名,门牌,政治面貌\n贺敏,3幢102,中共党员\n周新民,3幢501,党员\n郑晓东,3幢502,民盟盟员\n"
-    question = street.open("/desk/import/people/").send(file=SimpleUploadedFile("居民.csv", table.encode()))
-    assert "“政治面貌”中有 2 名党员，添加到哪个党支部？" in question.text
+    question_page = street.open("/desk/import/people/").send(file=SimpleUploadedFile("居民.csv", table.encode()))
+    assert "“政治面貌”中有 2 名党员，添加到哪个党支部？" in question_page.text
 
-    finished = finish_import(question.send(do="check", **question.choose("第二党支部")))
+    finished_page = finish_import(question_page.send(do="check", **question_page.choose("第二党支部")))
     assert list_member_names(street) == ["贺敏", "周新民"]
 
-    undo_import(finished)
+    undo_import(finished_page)
     assert list_member_names(street) == []
     assert not Person.objects.filter(name="周新民").exists()
 
@@ -102,6 +105,7 @@ def test_only_those_who_do_party_work_see_a_branchs_members(street: NewStreet) -
     assert "高立群" not in page.text
     assert "高立群" not in page.open("?list=sign-in").text
     assert page.open("?do=add_members").status == 404
+
     form = street.open(f"/desk/worklog/new/?group={street.branch.uuid}", "worker")
     assert "高立群" not in form.text
 
@@ -121,8 +125,8 @@ def test_a_volunteer_federation_can_have_a_branch(street: NewStreet) -> None:
 def test_a_party_election_and_a_members_meeting_read_the_list(street: NewStreet) -> None:
     street.add_members("贺敏\n高立群\n林晓舟")
 
-    call = street.open("/desk/meetings/new/").submit(way="party_council", title="议事会")
-    call.submit(starts_at="2026-12-20T19:00", room="会议室", convenor="第二党支部")
+    meeting_page = street.open("/desk/meetings/new/").submit(way="party_council", title="议事会")
+    meeting_page.submit(starts_at="2026-12-20T19:00", room="会议室", convenor="第二党支部")
     form = street.open("/desk/elections/new/")
     form.submit(group="第二党支部", starts_at="2027-03-01T09:00", room="会议室", **form.choose("党组织公推直选"))
 
@@ -134,6 +138,7 @@ def test_a_choirs_leader_counts_towards_the_quorum_and_is_not_named(street: NewS
     system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
     choir = create_group(key="GH:choir", kind="association", name="合唱队", place=street.community, **system)
     appoint_to_office(group=choir, title="负责人", person=street.people["贺敏"], starts_on=date(2026, 1, 1), **system)
+
     record = street.open("/desk/meetings/new/").submit(way="party_council", title="车棚的事")
     record = record.submit(starts_at="2026-12-27T19:00", room="车棚", convenor="第二党支部", entitled=3)
     record.open("item/").submit(title="车棚怎么改").open("posted/").submit(posted_at="2026-12-10T09:00", where="公开栏")
@@ -177,9 +182,9 @@ def test_a_new_rule_counts_from_its_day_and_future_quarters_show_a_dash(
 
 
 def test_a_photo_of_the_roll_is_refused_with_its_cause(street: NewStreet) -> None:
-    answer = street.open_branch().follow("添加成员").send(file=build_photo())
+    page = street.open_branch().follow("添加成员").send(file=build_photo())
 
-    assert (answer.status, "该文件是图片，不是表格" in answer.text) == (422, True)
+    assert (page.status, "该文件是图片，不是表格" in page.text) == (422, True)
 
 
 def test_an_uploaded_roll_may_pad_names_and_number_subgroups_in_chinese(street: NewStreet) -> None:

@@ -1,4 +1,4 @@
-"""发到群里: the text, the picture and the Open Graph tags hold what is public, and nothing else."""
+"""发到群里: the text, the picture and the Open Graph tags hold only what is public."""
 
 from __future__ import annotations
 
@@ -36,9 +36,9 @@ def world(db: None) -> World:
 
 
 def read_page(path: str, client: Client | None = None) -> lxml.html.HtmlElement:
-    answer = (client or Client()).get(path)
-    assert answer.status_code == 200
-    return lxml.html.fromstring(answer.content.decode())
+    response = (client or Client()).get(path)
+    assert response.status_code == 200
+    return lxml.html.fromstring(response.content.decode())
 
 
 def read_posts(number: str, client: Client | None = None) -> list[str]:
@@ -61,7 +61,9 @@ def test_the_reply_to_a_report_has_its_number_and_nothing_of_hers_even_for_her_w
     slip = record_report(world)
     number = slip.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
+
     assert read_page(f"/desk/voice/{number}/", worker).xpath(f"//a[@href='/post/{number}/']")
+
     (text,) = read_posts(number, worker)
     lines = text.splitlines()
     assert lines[:4] == [
@@ -81,19 +83,22 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
         number=number, title="楼道灯", description="三幢的灯不亮", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
-    how = {"number": number, "by": world.unit, "now": now}
-    unit_actions.accept_matter(**how)
-    matter = unit_actions.make_commitment(what="换灯", due=to_local_date(now) + timedelta(days=2), **how)
+
+    acting = {"number": number, "by": world.unit, "now": now}
+    unit_actions.accept_matter(**acting)
+    matter = unit_actions.make_commitment(what="换灯", due=to_local_date(now) + timedelta(days=2), **acting)
     unit_actions.deliver_commitment(
-        commitment=matter.commitments.get().uuid, text="换好了", photos=[unit_actions.Photo(photo())], **how
+        commitment=matter.commitments.get().uuid, text="换好了", photos=[unit_actions.Photo(photo())], **acting
     )
     (text,) = read_posts(number)
+
     assert text.splitlines()[:4] == [
         "【桂花新村社区 · 办理进展】",
         "楼道灯",
         "三幢的灯不亮",
         "当前进度：已办好，待评价",
     ]
+
     holder = Viewer(slips=frozenset([number]))
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
     (text,) = read_posts(number)
@@ -105,14 +110,15 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
 def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: World) -> None:
     course = Class(world.gh, day=-2, seats=2, dates=6)
     people = neighbours(world.door, 3)
-    signed = course.sign(*people)
+    codes = course.sign(*people)
     draw, notice = read_posts(course.draw().number)
+
     assert draw.splitlines()[:3] == [
         "【桂花新村社区 · 抽签结果】",
         "手机课",
         "共 3 人报名，抽取 2 个名额。请核对您报名条上的报名号。",
     ]
-    assert all(code in draw for code in signed)
+    assert all(code in draw for code in codes)
     assert not [person.name for person in people if person.name in draw + notice]
     assert (notice.count("09:00–11:00"), "时间：\n每次 09:00–11:00\n" in notice) == (1, True)
     assert "之后还有 2 次\n地点：二楼\n报名须知：报名已截止。" in notice
@@ -120,7 +126,9 @@ def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: Wor
 
 def test_a_cancelled_activity_invites_nobody(world: World) -> None:
     course = Class(world.gh, seats=2)
+
     assert "报名须知：共 2 个名额" in read_posts(course.number)[0]
+
     dates.cancel_activity_occasion(order=1, why="老师病了", **course.how())
     (text,) = read_posts(course.number)
     assert "本活动已取消。" in text
@@ -134,19 +142,24 @@ def test_a_meeting_and_its_resolution_say_what_passed_and_who_does_it(world: Wor
     parking.council(story)
     parking.debate(story)
     parking.owe(story, (start + timedelta(days=17)).date())
+
     assert "划出四十个车位，消防通道一律不停车。" in read_posts(story.council)[0].partition("表决通过：")[2]
+
     (text,) = read_posts(story.resolution)
     assert "划出四十个车位，消防通道一律不停车。" in text
     assert world.property.name in text.partition("承办单位：")[2]
 
 
 def test_only_a_published_notice_has_a_post(world: World) -> None:
-    said = ArticleContent("周五停水", (Paragraph("上午八点到十一点。"), Paragraph("请不要用电梯。")), kind="notice")
-    assert Client().get(f"/post/{begun(world, said).thread.number}/").status_code == 404
-    row = out(world, said)
-    number = row.thread.number
+    content = ArticleContent("周五停水", (Paragraph("上午八点到十一点。"), Paragraph("请不要用电梯。")), kind="notice")
+
+    assert Client().get(f"/post/{begun(world, content).thread.number}/").status_code == 404
+
+    article = out(world, content)
+    number = article.thread.number
     assert read_posts(number)[0].splitlines()[1:4] == ["周五停水", "上午八点到十一点。", "请不要用电梯。"]
-    article_review.withdraw_article(uuid=row.uuid, why="写错了地方", by=world.clerk, now=NOON)
+
+    article_review.withdraw_article(uuid=article.uuid, why="写错了地方", by=world.clerk, now=NOON)
     for path in (f"/post/{number}/", f"/post/{number}/notice.png", "/post/GH-2026-999999-9/"):
         assert Client().get(path).status_code == 404
 
@@ -159,15 +172,17 @@ def test_a_long_text_ends_after_a_sentence_and_says_that_it_goes_on() -> None:
 @pytest.mark.full  # needs a Chinese typeface
 def test_the_picture_is_as_wide_as_a_phone_and_its_code_leads_to_the_page(world: World) -> None:
     number = Class(world.gh, seats=2, words=ActivityDescription('#panic() "手机课"', "长" * 2000)).number
-    answer = Client().get(f"/post/{number}/notice.png")
-    assert Image.open(io.BytesIO(answer.content)).width == 1080
-    assert read_qr_codes(answer.content) == [f"http://testserver/activities/{number}/"]
+    response = Client().get(f"/post/{number}/notice.png")
+
+    assert Image.open(io.BytesIO(response.content)).width == 1080
+    assert read_qr_codes(response.content) == [f"http://testserver/activities/{number}/"]
     assert Client().get(f"/post/{number}/draw.png").status_code == 404
 
 
 def test_public_pages_have_open_graph_tags_once(world: World) -> None:
     number = Class(world.gh, words=ActivityDescription('学"手机"<课>', "带上老花镜。")).number
     tags = read_tags(f"/activities/{number}/?code=1234")
+
     assert len(tags) == len(dict(tags))
     assert dict(tags).items() >= {
         ("og:title", '学"手机"<课>'),
@@ -175,6 +190,7 @@ def test_public_pages_have_open_graph_tags_once(world: World) -> None:
         ("og:url", f"http://testserver/activities/{number}/"),
         ("og:image", f"http://testserver/post/{number}/notice.png"),
     }
+
     for path in ("/", "/calendar/", "/matters/", "/community/GH/"):
         names = [name for name, content in read_tags(path) if content]
         assert [names.count(name) for name in ("og:title", "og:type", "og:url", "og:image")] == [1, 1, 1, 1], path

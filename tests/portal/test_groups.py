@@ -42,6 +42,7 @@ def body(page: Any) -> str:
 
 def test_a_worker_finds_her_own_units_and_those_of_the_street(worker: Client) -> None:
     page = body(worker.get(LIST))
+
     assert "桂花新村物业" in page
     assert "自来水营业所" in page
     assert "银杏里居委会" not in page
@@ -55,6 +56,7 @@ def test_the_list_asks_the_database_no_more_for_fifty(town: world.World, clerk: 
         create_group(
             key=f"street:{number}", kind="unit", name=f"单位{number}", place=town.street, by=SYSTEM, now=world.NOON
         )
+
     clerk.get(LIST)
     with no_query_per_row():
         page = body(clerk.get(LIST))
@@ -76,45 +78,55 @@ def test_who_signs_in_for_it_is_the_stewards_to_see(town: world.World, clerk: Cl
 
 
 def test_registering_and_correcting(town: world.World, clerk: Client) -> None:
-    typed = {"name": "供电服务站", "kind": "unit", "place": town.street.pk, "key": "street:power", "answers": "on"}
-    page = clerk.post(f"{LIST}new/", typed)
-    assert page.status_code == 302
-    row = Group.objects.get(key="street:power")
-    assert (row.name, row.answers, row.place) == ("供电服务站", True, town.street)
-    assert clerk.post(f"{LIST}new/", typed).status_code == 422  # the key is taken
-    given = {"name": "供电所", "phone": "000-1", "hours": "每天", "answers": ""}
-    assert clerk.post(f"{LIST}{row.uuid}/", given).status_code == 302
-    row.refresh_from_db()
-    assert (row.name, row.phone, row.answers) == ("供电所", "000-1", False)
+    new_fields = {"name": "供电服务站", "kind": "unit", "place": town.street.pk, "key": "street:power", "answers": "on"}
+    response = clerk.post(f"{LIST}new/", new_fields)
+
+    assert response.status_code == 302
+
+    group = Group.objects.get(key="street:power")
+    assert (group.name, group.answers, group.place) == ("供电服务站", True, town.street)
+    assert clerk.post(f"{LIST}new/", new_fields).status_code == 422  # the key is taken
+
+    changed_fields = {"name": "供电所", "phone": "000-1", "hours": "每天", "answers": ""}
+    assert clerk.post(f"{LIST}{group.uuid}/", changed_fields).status_code == 302
+
+    group.refresh_from_db()
+    assert (group.name, group.phone, group.answers) == ("供电所", "000-1", False)
 
 
 def test_two_editors(town: world.World, clerk: Client) -> None:
     address = f"{LIST}{town.water.uuid}/"
-    found = re.search(r'name="based_on" value="(\w+)"', body(clerk.get(f"{address}?do=edit")))
-    assert found
+    version_match = re.search(r'name="based_on" value="(\w+)"', body(clerk.get(f"{address}?do=edit")))
+
+    assert version_match
+
     update_group(group=town.water, name="自来水站", by=SYSTEM, now=world.NOON)
-    page = clerk.post(address, {"name": "水厂", "based_on": found[1]})
-    assert page.status_code == 422
-    assert "自来水站" in body(page).partition("登记信息")[2]
+    response = clerk.post(address, {"name": "水厂", "based_on": version_match[1]})
+    assert response.status_code == 422
+    assert "自来水站" in body(response).partition("登记信息")[2]
     assert Group.objects.get(pk=town.water.pk).name == "自来水站"
 
 
 def test_a_unit_that_was_dissolved_is_given_nothing_more(town: world.World, clerk: Client) -> None:
     assert clerk.post(f"{LIST}{town.water.uuid}/end/").status_code == 302
+
     page = body(clerk.get(f"{LIST}{town.water.uuid}/"))
     assert "撤销" in page
     assert "/desk/unit-link/" not in page
     assert "自来水营业所" not in body(clerk.get(LIST))
     assert clerk.post(f"{LIST}{town.water.uuid}/", {"name": "水厂"}).status_code == 404
-    again = clerk.post(f"{LIST}{town.water.uuid}/end/", follow=True)
-    assert " 已撤销。" in body(again)
+
+    repeat_response = clerk.post(f"{LIST}{town.water.uuid}/end/", follow=True)
+    assert " 已撤销。" in body(repeat_response)
 
 
 def test_a_worker_changes_nothing(town: world.World, worker: Client) -> None:
     address = f"{LIST}{town.property.uuid}/"
+
     assert worker.post(address, {"name": "别的"}).status_code == 404
     assert worker.post(f"{address}end/").status_code == 404
     assert worker.get(f"{LIST}new/").status_code == 404
+
     secretary = signed_in("gh-colleague", "secretary", town.gh)
     assert secretary.post(f"{LIST}{town.water.uuid}/", {"name": "别的"}).status_code == 404
     assert secretary.post(f"{LIST}{town.water.uuid}/end/").status_code == 404

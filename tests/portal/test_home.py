@@ -35,9 +35,9 @@ def world(db: None, monkeypatch: pytest.MonkeyPatch) -> World:
 
 
 def picture(width: int = 64) -> bytes:
-    out = io.BytesIO()
-    Image.new("RGB", (width, width // 2), "teal").save(out, "JPEG")
-    return out.getvalue()
+    buffer = io.BytesIO()
+    Image.new("RGB", (width, width // 2), "teal").save(buffer, "JPEG")
+    return buffer.getvalue()
 
 
 def judge(slip: intake.Receipt, *, solved: bool, now: datetime) -> None:
@@ -98,9 +98,10 @@ def test_words_and_photos_stand_there_only_while_she_agrees(world: World) -> Non
 
 
 def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
-    slips = [complete(world, f"第{n}盏灯") for n in range(4)]
-    for n, slip in enumerate(slips):
-        judge(slip, solved=True, now=later(hours=4 + n))
+    slips = [complete(world, f"第{index}盏灯") for index in range(4)]
+    for index, slip in enumerate(slips):
+        judge(slip, solved=True, now=later(hours=4 + index))
+
     intake.set_voice_publication_consent(
         number=slips[0].voice.thread.number, public=True, by=holder_of(slips[0]), now=later(hours=9)
     )
@@ -130,6 +131,7 @@ def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.Mon
     opened(world, heard(world).voice.thread.number)
     monkeypatch.setattr(timezone, "now", lambda: later(days=90))
     links = find("/community/GH/", "tally")[0].findall("a")
+
     assert [int(link.findtext("b")) for link in links] == [1, 1, 1, 2, 2]
     assert [Client().get(link.get("href")).text.count('href="/t/GH-') for link in links] == [1, 1, 1, 2, 2]
 
@@ -143,8 +145,8 @@ def test_empty_parts_are_left_out(world: World) -> None:
 
 
 def upload(client: Client, data: bytes, address: str = UPLOAD, **changes: str) -> int:
-    sent = {"do": "upload", "file": SimpleUploadedFile("a.jpg", data), "caption": "桂花树", "nobody": "on"}
-    return client.post(address, sent | changes).status_code
+    fields = {"do": "upload", "file": SimpleUploadedFile("a.jpg", data), "caption": "桂花树", "nobody": "on"}
+    return client.post(address, fields | changes).status_code
 
 
 def hero(address: str) -> str:
@@ -155,10 +157,11 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     assert 'href="/desk/face/GH/photo/"' in secretary.get("/community/GH/").text
     assert "/photo/" not in secretary.get("/community/YX/").text
+
     assert upload(secretary, picture()) == upload(secretary, picture(3000), caption="新大门") == 302
-    kept = Attachment.objects.get()
-    assert (kept.width, kept.height, hero("/community/GH/")) == (1280, 640, "新大门")
-    assert Client().get(f"/photo/{kept.uuid}/").status_code == 200
+    attachment = Attachment.objects.get()
+    assert (attachment.width, attachment.height, hero("/community/GH/")) == (1280, 640, "新大门")
+    assert Client().get(f"/photo/{attachment.uuid}/").status_code == 200
     assert hero("/").startswith("插画")
     assert hero("/community/YX/").startswith("插画")
     assert "已更换首页照片" in Client().get("/register/").text
@@ -166,7 +169,7 @@ def test_staff_replace_the_drawing_by_a_photo_and_take_it_away(world: World) -> 
     for _press in range(2):
         assert secretary.post("/desk/face/GH/photo/", {"do": "remove"}).status_code == 302
     assert hero("/community/GH/").startswith("插画")
-    assert Client().get(f"/photo/{kept.uuid}/").status_code == 404
+    assert Client().get(f"/photo/{attachment.uuid}/").status_code == 404
     assert not list(checks.run_integrity_checks())
 
 
@@ -185,5 +188,6 @@ def test_only_the_office_sets_the_photo_of_the_sub_district(world: World) -> Non
 def test_a_refused_photo_leaves_the_earlier_one(world: World, data: bytes, changes: dict[str, str]) -> None:
     secretary = signed_in("gh-colleague", "secretary", world.gh)
     upload(secretary, picture(), caption="老照片")
+
     assert upload(secretary, data, **changes) == 422
     assert hero("/community/GH/") == "老照片"

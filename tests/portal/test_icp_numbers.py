@@ -20,10 +20,11 @@ def test_numbers_are_linked_on_every_kind_of_page(settings: Any, rf: RequestFact
     settings.MULIN_ICP = "苏ICP备00000000号-1"
     settings.MULIN_POLICE = "苏公网安备 ３２000000000001号"
     client = signed_in("gh-worker", "worker", build().gh)
-    answers = [client.get(path) for path in ("/", "/desk/", "/not-there/")]
-    for answer in (*answers, errors.handle_server_error(rf.get("/"))):
-        assert '<a href="https://beian.miit.gov.cn/" rel="noreferrer">苏ICP备00000000号-1</a>' in answer.text
-        assert 'https://beian.mps.gov.cn/#/query/webSearch?code=32000000000001"' in answer.text
+    responses = [client.get(path) for path in ("/", "/desk/", "/not-there/")]
+
+    for response in (*responses, errors.handle_server_error(rf.get("/"))):
+        assert '<a href="https://beian.miit.gov.cn/" rel="noreferrer">苏ICP备00000000号-1</a>' in response.text
+        assert 'https://beian.mps.gov.cn/#/query/webSearch?code=32000000000001"' in response.text
 
 
 def test_every_frame_includes_them() -> None:

@@ -1,4 +1,4 @@
-"""Paper that was gathered in time is taken afterwards, and a year that has ended stays readable."""
+"""Paper forms filled in on time are accepted after the deadline, and a past year stays readable."""
 
 from __future__ import annotations
 
@@ -40,16 +40,19 @@ def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: Wor
     surveys.homes(5)
     survey = surveys.drawn(world, 6)
     first, second = surveys.codes(survey)[:2]
-    how = {"number": survey.thread.number, "filled": FilledForm("60-74", {"q1": [1]}), "now": later(days=15)}
-    for door, by, words in (("web", ANONYMOUS, "本问卷已结束"), ("phone", world.clerk, "纸质表")):
-        with pytest.raises(Refusal, match=words):
-            answers.record_survey_answer(code=first, door=door, by=by, **how)
-    assert answers.record_survey_answer(code=first, door="paper", by=world.clerk, **how)
+    submission = {"number": survey.thread.number, "filled": FilledForm("60-74", {"q1": [1]}), "now": later(days=15)}
+    for door, by, message in (("web", ANONYMOUS, "本问卷已结束"), ("phone", world.clerk, "纸质表")):
+        with pytest.raises(Refusal, match=message):
+            answers.record_survey_answer(code=first, door=door, by=by, **submission)
+
+    assert answers.record_survey_answer(code=first, door="paper", by=world.clerk, **submission)
+
     office = signed_in("office-1", "office", world.street)
     assert "纸质问卷是否已全部收齐并录入" in office.get(f"/desk/survey/{survey.thread.number}/", {"do": "close"}).text
+
     lifecycle.close_survey(number=survey.thread.number, by=world.clerk, now=later(days=15))
     with pytest.raises(Refusal):
-        answers.record_survey_answer(code=second, door="paper", by=world.clerk, **how)
+        answers.record_survey_answer(code=second, door="paper", by=world.clerk, **submission)
 
 
 @pytest.mark.parametrize(("solved", "phase", "result"), [(True, "closed", "solved"), (False, "open", "not_solved")])
@@ -62,20 +65,24 @@ def test_a_judgement_written_in_time_counts_after_the_window(
     street.promised(number, later(hours=1))
     street.done(number, later(days=1))
     ring_everybody(later(days=1))
-    ends = Matter.objects.get().window_ends
-    evaluations.close_evaluation_windows(now=ends)
-    said = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
-    morning = ends + timedelta(hours=9)
-    for wrong in (
+
+    window_end = Matter.objects.get().window_ends
+    evaluations.close_evaluation_windows(now=window_end)
+
+    evaluation = {"voice": number, "heard": True, "solved": solved, "satisfied": 3, "by": world.callback}
+    morning = window_end + timedelta(hours=9)
+    for late_submission in (
         {"how": "phone", "now": morning},
-        {"how": "paper", "now": morning, "filled_on": to_local_date(ends) + timedelta(days=1)},
+        {"how": "paper", "now": morning, "filled_on": to_local_date(window_end) + timedelta(days=1)},
         {"how": "paper", "now": morning + timedelta(days=15)},
     ):
         with pytest.raises(Refusal):
-            evaluations.record_evaluation(**said, **wrong)
-    matter = evaluations.record_evaluation(how="paper", now=morning, **said)
-    first = matter.rounds.get(number=1)
-    assert (matter.phase, first.result, first.judged) == (phase, result, 1)
+            evaluations.record_evaluation(**evaluation, **late_submission)
+
+    matter = evaluations.record_evaluation(how="paper", now=morning, **evaluation)
+    first_round = matter.rounds.get(number=1)
+
+    assert (matter.phase, first_round.result, first_round.judged) == (phase, result, 1)
     assert not list(checks.run_integrity_checks())
 
 
@@ -84,12 +91,14 @@ def test_sign_ups_from_paper_join_the_draw_until_the_night(world: World) -> None
     *early, on_paper, walk_in, by_phone, next_day = neighbours(world.door, 7)
     course.sign(*early)
     course.close()
+
     sign_ups.sign_up_party(party=[on_paper], on_paper=True, **course.how(1, 20, world.worker))
     sign_ups.sign_up_party(party=[walk_in], **course.how(1, 20, world.worker))
     sign_ups.sign_up_party(party=[by_phone], on_paper=True, **course.how(1, 20, card(by_phone)))
     course.draw()
     sign_ups.sign_up_party(party=[next_day], on_paper=True, **course.how(2, 9, world.worker))
-    assert {row.person for row in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
+
+    assert {sign_up.person for sign_up in course.row.sign_ups.exclude(rank=None)} == {*early, on_paper}
     assert not list(checks.run_integrity_checks())
 
 
@@ -97,8 +106,9 @@ def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     time_machine.move_to(date(2028, 1, 2))
     browser = by_card(world.li)
-    now, then = (browser.get(reverse("my-year"), {"year": year}).text for year in ("", "2026"))
-    assert ("?year=2026" in now, "上门看望" in now, "上门看望" in then) == (True, False, True)
+    this_year, past_year = (browser.get(reverse("my-year"), {"year": year}).text for year in ("", "2026"))
+
+    assert ("?year=2026" in this_year, "上门看望" in this_year, "上门看望" in past_year) == (True, False, True)
     assert browser.post(reverse("timebank:certify"), {"year": "2026"}, follow=True).content.startswith(b"%PDF")
     assert "我的证明" in browser.get(reverse("my-year"), {"year": "2026"}).text
 
@@ -106,8 +116,9 @@ def test_last_year_stays_on_her_own_page_with_its_certificate(world: World, time
 def test_the_years_of_a_merged_record_stay_on_her_own_page(world: World, time_machine) -> None:
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     time_machine.move_to(date(2029, 1, 2))
-    kept = add_person(name="李二", place=world.door, by=SYSTEM, now=timezone.now())
-    merge_people(keep=kept, other=world.li, by=SYSTEM, now=timezone.now())
-    browser = by_card(kept)
+    surviving_person = add_person(name="李二", place=world.door, by=SYSTEM, now=timezone.now())
+    merge_people(keep=surviving_person, other=world.li, by=SYSTEM, now=timezone.now())
+    browser = by_card(surviving_person)
+
     assert "?year=2026" in browser.get(reverse("my-year")).text
     assert "上门看望" in browser.get(reverse("my-year"), {"year": "2026"}).text

@@ -36,9 +36,11 @@ def world() -> World:
 def test_the_hotline_is_named_until_a_telephone_is_entered(world, client, django_capture_on_commit_callbacks) -> None:
     Place.objects.update(phone="")
     worker = signed_in("gh-worker", "worker", world.gh)
+
     assert '打 政务服务热线 <span class="nowrap">12345' in client.get("/in/").text
     assert "打街道" not in worker.get("/desk/say/").text
     assert "12345" not in client.get("/open311/discovery.json").json()["contact"]
+
     with django_capture_on_commit_callbacks(execute=True):
         rename_place(place=world.street, name="百果街道", phone="0571-88000000", by=SYSTEM, now=timezone.now())
     assert "12345" not in client.get("/in/").text
@@ -46,9 +48,10 @@ def test_the_hotline_is_named_until_a_telephone_is_entered(world, client, django
 
 def test_a_page_about_a_community_gives_its_telephone(world: World, client: Client) -> None:
     Place.objects.filter(code="GH").update(phone="0571-88001234")
-    said = {"community": world.gh.pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
-    slip = client.post("/say/", said)["Location"]
-    for url in (slip, "/governance/GH/", "/nearby/?community=GH", "/news/board/?place=BG/GH/"):
+    fields = {"community": world.gh.pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
+    slip_url = client.post("/say/", fields)["Location"]
+
+    for url in (slip_url, "/governance/GH/", "/nearby/?community=GH", "/news/board/?place=BG/GH/"):
         assert "tel:00012345678" not in client.get(url).text, url
         assert "tel:057188001234" in client.get(url).text, url
     assert "tel:00012345678" in client.get("/governance/YX/").text
@@ -61,6 +64,7 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     street_map.facility("market", "老菜场", 0, key="list", starts_on=day)
     street_map.facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
     street_map.facility("canteen", "新食堂", 0, starts_on=day)
+
     assert [row.name for row in list_facility_changes(today - timedelta(days=9), today)] == ["新食堂"]
     assert [
         piece.title for piece in news.list_facility_news_pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))
@@ -70,8 +74,10 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
 def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
     disable_optional_features(street=world.street, now=timezone.now())
     office = signed_in("office-1", "office", world.street)
+
     assert "2000年" not in office.get("/desk/rules/").text + office.get("/desk/rules/danger/").text
     assert "待上会" not in office.get("/office/").text
+
     month = office.get("/office/month/2020-01/").text
     assert ("0 仅表示未登记" in month, "召开会议0次" in month) == (True, False)
     assert "data-purpose" in office.get("/desk/matters/?state=running").text
@@ -81,10 +87,12 @@ def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:
 def test_nothing_is_overdue_on_the_first_day_with_every_practice_on(world: World) -> None:
     now = timezone.now()
     disable_optional_features(street=world.street, now=now)
-    for one in list_switchable_features():
-        if not one.always:
-            switch_feature(code=one.code, place=world.street, on=True, by=SYSTEM, now=now)
+    for feature in list_switchable_features():
+        if not feature.always:
+            switch_feature(code=feature.code, place=world.street, on=True, by=SYSTEM, now=now)
+
     grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/"))
     tasks = records_tasks.list_open_tasks(Viewer(ref="login:1", grants=grants), now=now)
+
     assert "governance.appraisal" in {task.kind.name for task in tasks}
     assert [(task.kind.name, task.due) for task in tasks if task.due < to_local_date(now)] == []

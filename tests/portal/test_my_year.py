@@ -1,4 +1,4 @@
-"""The members' page: duties, learning, service and meetings of one person, for her own eyes."""
+"""A resident's private yearly summary: duties, learning, service and meetings."""
 
 from __future__ import annotations
 
@@ -20,9 +20,11 @@ def test_her_year_is_what_was_written_down_about_her_and_about_nobody_else() -> 
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
-    hers = build_resident_yearly_summary(world.li, later(days=5).date())
+    summary = build_resident_yearly_summary(world.li, later(days=5).date())
     today = date(2026, 3, 7)
-    assert hers["service"] == [("上门看望", 1, 120)]
-    assert [row.group for row in hers["groups"]] == [team]
-    other = build_resident_yearly_summary(world.wang, today)
-    assert not any(other[part] for part in ("service", "groups", "duties", "party", "meetings", "homes"))
+
+    assert summary["service"] == [("上门看望", 1, 120)]
+    assert [membership.group for membership in summary["groups"]] == [team]
+
+    other_summary = build_resident_yearly_summary(world.wang, today)
+    assert not any(other_summary[part] for part in ("service", "groups", "duties", "party", "meetings", "homes"))

@@ -29,8 +29,9 @@ def titles(viewer: Viewer) -> dict[str, list[str]]:
 def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
     kinds = [kind.name for kind in tasks.list_task_types()]
     assert [entry.url_name for entry in menu.list_menu_entries() if not reverse_url_or_empty(entry.url_name)] == []
-    starts = [start for entry in menu.list_menu_entries() for start in entry.tasks]
-    assert [start for start in starts if not any(kind.startswith(start) for kind in kinds)] == []
+
+    prefixes = [prefix for entry in menu.list_menu_entries() for prefix in entry.tasks]
+    assert [prefix for prefix in prefixes if not any(kind.startswith(prefix) for kind in kinds)] == []
 
 
 def test_only_what_the_viewer_may_open_and_no_empty_group() -> None:
@@ -57,13 +58,15 @@ def test_only_what_the_viewer_may_open_and_no_empty_group() -> None:
 def test_a_page_belongs_to_one_entry_whose_group_is_open(path: str, current: list[str], opened: list[str]) -> None:
     viewer = holder("voice.read", "voice.record", "people.read", "care.work", "care.confirm")
     sections = build_staff_menu(viewer, path).sections
-    assert [str(item.entry.title) for one in sections for item in one.items if item.here] == current
-    assert [str(one.title) for one in sections if one.open] == opened
+
+    assert [str(item.entry.title) for section in sections for item in section.items if item.here] == current
+    assert [str(section.title) for section in sections if section.open] == opened
 
 
 def test_a_task_counts_for_the_entry_that_names_it_best_and_once_in_its_group() -> None:
     sections = build_staff_menu(holder("voice.read", "people.edit", "care.work", "care.confirm"), "").sections
     kinds = ["care.visit", "care.visit", "care.confirm", "notifications.tell", "election.next"]
+
     assert count_tasks_by_menu_entry(sections, kinds) == {
         "desk": 5,
         "notifications:waiting": 1,
@@ -80,6 +83,7 @@ def test_every_entry_opens_and_a_phone_reaches_it_without_a_script(role: str) ->
     client = signed_in("office-1", role, world.build().street)
     page = lxml.html.fromstring(client.get("/desk/menu/").text)
     sidebar = page.xpath("//details[@class='group']//a/@href")
+
     assert len(sidebar) >= 3
     assert page.xpath("//*[contains(@class, 'directory')]//a/@href") == sidebar
     assert page.xpath("//nav[@class='bar']/a/@href")[-1] == "/desk/menu/"

@@ -37,20 +37,25 @@ def address(key: str = "GH:committee") -> str:
 
 def test_an_office_is_given_once_ended_and_given_again(town: world.World, secretary: Client) -> None:
     person = add_person(name="钱月琴", place=town.gh, by=SYSTEM, now=world.NOON)
+
     assert secretary.post(address(), TERM).status_code == 302
     assert "已担任委员" in secretary.post(address(), TERM).text
+
     office = Office.objects.get(person=person)
-    end = f"/desk/offices/{office.uuid}/end/"
-    assert "只能结束" in secretary.post(end, {"mistaken": "1"}).text
-    assert "须晚于开始日期" in secretary.post(end, {"on": "2020-01-01"}).text
-    secretary.post(end, {"on": "2023-05-01"})
+    end_url = f"/desk/offices/{office.uuid}/end/"
+    assert "只能结束" in secretary.post(end_url, {"mistaken": "1"}).text
+    assert "须晚于开始日期" in secretary.post(end_url, {"on": "2020-01-01"}).text
+
+    secretary.post(end_url, {"on": "2023-05-01"})
     assert Office.objects.get(person=person).ends_on == date(2023, 5, 1)
     assert secretary.post(address(), {**TERM, "starts_on": "2023-05-01"}).status_code == 302
 
 
 def test_an_unknown_name_needs_a_tick_and_a_mistake_can_be_removed(secretary: Client) -> None:
     term = {**TERM, "starts_on": to_local_date(timezone.now())}
+
     assert secretary.post(address(), term).status_code == 422
+
     secretary.post(address(), {**term, "outsider": "on"})
     office = Office.objects.get(holder_name="钱月琴", person=None)
     secretary.post(f"/desk/offices/{office.uuid}/end/", {"mistaken": "1"})

@@ -37,18 +37,18 @@ JS = {
 
 def too_new(text: str, table: dict[str, str]) -> list[str]:
     return [
-        f"{name}: {text[max(0, found.start() - 40) : found.end() + 20]}"
+        f"{name}: {text[max(0, match.start() - 40) : match.end() + 20]}"
         for name, pattern in table.items()
-        for found in re.finditer(pattern, text)
+        for match in re.finditer(pattern, text)
     ]
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("file", sorted(PACKAGE.glob("**/static/**/*.css")), ids=lambda file: file.name)
 def test_served_style_sheet_is_readable(file: Path, client: Client) -> None:
-    served = client.get("/static/" + file.as_posix().rpartition("/static/")[2])
-    assert served.status_code == 200
-    assert not too_new(served.getvalue().decode(), CSS)
+    response = client.get("/static/" + file.as_posix().rpartition("/static/")[2])
+    assert response.status_code == 200
+    assert not too_new(response.getvalue().decode(), CSS)
 
 
 @pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.js")), ids=lambda file: file.name)

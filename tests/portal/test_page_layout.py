@@ -1,4 +1,4 @@
-"""What stands round every page."""
+"""The frame of every page: telephone number, navigation and sign-out."""
 
 from __future__ import annotations
 
@@ -67,6 +67,7 @@ def test_door_without_a_page_is_not_shown() -> None:
 def test_where_one_is_is_marked_once() -> None:
     at_home = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/")]
     assert at_home == [True, False, False]
+
     at_matters = [link.here for link in context_processors.build_nav_links(context_processors.TABS, "/matters/")]
     assert at_matters == [False, False, True]
 
@@ -74,17 +75,20 @@ def test_where_one_is_is_marked_once() -> None:
 def test_a_worker_sits_where_her_grant_is() -> None:
     world.build()
     place = Place.objects.get(path="BG/GH/")
+
     assert context_processors._get_workplace_name(Viewer(grants=(Grant("voice.read", place.path),))) == place.name
     assert context_processors._get_workplace_name(Viewer()) == "百果街道"
 
 
 def test_the_way_out_is_on_every_page_of_somebody_who_is_in(client: Client) -> None:
     town = world.build()
-    out = reverse("access:sign_out")
-    assert out not in client.get("/privacy/").content.decode()
-    inside = signed_in("gh-worker", "worker", town.gh)
-    page = inside.get("/privacy/").content.decode()
-    assert f'action="{out}"' in page
+    sign_out_url = reverse("access:sign_out")
+
+    assert sign_out_url not in client.get("/privacy/").content.decode()
+
+    worker = signed_in("gh-worker", "worker", town.gh)
+    page = worker.get("/privacy/").content.decode()
+    assert f'action="{sign_out_url}"' in page
     assert "csrfmiddlewaretoken" in page
 
 
@@ -101,7 +105,8 @@ def test_marks_follow_the_language(language: str, mark: str, listed: str) -> Non
 def test_from_a_page_for_everybody_the_way_back_to_ones_work(
     client: Client, name: str, role: str | None, desk: str
 ) -> None:
-    back = f'<a href="{desk}">进入工作台</a>'
+    desk_link = f'<a href="{desk}">进入工作台</a>'
     place = world.build().gh
-    assert back in signed_in(name, role, place).get("/matters/").content.decode()
+
+    assert desk_link in signed_in(name, role, place).get("/matters/").content.decode()
     assert "进入工作台" not in client.get("/matters/").content.decode()

@@ -1,4 +1,4 @@
-"""Whatever a resident can send from a phone, a worker can do for her at the counter, and a paper form says it."""
+"""Whatever a resident can send from a phone, a worker can enter at the counter, and there is a paper form for it."""
 
 from __future__ import annotations
 
@@ -38,15 +38,21 @@ def test_every_way_of_sending_something_has_a_counter_and_a_paper_or_is_done_by_
 
 @pytest.mark.parametrize("name", sorted(OFFLINE_EQUIVALENTS))
 def test_a_worker_can_do_it_and_it_can_be_printed(name: str, db: None) -> None:
-    door = OFFLINE_EQUIVALENTS[name]
-    counter = PAGES[door.counter]
-    is_shared = door.counter in OFFLINE_EQUIVALENTS and OFFLINE_EQUIVALENTS[door.counter].counter == door.counter
+    equivalent = OFFLINE_EQUIVALENTS[name]
+    counter = PAGES[equivalent.counter]
+    is_shared = (
+        equivalent.counter in OFFLINE_EQUIVALENTS
+        and OFFLINE_EQUIVALENTS[equivalent.counter].counter == equivalent.counter
+    )
+
     assert counter.verb or is_shared, "a counter is for whoever holds a verb, or serves residents and workers alike"
     assert "POST" in counter.methods
-    if door.printed:
-        assert "GET" in PAGES[door.printed].methods
+
+    if equivalent.printed:
+        assert "GET" in PAGES[equivalent.printed].methods
         return
-    assert door.paper in FORMS
-    printed = Client().get(f"/paper/{door.paper}.pdf")
-    assert printed.status_code == 200
-    assert printed.content.startswith(b"%PDF-")
+    assert equivalent.paper in FORMS
+
+    response = Client().get(f"/paper/{equivalent.paper}.pdf")
+    assert response.status_code == 200
+    assert response.content.startswith(b"%PDF-")

@@ -43,12 +43,14 @@ def world(db: None) -> World:
     for code in "56":
         house = {"name": f"{code} 幢", "name_key": f"{code}幢", "path": f"{town.gh.path}{code}/"}
         Place.objects.create(kind="building", code=code, parent=town.gh, **house)
-    for name, written, phone in PEOPLE:
-        home = get_or_create_door(community=town.gh, text=written, by=town.worker, now=now)
+
+    for name, door_text, phone in PEOPLE:
+        home = get_or_create_door(community=town.gh, text=door_text, by=town.worker, now=now)
         person = Person.objects.create(
             name=name, name_key=build_name_key(name), phone=phone, place=home, place_path=home.path, added_at=now
         )
         search.index_person(person)
+
     Person.objects.filter(name="何秀英").update(sex="female")
     return town
 
@@ -61,12 +63,14 @@ def worker(world: World) -> Client:
 class Preview:
     """The page after the first press, as a browser would send it again."""
 
-    def __init__(self, client: Client, url: str, text: str, **more: str) -> None:
+    def __init__(self, client: Client, url: str, text: str, **extra_fields: str) -> None:
         self.client = client
         self.url = url
-        answer = client.post(url, {"text": text, **more})
-        assert answer.status_code == 200, answer.content.decode()
-        self.form = lxml.html.fromstring(answer.content.decode()).xpath("//main//form[@method='post']")[0]
+        response = client.post(url, {"text": text, **extra_fields})
+
+        assert response.status_code == 200, response.content.decode()
+
+        self.form = lxml.html.fromstring(response.content.decode()).xpath("//main//form[@method='post']")[0]
 
     def read_answers(self) -> list[str]:
         return [
@@ -88,7 +92,7 @@ def paste_url(course: Class) -> str:
 
 
 def list_names(course: Class) -> list[str]:
-    return [row.who for row in course.row.sign_ups.exclude(state="gone").order_by("pk")]
+    return [sign_up.who for sign_up in course.row.sign_ups.exclude(state="gone").order_by("pk")]
 
 
 @pytest.mark.parametrize(
@@ -124,8 +128,8 @@ def list_names(course: Class) -> list[str]:
     ],
 )
 def test_a_resident_is_preselected_only_where_nothing_speaks_against_her(world: World, worker: Client, line, answer):
-    (shown,) = Preview(worker, paste_url(Class(world.gh)), f"#接龙\n1. {line}").read_answers()
-    assert shown.startswith(answer)
+    (preselected,) = Preview(worker, paste_url(Class(world.gh)), f"#接龙\n1. {line}").read_answers()
+    assert preselected.startswith(answer)
 
 
 def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world: World, worker: Client) -> None:
@@ -133,22 +137,23 @@ def test_a_list_is_taken_in_its_order_and_a_grown_one_adds_only_new_lines(world:
     preview = Preview(worker, paste_url(course), "#接龙\n1. 马兰 13700000009 2人\n2. 何阿姨 5幢302\n3. 高明")
     assert list_names(course) == []
     assert preview.send().status_code == 422, "line 2 is a question"
+
     for _press in range(2):
         assert preview.send(who1=preview.find_option("who1", "何秀英")).status_code == 302
     assert list_names(course) == ["马兰", "马兰的同行人1", "何秀英", "高明"]
     assert Person.with_guests.get(name="马兰", guest=True).phone == "13700000009"
 
-    grown = "#接龙\n1. 马兰 13700000009 2人\n2. 高明\n3. 孙小梅\n4. 罗建国"
-    preview = Preview(worker, paste_url(course), grown)
+    grown_text = "#接龙\n1. 马兰 13700000009 2人\n2. 高明\n3. 孙小梅\n4. 罗建国"
+    preview = Preview(worker, paste_url(course), grown_text)
     assert len(preview.read_answers()) == 2
     assert "取消 何秀英 的报名" in preview.form.text_content()
     assert preview.send(rest_as_guests="on").status_code == 302
     assert list_names(course) == ["马兰", "马兰的同行人1", "何秀英", "高明", "孙小梅", "罗建国"]
     assert course.row.sign_ups.get(person__name="孙小梅").person.guest
 
-    preview = Preview(worker, paste_url(course), grown)
-    (tick,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
-    preview.send(**{tick: "on"})
+    preview = Preview(worker, paste_url(course), grown_text)
+    (remove_field,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
+    preview.send(**{remove_field: "on"})
     assert "何秀英" not in list_names(course)
     assert list(checks.run_integrity_checks()) == []
 
@@ -158,7 +163,9 @@ def test_who_left_at_the_counter_is_not_signed_up_again_by_her_old_line(world: W
     Preview(worker, paste_url(course), "1. 高明").send()
     sign_ups.cancel_sign_up(code=course.row.sign_ups.get().code, **course.how())
     preview = Preview(worker, paste_url(course), "1. 高明\n2. 何秀英\n3. 何秀英 5-302")
+
     assert preview.read_answers()[1] == "不加入"
+
     preview.send()
     assert list_names(course) == ["何秀英"]
 
@@ -168,38 +175,49 @@ def test_a_title_must_fit_the_recorded_sex(world: World, worker: Client, sex: st
     Person.objects.filter(name="何秀英").update(sex=sex)
     text = "1. 何叔叔 5幢302 13900000001\n2. 何阿姨 5幢302 13900000001"
     answers = Preview(worker, paste_url(Class(world.gh)), text).read_answers()
+
     assert [answer[:6] for answer in answers] == ["请选择", aunt]
 
 
 def test_everybody_on_a_shared_line_is_signed_up_by_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, paste_url(course), "1. 高明 马兰\n2. 李四、王五\n3. 赵六和何秀英")
-    chosen = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
-    assert preview.send(rest_as_guests="on", **chosen).status_code == 302
+    choices = {"who0": preview.find_option("who0", "全部加入：高明、马兰"), "who2": preview.find_option("who2", "居民")}
+
+    assert preview.send(rest_as_guests="on", **choices).status_code == 302
     assert list_names(course) == ["高明", "马兰", "李四", "王五", "何秀英", "赵六"]
-    assert [row.who for row in course.row.sign_ups.order_by("pk") if not row.person.guest] == ["高明", "何秀英"]
+    assert [sign_up.who for sign_up in course.row.sign_ups.order_by("pk") if not sign_up.person.guest] == [
+        "高明",
+        "何秀英",
+    ]
 
 
 def test_an_edited_line_keeps_its_place_unless_it_means_other_people(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     Preview(worker, paste_url(course), "1. 马兰\n2. 高明\n3. 李四\n4. 何秀英 5-302").send()
-    edited = "1. 马兰 13700000009\n2. 高明🌹 6-202\n3. 李四 2人\n4. 罗建国 5-302"
-    preview = Preview(worker, paste_url(course), edited)
+    edited_text = "1. 马兰 13700000009\n2. 高明🌹 6-202\n3. 李四 2人\n4. 罗建国 5-302"
+    preview = Preview(worker, paste_url(course), edited_text)
+
     assert [answer[:6] for answer in preview.read_answers()] == ["请选择", "居民：罗建国"]
-    ticks = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
-    assert len(ticks) == 2
-    preview.send(who2="guest", **{ticks[0]: "on"})
+
+    remove_fields = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
+    assert len(remove_fields) == 2
+
+    preview.send(who2="guest", **{remove_fields[0]: "on"})
     assert list_names(course) == ["马兰", "高明", "何秀英", "李四", "李四的同行人1", "罗建国"]
 
 
 def test_a_line_that_was_left_out_stays_out_of_that_list_until_the_worker_takes_it(world: World, worker: Client):
     course = Class(world.gh)
     Preview(worker, paste_url(course), "1. 马兰\n2. 高明").send(who0="skip")
+
     assert Preview(worker, paste_url(Class(world.gh)), "1. 马兰").read_answers() == ["来宾：马兰"]
-    grown = "1. 马兰\n2. 高明\n3. 何秀英"
-    Preview(worker, paste_url(course), grown).send()
+
+    grown_text = "1. 马兰\n2. 高明\n3. 何秀英"
+    Preview(worker, paste_url(course), grown_text).send()
     assert list_names(course) == ["高明", "何秀英"]
-    Preview(worker, paste_url(course), grown).send(who0="guest")
+
+    Preview(worker, paste_url(course), grown_text).send(who0="guest")
     assert list_names(course) == ["高明", "何秀英", "马兰"]
 
 
@@ -208,9 +226,11 @@ def test_who_adds_a_line_to_excuse_herself_can_be_taken_off(world: World, worker
     text = "1. 何秀英\n2. 罗建国"
     Preview(worker, paste_url(course), text).send()
     preview = Preview(worker, paste_url(course), f"{text}\n3. 何秀英 5-302 请假")
-    (tick,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
-    assert preview.send(who2="skip", **{tick: "on"}).status_code == 302
+    (remove_field,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
+
+    assert preview.send(who2="skip", **{remove_field: "on"}).status_code == 302
     assert list_names(course) == ["罗建国"]
+
     Preview(worker, paste_url(course), f"{text}\n3. 何秀英 5-302 请假\n4. 高明").send()
     assert list_names(course) == ["罗建国", "高明"]
 
@@ -229,9 +249,10 @@ def test_answers_do_not_apply_to_a_text_that_was_edited_after_the_preview(world:
 
 def test_helpers_beyond_those_wanted_are_named_and_the_others_stay(world: World, worker: Client) -> None:
     course = Class(world.gh, helpers=2)
-    answer = Preview(worker, f"/desk/activities/{course.number}/1/paste/", "1. 高明\n2. 马兰\n3. 何秀英").send()
+    response = Preview(worker, f"/desk/activities/{course.number}/1/paste/", "1. 高明\n2. 马兰\n3. 何秀英").send()
+
     assert list_names(course) == ["高明", "马兰"]
-    assert "何秀英：该场次志愿者已招满" in answer.content.decode()
+    assert "何秀英：该场次志愿者已招满" in response.content.decode()
 
 
 def test_another_communitys_worker_gets_no_page(world: World) -> None:
@@ -240,8 +261,8 @@ def test_another_communitys_worker_gets_no_page(world: World) -> None:
 
 
 def open_meeting(world: World, procedure: str) -> Meeting:
-    how = {"place": world.gh, "convenor": world.committee, "by": SYSTEM, "now": timezone.now()}
-    return meetings.create_meeting(procedure=procedure, title="停车", **how)
+    common = {"place": world.gh, "convenor": world.committee, "by": SYSTEM, "now": timezone.now()}
+    return meetings.create_meeting(procedure=procedure, title="停车", **common)
 
 
 def test_a_talk_takes_a_list_and_an_assembly_without_a_roll_does_not(world: World) -> None:
@@ -251,41 +272,45 @@ def test_a_talk_takes_a_list_and_an_assembly_without_a_roll_does_not(world: Worl
     Preview(worker, f"/desk/meetings/{talk.thread.number}/roll/paste/", "1. 高明+1\n2. 孙小梅").send(
         rest_as_guests="on"
     )
-    assert [(row.name, row.capacity, row.person.guest) for row in talk.roll.order_by("pk")] == [
+
+    assert [(attendee.name, attendee.capacity, attendee.person.guest) for attendee in talk.roll.order_by("pk")] == [
         ("高明", "resident", False),
         ("高明的同行人1", "guest", True),
         ("孙小梅", "guest", True),
     ]
-    answer = worker.get(f"/desk/meetings/{assembly.thread.number}/roll/paste/", follow=True)
-    assert "请先登记应到名单" in answer.content.decode()
+
+    response = worker.get(f"/desk/meetings/{assembly.thread.number}/roll/paste/", follow=True)
+    assert "请先登记应到名单" in response.content.decode()
     assert list(checks.run_integrity_checks()) == []
 
 
 def test_only_ticked_messages_are_stored_with_speaker_time_and_screenshot(world: World, worker: Client) -> None:
     day = (timezone.now() - timedelta(days=2)).astimezone(ZONE).date()
-    said = [
+    chat_messages = [
         ("何秀英", "09:12", "楼道灯坏了"),
         ("何秀英", "09:13", "三天了"),
         ("小李", "09:20", "早上好"),
         ("老张", "21:00", "垃圾没人收"),
     ]
-    text = "\n\n".join(f"{name}\n{day} {clock}\n{words}" for name, clock, words in said)
+    text = "\n\n".join(f"{name}\n{day} {clock}\n{words}" for name, clock, words in chat_messages)
     preview = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
     assert preview.send().status_code == 422, "nothing is ticked"
+
     for _press in range(2):
         screenshot = io.BytesIO(photo())
         screenshot.name = "截图.jpg"
         assert preview.send(take0="on", join1="on", take3="on", photos=screenshot).status_code == 302
-    rows = list(Voice.objects.order_by("pk"))
-    assert [(row.speaker, row.speaker_name, row.words.text, row.channel) for row in rows] == [
+
+    voices = list(Voice.objects.order_by("pk"))
+    assert [(voice.speaker, voice.speaker_name, voice.words.text, voice.channel) for voice in voices] == [
         (None, "何秀英", "楼道灯坏了\n三天了", "group"),
         (None, "老张", "垃圾没人收", "group"),
     ]
-    assert f"{rows[1].heard_at.astimezone(ZONE):%Y-%m-%d %H:%M}" == f"{day} 21:00"
-    assert Attachment.objects.filter(thread=rows[0].thread).count() == 1
+    assert f"{voices[1].heard_at.astimezone(ZONE):%Y-%m-%d %H:%M}" == f"{day} 21:00"
+    assert Attachment.objects.filter(thread=voices[0].thread).count() == 1
     assert not Sealed.objects.filter(text__contains="早上好").exists()
 
-    again = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
-    assert f"已登记：{rows[0].thread.number}" in again.form.text_content()
-    again.send(take1="on", person1=again.find_option("person1", "何秀英"))
+    second_preview = Preview(worker, "/desk/say/chat/", text, community=world.gh.path)
+    assert f"已登记：{voices[0].thread.number}" in second_preview.form.text_content()
+    second_preview.send(take1="on", person1=second_preview.find_option("person1", "何秀英"))
     assert Voice.objects.latest("pk").speaker.name == "何秀英"

@@ -57,6 +57,7 @@ def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
         kind.name for kind in records_tasks.list_task_types()
     ]
     names += [f"search.{source.code}" for source in (*FOR_ALL, *FOR_STAFF)]
+
     assert [name for name in names if find_owning_feature(name) is None] == [], (
         "name it in portal/practices/catalogue.py"
     )
@@ -65,14 +66,17 @@ def test_every_menu_entry_task_kind_and_search_section_has_a_practice() -> None:
 def test_a_community_overrides_the_street_until_the_street_is_switched(town: world.World) -> None:
     disable_optional_features(street=town.street, now=timezone.now())
     switch("election", town.gh, on=True)
-    found = state.get_feature_switches()
-    assert [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/NEW/")] == [
+    switches = state.get_feature_switches()
+
+    assert [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, "BG/NEW/")] == [
         "basics",
         "notices",
         "rounds",
     ]
-    on = [one.code for one in list_switchable_features() if found.is_on(one.code, "BG/GH/3/")]
-    assert on == ["basics", "notices", "rounds", "meetings", "election"]
+
+    enabled_codes = [feature.code for feature in list_switchable_features() if switches.is_on(feature.code, "BG/GH/3/")]
+    assert enabled_codes == ["basics", "notices", "rounds", "meetings", "election"]
+
     switch("meetings", town.street, on=False)
     assert not state.get_feature_switches().is_on_within("election", "")
     assert list(checks.run_integrity_checks()) == []
@@ -90,23 +94,37 @@ def test_the_menu_shows_what_is_on_in_any_of_her_communities(town: world.World) 
 
 def test_reminders_go_and_urgent_or_promised_tasks_stay(town: world.World) -> None:
     secretary = Viewer(ref="login:x", grants=(Grant("meeting.call", "BG/GH/"),))
+
     assert "governance.delegates" in {
         task.kind.name for task in records_tasks.list_open_tasks(secretary, now=timezone.now())
     }
+
     switch("governance", town.gh, on=False)
     assert records_tasks.list_open_tasks(secretary, now=timezone.now()) == []
-    lasting = {kind.name for kind in records_tasks.list_task_types() if records_tasks.is_always_listed_task(kind)}
-    assert lasting >= {"care.danger", "reporting.report", "people.request", "sharing.late", "governance.demanded"}
+
+    always_listed_kinds = {
+        kind.name for kind in records_tasks.list_task_types() if records_tasks.is_always_listed_task(kind)
+    }
+    assert always_listed_kinds >= {
+        "care.danger",
+        "reporting.report",
+        "people.request",
+        "sharing.late",
+        "governance.demanded",
+    }
 
 
 def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
     client = sign_in_as("secretary", town.gh)
+
     assert "召开代表会议" in client.get("/desk/practices/?practice=meetings&do=off").text
     assert client.get("/desk/practices/?practice=sharing&do=off").status_code == 200
     for query in ("place=BG&practice=care", "place=YX&practice=care", "practice=basics", "practice=none"):
         assert client.post(f"/desk/practices/?{query}", {"do": "off"}).status_code == 404
+
     for _press in range(2):
         assert client.post("/desk/practices/?practice=care", {"do": "off"}).status_code == 302
+
     assert Entry.objects.filter(verb="practices.off").count() == 1
     assert "“结对帮扶”未启用" in client.get("/desk/care/").text
     assert "”未启用" not in sign_in_as("worker", town.yx).get("/desk/care/").text
@@ -119,11 +137,12 @@ def test_another_process_sees_a_change_at_once_and_asks_only_then(
 ) -> None:
     monkeypatch.setattr(state, "_read_feature_switch_version", READ_VERSION)
     state.get_feature_switches()
-    with statements() as sent:
+    with statements() as queries:
         assert state.get_feature_switches().is_on("care", "BG/GH/")
-    assert sent == []
-    with monkeypatch.context() as elsewhere:
-        elsewhere.setattr(state, "_memory", state._SwitchCache())
+    assert queries == []
+
+    with monkeypatch.context() as other_process:
+        other_process.setattr(state, "_memory", state._SwitchCache())
         switch("care", town.street, on=False)
     assert not state.get_feature_switches().is_on("care", "BG/GH/")
 
@@ -142,10 +161,13 @@ def test_with_everything_off_no_page_links_into_a_practice(town: world.World, ro
         return {link for link in links if link.endswith("/") and not link.startswith(("/size/", "/language/"))}
 
     pages |= {link for page in pages for link in find_links(page)}
-    offers = state.get_feature_switches().is_url_enabled
+    is_enabled = state.get_feature_switches().is_url_enabled
     assert len(pages) > 10
-    astray = [f"{page} {link}" for page in sorted(pages) for link in find_links(page) if not offers(link, SYSTEM)]
-    assert not astray, "\n".join(astray)
+
+    stray_links = [
+        f"{page} {link}" for page in sorted(pages) for link in find_links(page) if not is_enabled(link, SYSTEM)
+    ]
+    assert not stray_links, "\n".join(stray_links)
 
 
 @pytest.mark.parametrize("day", ["2027-01-01", "2027-04-01", "2027-06-30", "2027-12-31", "2028-02-29"])
@@ -153,13 +175,17 @@ def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
     now = datetime.fromisoformat(day).replace(hour=2, tzinfo=UTC)
     create_or_reset_admin(name="周敏", username="steward", street_name="百果街道", code="BG", now=now)
     street = Place.objects.get()
+
     assert not state.get_feature_switches().is_on_within("care", "")
+
     for kind, code in (("community", "GH"), ("village", "HT")):
         home = add_place(parent=street, kind=kind, code=code, name=code, by=SYSTEM, now=now)
         add_person(name="王小宝", place=home, birth_year=2020, by=SYSTEM, now=now)
+
     for practice in list_switchable_features():
         if not practice.always:
             switch_feature(code=practice.code, place=street, on=True, by=SYSTEM, now=now)
+
     grants = tuple(Grant(verb, path) for verb in PERMISSIONS for path in ("BG/", "BG/GH/", "BG/HT/"))
     tasks = records_tasks.list_open_tasks(Viewer(ref="login:x", grants=grants), now=now)
     assert "governance.assembly" in {task.kind.name for task in tasks}
@@ -169,9 +195,9 @@ def test_nothing_is_overdue_on_the_first_day(day: str) -> None:
 @records_tasks._KINDS.override(clear=True)
 def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -> None:
     def build_kind(name: str) -> records_tasks.TaskType:
-        rows = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
+        places = Place.objects.filter(path__in=["BG/GH/", "BG/YX/"])
         return records_tasks.TaskType(
-            name, "", "", lambda *_: rows, Value(date(2026, 1, 5)), "code", "code", str, place="path"
+            name, "", "", lambda *_: places, Value(date(2026, 1, 5)), "code", "code", str, place="path"
         )
 
     def switch_on_day(place: Place, month: int, *, on: bool) -> None:
@@ -182,17 +208,21 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -
         return sorted((task.kind.name, task.key, str(task.due)) for task in tasks)
 
     records_tasks.register(build_kind("care.assess"), build_kind("care.ask"))
-    promised = [("care.ask", "GH", "2026-01-05"), ("care.ask", "YX", "2026-01-05")]
+    promised_tasks = [("care.ask", "GH", "2026-01-05"), ("care.ask", "YX", "2026-01-05")]
+
     switch_on_day(town.street, 3, on=False)
-    assert list_due() == promised
+    assert list_due() == promised_tasks
+
     switch_on_day(town.gh, 4, on=True)
-    assert list_due() == [*promised, ("care.assess", "GH", "2026-04-01")]
+    assert list_due() == [*promised_tasks, ("care.assess", "GH", "2026-04-01")]
+
     switch_on_day(town.street, 6, on=True)
-    assert list_due() == [*promised, ("care.assess", "GH", "2026-04-01"), ("care.assess", "YX", "2026-06-01")]
+    assert list_due() == [*promised_tasks, ("care.assess", "GH", "2026-04-01"), ("care.assess", "YX", "2026-06-01")]
 
 
 def test_a_regular_meeting_is_not_owed_for_periods_before_the_switch() -> None:
     last = date(2025, 2, 10)
     today = date(2027, 5, 20)
+
     assert compute_next_meeting_deadline(last, 3, today) == date(2025, 6, 30)
     assert compute_next_meeting_deadline(last, 3, today, since=today) == date(2027, 6, 30)

@@ -15,10 +15,10 @@ pytestmark = pytest.mark.django_db
 
 @pytest.mark.parametrize("size", ["m", "l", "xl"])
 def test_size_is_remembered_and_leads_back(client: Client, size: str) -> None:
-    answer = client.get(f"/size/{size}/", {"next": "/gallery/?q=路灯"})
-    assert (answer.status_code, unquote(answer.headers["Location"])) == (302, "/gallery/?q=路灯")
-    assert answer.cookies["size"].value == size
-    assert "no-store" in answer.headers["Cache-Control"]
+    response = client.get(f"/size/{size}/", {"next": "/gallery/?q=路灯"})
+    assert (response.status_code, unquote(response.headers["Location"])) == (302, "/gallery/?q=路灯")
+    assert response.cookies["size"].value == size
+    assert "no-store" in response.headers["Cache-Control"]
     assert f'data-size="{size}"' in client.get("/gallery/").content.decode()
 
 
@@ -29,6 +29,7 @@ def test_nobody_is_sent_elsewhere(client: Client, there: str) -> None:
 
 def test_size_that_does_not_exist_is_no_page(client: Client) -> None:
     assert client.get("/size/xxl/").status_code == 404
+
     client.cookies["size"] = 'm" onload="x'
     assert 'data-size="m"' in client.get("/gallery/").content.decode()
 
@@ -50,24 +51,29 @@ def test_size_that_does_not_exist_is_no_page(client: Client) -> None:
 def test_the_browser_decides_until_she_chooses(client: Client, asked: str, chosen: str, spoken: str) -> None:
     if chosen:
         client.get(f"/language/{chosen}/")
-    answer = client.get("/privacy/", headers={"Accept-Language": asked})
-    assert f'<html lang="{spoken}"' in answer.text.lower()
-    assert answer.headers["Content-Language"] == spoken
-    assert {"Cookie", "Accept-Language"} <= set(answer.headers["Vary"].split(", "))
+    response = client.get("/privacy/", headers={"Accept-Language": asked})
+
+    assert f'<html lang="{spoken}"' in response.text.lower()
+    assert response.headers["Content-Language"] == spoken
+    assert {"Cookie", "Accept-Language"} <= set(response.headers["Vary"].split(", "))
 
 
 def test_a_cached_page_is_not_served_in_another_language(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     cache.clear()
+
     assert "Track and rate" in Client().get("/", headers={"Accept-Language": "en"}).text
     assert "查进度、作评价" in Client().get("/").text
+
     cache.clear()
 
 
 def test_english_on_request_and_back(client: Client) -> None:
     client.get("/language/en/", {"next": "/gallery/"})
-    answer = client.get("/gallery/")
-    assert '<html lang="en"' in answer.content.decode()
-    assert answer.headers["Content-Language"] == "en"
+    response = client.get("/gallery/")
+
+    assert '<html lang="en"' in response.content.decode()
+    assert response.headers["Content-Language"] == "en"
+
     client.get("/language/zh-hans/")
     assert '<html lang="zh-Hans"' in client.get("/gallery/").content.decode()

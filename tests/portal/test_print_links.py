@@ -1,4 +1,4 @@
-"""Paper opens beside the page, never in its place."""
+"""Links to printable documents open in a new tab."""
 
 from __future__ import annotations
 
@@ -24,6 +24,7 @@ def test_every_link_that_prints_has_a_tab_of_its_own() -> None:
         for link in LINK.findall(path.read_text(encoding="utf-8"))
         if PRINTS.search(link) and not NO_PAPER.search(link)
     ]
+
     assert len(links) > 50
     assert not [one for one in links if 'target="_blank"' not in one[1]]
 
@@ -36,6 +37,7 @@ def test_every_link_of_a_staff_menu_that_gives_a_pdf_has_the_printer_icon() -> N
         for node in list_nodes(source)
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "Link"
     ]
+
     assert len([link for link in links if "'printer'" in link]) > 20
     assert [link for link in links if PRINTS.search(link) and "'printer'" not in link] == []
 
@@ -43,5 +45,6 @@ def test_every_link_of_a_staff_menu_that_gives_a_pdf_has_the_printer_icon() -> N
 def test_the_printer_icon_gives_a_link_of_a_staff_menu_its_own_tab() -> None:
     links = [Link("打印", "/slip.pdf", "printer"), Link("预览", "/public/", "eye")]
     menu = build_action_menu("/", {}, Link("打印通知", "/notice.pdf", "printer"), links)
-    shown = LINK.findall(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
-    assert ['target="_blank"' in link for link in shown] == [True, False, True]
+    rendered_links = LINK.findall(render_to_string("cotton/ui/action_menu.html", {"menu": menu}))
+
+    assert ['target="_blank"' in link for link in rendered_links] == [True, False, True]

@@ -1,4 +1,4 @@
-"""What a resident finds at once, and how she joins in without complaining."""
+"""A resident's home page, and following matters and meetings."""
 
 from __future__ import annotations
 
@@ -39,9 +39,9 @@ def world(db: None, monkeypatch: pytest.MonkeyPatch) -> World:
 
 
 def read(client: Client, name: str, *args: str, **query: str) -> str:
-    answer = client.get(reverse(name, args=args), query)
-    assert answer.status_code == 200
-    return answer.content.decode().partition("<main")[2]
+    response = client.get(reverse(name, args=args), query)
+    assert response.status_code == 200
+    return response.content.decode().partition("<main")[2]
 
 
 def matter(world: World, title: str) -> str:
@@ -54,18 +54,19 @@ def matter(world: World, title: str) -> str:
 
 
 def meeting(world: World, title: str) -> str:
-    row = meetings.create_meeting(
+    talk = meetings.create_meeting(
         procedure="talk", title=title, place=world.gh, convenor=world.committee, by=CALLER, now=NOON
     )
-    meetings.call_meeting(number=row.thread.number, starts_at=later(days=9), room="二楼", by=CALLER, now=NOON)
-    return row.thread.number
+    meetings.call_meeting(number=talk.thread.number, starts_at=later(days=9), room="二楼", by=CALLER, now=NOON)
+    return talk.thread.number
 
 
 def test_her_first_page_knows_where_she_lives(world: World) -> None:
     meeting(world, "停车怎么停")
-    hers = read(by_card(world.wang), "home")
-    assert hers.index("食堂营业时间") < hers.index("谁看过我的资料") < hers.index("停车怎么停")
-    assert "您所在的社区" not in hers
+    home_page = read(by_card(world.wang), "home")
+
+    assert home_page.index("食堂营业时间") < home_page.index("谁看过我的资料") < home_page.index("停车怎么停")
+    assert "您所在的社区" not in home_page
     assert "您所在的社区" in read(Client(), "home")
     assert "停车怎么停" not in read(by_card(person(world, "邻村的", community="YX")), "home")
 
@@ -81,12 +82,15 @@ def test_hours_and_papers_stand_on_one_page_hers_first(world: World) -> None:
     facility("canteen", "关了的食堂", 3, ends_on=to_local_date(NOON) - timedelta(days=1))
     for path, papers in (("BG/GH/", "身份证"), ("BG/GH/", "身份证"), ("BG/YX/", "户口簿")):
         Errand.objects.create(facility=facility("service", "窗口", 4, place_path=path), name="办居住证", papers=papers)
-    hours = read(Client(), "nearby:everyday", need="canteen", community="YX")
-    assert hours.index("10:45") < hours.index("开放中") < hours.index("桂花食堂")
-    assert "关了的食堂" not in hours
-    listed = read(by_card(world.wang), "nearby:everyday")
-    assert listed.count("身份证") == 1
-    assert listed.index("身份证") < listed.index("户口簿")
+
+    hours_page = read(Client(), "nearby:everyday", need="canteen", community="YX")
+
+    assert hours_page.index("10:45") < hours_page.index("开放中") < hours_page.index("桂花食堂")
+    assert "关了的食堂" not in hours_page
+
+    errands_page = read(by_card(world.wang), "nearby:everyday")
+    assert errands_page.count("身份证") == 1
+    assert errands_page.index("身份证") < errands_page.index("户口簿")
 
 
 def test_she_reads_her_helper_and_he_what_became_of_his_visit(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -94,78 +98,93 @@ def test_she_reads_her_helper_and_he_what_became_of_his_visit(world: World, monk
     helps(world.li, world.worker)
     visit = visited(paired(world)[0], world.worker, "thing")
     monkeypatch.setattr(timezone, "now", lambda: later(days=2))
-    her = by_card(world.wang)
-    assert "李志强" in read(her, "care:near")
+    resident = by_card(world.wang)
+
+    assert "李志强" in read(resident, "care:near")
     assert "李志强" not in read(Client(), "care:near", community="GH")
-    assert "我的走访" not in read(her, "care:mine")
-    his = read(by_card(world.li), "care:mine")
+    assert "我的走访" not in read(resident, "care:mine")
+
+    helper_page = read(by_card(world.li), "care:mine")
     assert visit.minutes > 0
-    assert his.index("我的走访") < his.index("待核实") < his.index("社工会尽快了解")
+    assert helper_page.index("我的走访") < helper_page.index("待核实") < helper_page.index("社工会尽快了解")
 
 
 def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> None:
     first = matter(world, "楼道灯")
     second = matter(world, "三楼的灯")
-    her = by_card(world.wang)
+    resident = by_card(world.wang)
     address = reverse("voice:thread", args=[second])
+
     assert Client().post(address, {"do": "follow"}).status_code == 404
-    assert [her.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
+    assert [resident.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
+
     matter_merging.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
     unit_actions.make_commitment(number=first, what="换灯泡", due=to_local_date(later(days=2)), by=world.unit, now=NOON)
     assert news(world.wang).count("换灯泡") == 1
-    assert "三楼的灯" in read(her, "notifications:mine").partition("我的通知")[0]
+    assert "三楼的灯" in read(resident, "notifications:mine").partition("我的通知")[0]
     assert "桂花新村社区</span>" in read(Client(), "voice:matters")
-    her.post(reverse("voice:thread", args=[first]), {"do": "unfollow"})
+
+    resident.post(reverse("voice:thread", args=[first]), {"do": "unfollow"})
     assert not Follow.objects.exists()
 
 
 def test_a_worker_follows_for_her_and_erasure_ends_it(world: World) -> None:
     number = matter(world, "楼道灯")
-    desk = signed_in("gh-worker", "worker", world.gh)
+    worker = signed_in("gh-worker", "worker", world.gh)
     address = reverse("voice:thread", args=[number])
-    assert desk.post(address, {"do": "follow", "who": "没有这个人"}).status_code == 422
-    assert desk.post(address, {"do": "follow", "who": "王桂芳 3-201"}).status_code == 302
+
+    assert worker.post(address, {"do": "follow", "who": "没有这个人"}).status_code == 422
+    assert worker.post(address, {"do": "follow", "who": "王桂芳 3-201"}).status_code == 302
     assert Follow.objects.get().person == world.wang
+
     with pytest.raises(Http404):
         following.follow_thread(thread=Thread.objects.get(number=number), person=world.li, by=world.stranger, now=NOON)
-    held = personal_data.find_personal_data_store("notifications")
-    assert held is not None
-    assert number in repr(list(held.lines(world.wang)))
-    held.erase(world.wang, SYSTEM, NOON)
+
+    store = personal_data.find_personal_data_store("notifications")
+    assert store is not None
+    assert number in repr(list(store.lines(world.wang)))
+
+    store.erase(world.wang, SYSTEM, NOON)
     assert not Follow.objects.exists()
 
 
 def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(world: World) -> None:
     number = meeting(world, "停车怎么停")
-    her = by_card(world.wang)
+    resident = by_card(world.wang)
     address = reverse("deliberation:meeting", args=[number])
-    her.post(address, {"do": "follow"})
-    said = {"words": "先说电动车", "kind": "idea", "key": "k" * 32}
+    resident.post(address, {"do": "follow"})
+    fields = {"words": "先说电动车", "kind": "idea", "key": "k" * 32}
     guest = by_card(person(world, "邻村的", community="YX"))
-    assert guest.post(f"{reverse('voice:say')}?about={number}&send=item", said).status_code == 302
-    desk = signed_in("gh-worker", "secretary", world.gh)
-    kept = read(desk, "meetings:keep", number)
-    assert kept.index("建议新增的议题") < kept.index("先说电动车") < kept.index("王桂芳")
-    assert "先说电动车" in read(desk, "deliberation:room", number)
+
+    assert guest.post(f"{reverse('voice:say')}?about={number}&send=item", fields).status_code == 302
+
+    secretary = signed_in("gh-worker", "secretary", world.gh)
+    desk_page = read(secretary, "meetings:keep", number)
+    assert desk_page.index("建议新增的议题") < desk_page.index("先说电动车") < desk_page.index("王桂芳")
+    assert "先说电动车" in read(secretary, "deliberation:room", number)
     assert "先说电动车" not in read(Client(), "deliberation:meeting", number)
+
     meetings.call_meeting(number=number, starts_at=later(days=12), room="二楼", by=CALLER, now=NOON)
     assert "请重新回复是否参加" in news(world.wang)
-    assert "王桂芳" not in read(desk, "meetings:keep", number)
+    assert "王桂芳" not in read(secretary, "meetings:keep", number)
+
     meetings.cancel_meeting(number=number, reason="下雪", by=CALLER, now=NOON)
     assert "下雪" in news(world.wang)
-    assert her.post(address, {"do": "follow"}).status_code == 422
+    assert resident.post(address, {"do": "follow"}).status_code == 422
 
 
 def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: World) -> None:
     helping.request_or_offer_help(
         person=world.wang, service="clinic", words="看白内障", is_offer=False, by=world.worker, now=NOON
     )
-    far = by_card(person(world, "邻村的", community="YX"))
+    outsider = by_card(person(world, "邻村的", community="YX"))
     address = reverse("timebank:skills")
-    listed = read(far, "timebank:skills")
-    assert 'value="BG/GH/clinic"' in listed
-    assert "王桂芳" not in listed
-    assert "白内障" not in listed
+    skills_page = read(outsider, "timebank:skills")
+
+    assert 'value="BG/GH/clinic"' in skills_page
+    assert "王桂芳" not in skills_page
+    assert "白内障" not in skills_page
+
     for key in ("BG/GH/clinic", "BG/GH/clinic", "BG/GH/hair"):
-        assert far.post(address, {"wanted": key}, follow=True).status_code == 200
+        assert outsider.post(address, {"wanted": key}, follow=True).status_code == 200
     assert list(Help.objects.filter(state="offered").values_list("place_path", "service")) == [("BG/GH/", "clinic")]

@@ -1,4 +1,4 @@
-"""Help for whoever lost her slip: found by name, door or telephone; what she said and did, newest first."""
+"""A resident who lost her slip is found by name, door or telephone, and her history is listed newest first."""
 
 from __future__ import annotations
 
@@ -30,16 +30,18 @@ def world(db: None) -> World:
     return build()
 
 
-def say(world: World, words: str, days_ago: int = 0, **more: Any) -> Voice:
+def say(world: World, words: str, days_ago: int = 0, **overrides: Any) -> Voice:
     now = timezone.now()
-    said: dict[str, Any] = {"speaker": Speaker(person=world.wang), "place": world.door, "channel": "counter"}
-    heard = now - timedelta(days=days_ago)
-    return intake.record_voice(by=world.worker, now=now, words=words, heard_at=heard, **{**said, **more}).voice
+    defaults: dict[str, Any] = {"speaker": Speaker(person=world.wang), "place": world.door, "channel": "counter"}
+    heard_at = now - timedelta(days=days_ago)
+    return intake.record_voice(
+        by=world.worker, now=now, words=words, heard_at=heard_at, **{**defaults, **overrides}
+    ).voice
 
 
-def her_page(world: World, person: Person, name: str = "gh-worker", role: str = "worker", **get: str) -> str:
+def her_page(world: World, person: Person, name: str = "gh-worker", role: str = "worker", **query: str) -> str:
     worker = signed_in(name, role, world.gh)
-    return worker.get(f"/desk/people/{person.uuid}/dealings/", get, follow=True).content.decode()
+    return worker.get(f"/desk/people/{person.uuid}/dealings/", query, follow=True).content.decode()
 
 
 def visited(world: World, days_ago: int) -> None:
@@ -66,13 +68,18 @@ def test_everything_of_hers_stands_on_one_page_newest_first(world: World) -> Non
     visited(world, days_ago=3)
     came(world, days_ago=5)
     began = timezone.now() - timedelta(days=7)
-    more = {"place_path": world.gh.path, "asked_at": began, "began": began, "minutes": 90}
-    Help.objects.create(state=Help.State.CREDITED, service="company", helper=world.wang, served=world.li, **more)
+    help_fields = {"place_path": world.gh.path, "asked_at": began, "began": began, "minutes": 90}
+    Help.objects.create(state=Help.State.CREDITED, service="company", helper=world.wang, served=world.li, **help_fields)
     say(world, "门口台阶缺一块", days_ago=1)
+
     assert "电梯怎么装" not in her_page(world, world.wang)  # who came to a meeting is for those who keep its minutes
+
     page = her_page(world, world.wang, "gh-colleague", "secretary")
-    places = [page.index(text) for text in ("台阶缺一块", "李志强上门看望", "电梯怎么装", "1 小时 30 分钟", "灯不亮")]
-    assert places == sorted(places)
+    positions = [
+        page.index(text) for text in ("台阶缺一块", "李志强上门看望", "电梯怎么装", "1 小时 30 分钟", "灯不亮")
+    ]
+    assert positions == sorted(positions)
+
     looks = Look.objects.filter(subject=world.wang.uuid, field="dealings")
     assert looks.count() == 2
     assert "台阶缺一块" not in her_page(world, world.li)
@@ -80,23 +87,27 @@ def test_everything_of_hers_stands_on_one_page_newest_first(world: World) -> Non
 
 def test_a_slip_is_printed_anew_from_there(world: World) -> None:
     voice = say(world, "楼道的灯不亮")
-    before = voice.slip_mac
+    old_mac = voice.slip_mac
     page = her_page(world, world.wang)
-    sent = dict(re.findall(r'<input type="hidden" name="(key|as|paper|reason)" value="([^"]*)"', page))
-    sent["number"] = re.findall(r'<button[^>]*name="number" value="([^"]*)"', page)[0]
-    paper = signed_in("gh-worker", "worker", world.gh).post("/desk/slips/", sent)
-    assert paper.content.startswith(b"%PDF")
+    fields = dict(re.findall(r'<input type="hidden" name="(key|as|paper|reason)" value="([^"]*)"', page))
+    fields["number"] = re.findall(r'<button[^>]*name="number" value="([^"]*)"', page)[0]
+    response = signed_in("gh-worker", "worker", world.gh).post("/desk/slips/", fields)
+
+    assert response.content.startswith(b"%PDF")
+
     voice.refresh_from_db()
-    assert (sent["number"], voice.slip_mac != before) == (voice.thread.number, True)
+    assert (fields["number"], voice.slip_mac != old_mac) == (voice.thread.number, True)
 
 
 def test_what_the_gate_hides_is_not_there(world: World) -> None:
-    away = say(world, "银杏里的井盖响", place=world.yx)
+    other_voice = say(world, "银杏里的井盖响", place=world.yx)
+
     assert "井盖响" not in her_page(world, world.wang)
+
     stranger = signed_in("yx-worker", "worker", world.yx)
     assert stranger.get(f"/desk/people/{world.wang.uuid}/dealings/").status_code == 404
     assert not Look.objects.filter(subject=world.wang.uuid, viewer=world.stranger.ref).exists()
-    assert away.speaker == world.wang
+    assert other_voice.speaker == world.wang
 
 
 @pytest.mark.parametrize(
@@ -105,18 +116,22 @@ def test_what_the_gate_hides_is_not_there(world: World) -> None:
 def test_who_rings_is_found_by_any_spelling_of_her_number(world: World, typed: str) -> None:
     Person.objects.filter(pk__in=[world.wang.pk, world.li.pk]).update(phone="138-0000-1234")
     worker = signed_in("gh-worker", "worker", world.gh)
-    for where in ("/search/", "/desk/people/"):
-        page = worker.get(f"{where}?q={quote(typed)}").content.decode()
+    for url in ("/search/", "/desk/people/"):
+        page = worker.get(f"{url}?q={quote(typed)}").content.decode()
         assert str(world.wang.uuid) in page  # both live with that telephone
         assert str(world.li.uuid) in page
 
 
 def test_a_number_given_with_the_words_leads_to_them(world: World) -> None:
-    hers = say(world, "楼道的灯不亮", speaker=Speaker(person=world.wang, phone="13900005678"))
-    nobody = say(world, "水压小", speaker=Speaker(name="租客小周", phone="139 0000 5678"))
+    resident_voice = say(world, "楼道的灯不亮", speaker=Speaker(person=world.wang, phone="13900005678"))
+    tenant_voice = say(world, "水压小", speaker=Speaker(name="租客小周", phone="139 0000 5678"))
     worker = signed_in("gh-worker", "worker", world.gh)
     page = worker.get("/search/?q=13900005678").content.decode()
-    assert all(one in page for one in (str(world.wang.uuid), hers.thread.number, nobody.thread.number))
+
+    assert all(
+        identifier in page
+        for identifier in (str(world.wang.uuid), resident_voice.thread.number, tenant_voice.thread.number)
+    )
 
 
 def test_two_letters_of_a_name_are_enough_in_one_community(world: World) -> None:
@@ -128,9 +143,11 @@ def test_two_letters_of_a_name_are_enough_in_one_community(world: World) -> None
 def test_the_page_asks_the_same_few_questions(world: World) -> None:
     for number in range(25):
         say(world, f"第 {number} 件")
+
     worker = signed_in("gh-worker", "worker", world.gh)
     with no_query_per_row():
         page = worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
+
     assert "第 24 件" in page
     assert "第 4 件" not in page
     assert "第 4 件" in her_page(world, world.wang, page="2")

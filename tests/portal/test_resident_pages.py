@@ -41,8 +41,8 @@ def worker(town: Street) -> Client:
     return client("worker", town.gh)
 
 
-def add(name: str, at: Place, **more: object) -> Person:
-    return actions.add_person(name=name, place=at, by=SYSTEM, now=NOW, **more)  # type: ignore[arg-type]
+def add(name: str, at: Place, **fields: object) -> Person:
+    return actions.add_person(name=name, place=at, by=SYSTEM, now=NOW, **fields)  # type: ignore[arg-type]
 
 
 def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well", state: str = "ended") -> None:
@@ -54,13 +54,17 @@ def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well",
         added_at=NOW,
         trained_until=to_local_date(now) + timedelta(days=99),
     )
-    yes = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW, "next_due": to_local_date(now)}
-    pair, _made = Pair.objects.get_or_create(person=person, helper=helper, state="active", made_at=NOW, **yes)
+
+    agreement = {"helper_yes_at": NOW, "home_yes_at": NOW, "began_at": NOW, "next_due": to_local_date(now)}
+    pair, _created = Pair.objects.get_or_create(person=person, helper=helper, state="active", made_at=NOW, **agreement)
+
     start = now - timedelta(days=days_ago)
     times = {"planned_at": start - timedelta(hours=1), "starts_at": start, "ends_at": start + timedelta(hours=1)}
-    done = {"began_at": start, "ended_at": start + timedelta(seconds=60), "how": "phone", "recorder": "x"}
-    row = Visit.objects.create(pair=pair, service="talk", state=state, outcome=outcome, planned_by="x", **times, **done)
-    update_visit_contacts([row], now)
+    completion = {"began_at": start, "ended_at": start + timedelta(seconds=60), "how": "phone", "recorder": "x"}
+    visit = Visit.objects.create(
+        pair=pair, service="talk", state=state, outcome=outcome, planned_by="x", **times, **completion
+    )
+    update_visit_contacts([visit], now)
 
 
 def note(at: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> DiaryEntry:
@@ -72,8 +76,8 @@ def note(at: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> 
 
 
 def say(town: Street, person: Person, words: str) -> str:
-    said = {"speaker": Speaker(person=person), "place": person.place, "channel": "counter", "words": words}
-    return intake.record_voice(by=town.worker, now=timezone.now(), **said).voice.thread.number  # type: ignore[arg-type]
+    fields = {"speaker": Speaker(person=person), "place": person.place, "channel": "counter", "words": words}
+    return intake.record_voice(by=town.worker, now=timezone.now(), **fields).voice.thread.number  # type: ignore[arg-type]
 
 
 def read_doors(browser: Client, building: Place) -> list[tuple[str, str]]:
@@ -87,8 +91,10 @@ def read_doors(browser: Client, building: Place) -> list[tuple[str, str]]:
 def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: Client) -> None:
     for door, name, days in (("101", "甲一", 30), ("102", "乙二", 31), ("301", "丙三", 90), ("302", "丁四", 91)):
         visit(town, add(name, town.at(f"3-{door}")), days)
+
     add("甲妻", town.at("3-101"))
     add("戊五", town.at("3-202"))
+
     assert read_doors(worker, town.three) == [
         ("301 丙三 90 天前 共 1 人", "gold"),
         ("302 丁四 91 天前 共 1 人", "warm"),
@@ -97,6 +103,7 @@ def test_doors_are_coloured_by_the_last_visit_and_say_so(town: Street, worker: C
         ("101 甲一 30 天前 共 2 人", "brand"),
         ("102 乙二 31 天前 共 1 人", "gold"),
     ]
+
     page = worker.get(f"/desk/buildings/{town.three.uuid}/").text
     assert "已登记门牌 6 个 · 5 户 6 人" in page
     assert "90 天内走访过 3 户，共 5 户" in page
@@ -108,6 +115,7 @@ def test_a_visit_at_which_nobody_was_met_does_not_count(town: Street, worker: Cl
     wang = add("王桂芳", town.door)
     visit(town, wang, 100)
     visit(town, wang, 2, **how)
+
     assert read_doors(worker, town.three) == [("201 王桂芳 100 天前 共 1 人", "warm")]
 
 
@@ -116,10 +124,11 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
     colleague = client("secretary", town.gh)
     note(town.door, "女儿春节不回来", days_ago=1)
     note(town.three, "楼道里碰到", days_ago=3).people.add(wang)
-    mine, theirs = (browser.get(f"/desk/people/{wang.uuid}/").text for browser in (worker, colleague))
-    assert mine.index("女儿春节不回来") < mine.index("楼道里碰到")
-    assert "仅自己可见" in mine
-    assert not [text for text in ("女儿春节", "楼道里碰到", "仅自己可见") if text in theirs]
+    author_page, colleague_page = (browser.get(f"/desk/people/{wang.uuid}/").text for browser in (worker, colleague))
+
+    assert author_page.index("女儿春节不回来") < author_page.index("楼道里碰到")
+    assert "仅自己可见" in author_page
+    assert not [text for text in ("女儿春节", "楼道里碰到", "仅自己可见") if text in colleague_page]
 
 
 def test_the_visit_of_an_earlier_versions_note_counts_only_for_its_author(town: Street, worker: Client) -> None:
@@ -143,30 +152,37 @@ def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -
     visit(town, wang, 6)
     terms = {"assessed_on": today, "expires_on": today + timedelta(days=9)}
     Assessment.objects.create(person=wang, needs="company", tips="ears", risk=1, every=7, **terms)
-    hers = ("贺敏", "耳朵背", "6 天前")
-    assert [text for text in hers if text in steward.get(f"/desk/people/{wang.uuid}/").text] == []
+    care_details = ("贺敏", "耳朵背", "6 天前")
+
+    assert [text for text in care_details if text in steward.get(f"/desk/people/{wang.uuid}/").text] == []
     assert read_doors(steward, town.three) == [("201 王桂芳 共 1 人", "")]
     assert not Look.objects.filter(field="care").exists()
+
     page = worker.get(f"/desk/people/{wang.uuid}/").text
-    assert [text for text in hers if text not in page] == []
+    assert [text for text in care_details if text not in page] == []
     assert f"/desk/people/{Person.objects.get(name='贺敏').uuid}/call/" in page
 
 
 def test_who_left_was_merged_or_has_no_door(town: Street, worker: Client) -> None:
     actions.record_departure(person=add("孟秋月", town.door), by=SYSTEM, now=NOW)
     add("赵无门", town.three)
-    kept = add("钱两处", town.at("4-101"))
-    actions.merge_people(keep=kept, other=add("钱两处", town.at("3-101")), two_homes=True, by=SYSTEM, now=NOW)
+    surviving_person = add("钱两处", town.at("4-101"))
+    actions.merge_people(
+        keep=surviving_person, other=add("钱两处", town.at("3-101")), two_homes=True, by=SYSTEM, now=NOW
+    )
     actions.merge_people(
         keep=add("孙搬走", town.at("4-102")), other=add("孙搬走", town.at("3-102")), by=SYSTEM, now=NOW
     )
+
     assert [text for text, _tone in read_doors(worker, town.three)] == [
         "201 无人登记",
         "101 钱两处 无走访记录 共 1 人",
         "102 无人登记",
     ]
+
     page = worker.get(f"/desk/buildings/{town.three.uuid}/").text
     assert "赵无门" in page.partition("门牌不详的居民")[2]
+
     household = worker.get(f"/desk/households/{town.door.uuid}/").text
     assert "孟秋月" in household.partition("本户记录")[2]
     assert "孟秋月" not in household.partition("本户记录")[0]
@@ -176,6 +192,7 @@ def test_a_village_group_has_houses_and_no_floors(town: Street) -> None:
     for door in ("6组101号", "6组9号", "6组102号"):
         house = add("村民", town.at(door, town.yx)).place
     villager = client("worker", town.yx)
+
     assert house.parent
     assert [text.split()[0] for text, _tone in read_doors(villager, house.parent)] == ["9号", "101号", "102号"]
     assert "<table" not in villager.get(f"/desk/buildings/{house.parent.uuid}/").text
@@ -184,6 +201,7 @@ def test_a_village_group_has_houses_and_no_floors(town: Street) -> None:
 def test_open_requests_are_flagged_and_listed(town: Street, worker: Client) -> None:
     number = say(town, add("王桂芳", town.door), "楼道的灯不亮")
     assert read_doors(worker, town.three) == [("201 王桂芳 无走访记录 共 1 人 有在办诉求", "none")]
+
     address = f"/desk/households/{town.door.uuid}/"
     assert number not in client("steward", town.street).get(address).text
     assert number in worker.get(address).text
@@ -203,11 +221,19 @@ def test_the_timeline_has_tabs_and_the_record_no_open_form(town: Street, worker:
     pages = {
         topic: worker.get(f"/desk/people/{wang.uuid}/", {"topic": topic}).text for topic in ("", "requests", "visits")
     }
-    found = {topic: [text in page for text in ("灯不亮", "女儿春节", "建立档案")] for topic, page in pages.items()}
-    assert found == {"": [True, True, True], "requests": [True, False, False], "visits": [False, True, False]}
+    presence_by_topic = {
+        topic: [text in page for text in ("灯不亮", "女儿春节", "建立档案")] for topic, page in pages.items()
+    }
+
+    assert presence_by_topic == {
+        "": [True, True, True],
+        "requests": [True, False, False],
+        "visits": [False, True, False],
+    }
+
     main = lxml.html.fromstring(pages[""]).find(".//main")
     assert not main.xpath(".//input[@type!='hidden'] | .//textarea | .//select")
-    assert [one.text_content().split()[0] for one in main.find_class("button--primary")] == ["拨打"]
+    assert [button.text_content().split()[0] for button in main.find_class("button--primary")] == ["拨打"]
 
 
 def test_every_link_of_the_record_opens(town: Street, worker: Client) -> None:
@@ -216,6 +242,7 @@ def test_every_link_of_the_record_opens(town: Street, worker: Client) -> None:
     terms = {"purposes": ["voice"], "starts_on": NOW.date(), "by": SYSTEM, "now": NOW}
     actions.create_delegation(principal=wang, delegate=add("王小明", town.door), **terms)  # type: ignore[arg-type]
     actions.merge_people(keep=wang, other=add("王桂芳", town.at("4-101")), two_homes=True, by=SYSTEM, now=NOW)
+
     for browser in (worker, client("steward", town.street), client("secretary", town.gh)):
         for url in (f"people/{wang.uuid}", f"households/{town.door.uuid}", f"buildings/{town.three.uuid}"):
             for href in set(lxml.html.fromstring(browser.get(f"/desk/{url}/").text).xpath("//main//a/@href")):
@@ -244,6 +271,7 @@ def test_the_number_of_queries_does_not_grow_with_the_residents(town: Street, wo
         visit(town, add(f"住户{number}", town.at(f"3-{number + 1}01"), phone="13800001234"), number)
         last = add(f"家人{number}", town.door, phone="13800001234")
         say(town, last, "楼道的灯不亮")
+
     for url in (f"buildings/{town.three.uuid}", f"households/{town.door.uuid}", f"people/{last.uuid}", "people"):
         with no_query_per_row():
             assert worker.get(f"/desk/{url}/").status_code == 200
@@ -254,6 +282,7 @@ def test_a_visit_noted_from_the_household_colours_its_door(town: Street) -> None
     office = client("office", town.street)
     _label, href = read_filled_button(office.get(f"/desk/households/{house.uuid}/").text) or ("", "")
     initial = office.get(href).context["form"].initial
+
     assert office.post(href, {**initial, "text": "一切都好", "keep_as": "diary"}).status_code == 302
     assert house.parent
     assert read_doors(office, house.parent) == [("9号 村民 今天 共 1 人", "brand")]

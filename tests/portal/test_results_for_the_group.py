@@ -67,7 +67,9 @@ def test_another_person_or_a_change_of_mind_is_asked_about(world: World, tao: Pe
 def test_a_remark_does_not_become_a_companions_name(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=20)
     preview = Preview(worker, paste_url(course), "10一102 陶根发 楼道长 2人")
+
     assert "“楼道长”已视为备注或昵称。" in preview.form.text_content()
+
     preview.send()
     assert list_names(course) == ["陶根发", "陶根发的同行人1"]
 
@@ -93,20 +95,21 @@ def test_the_draw_names_lines_as_they_were_written(world: World, worker: Client)
 
     labels = {"何秀英": "1. 何阿姨", "高明": "2. 高明", "马兰 9-909": "3. 马兰", world.wang.name: f"报名号 {code}"}
     results = read_results(course, worker)
-    assert results["中签名单"] == sorted(labels[row.who] for row in course.standing("in"))
-    assert results["候补名单（按顺序）"] == [labels[row.who] for row in course.standing("waiting")]
+    assert results["中签名单"] == sorted(labels[sign_up.who] for sign_up in course.standing("in"))
+    assert results["候补名单（按顺序）"] == [labels[sign_up.who] for sign_up in course.standing("waiting")]
     assert (len(results["中签名单"]), len(results["候补名单（按顺序）"])) == (2, 2)
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
-        public = "".join(read_posts(course.number, outsider))
-        assert code in public
-        assert not [name for name in ("何阿姨", "高明", "马兰") if name in public]
+        public_text = "".join(read_posts(course.number, outsider))
+        assert code in public_text
+        assert not [name for name in ("何阿姨", "高明", "马兰") if name in public_text]
 
 
 def test_the_result_follows_the_latest_numbering(world: World, worker: Client) -> None:
     course = Class(world.gh, seats=9)
     Preview(worker, paste_url(course), "1. 马兰\n2. 高明 2人\n3. 李四").send()
     Preview(worker, paste_url(course), "1. 高明 2人\n2. 李四 13700000009").send()
+
     assert read_results(course.close(), worker)["有名额"] == ["1. 高明（2 位）", "2. 李四", "马兰"]
 
 
@@ -132,10 +135,10 @@ def test_an_erased_name_leaves_the_line_that_it_shared(world: World, worker: Cli
     assert read_results(course.close(), worker)["有名额"] == ["接龙第 1 行（2 位）"]
 
 
-def paste_report(world: World, client: Client, nickname: str, words: str, **chosen: str) -> str:
+def paste_report(world: World, client: Client, nickname: str, words: str, **choices: str) -> str:
     day = to_local_date(timezone.now() - timedelta(days=1))
     preview = Preview(client, "/desk/say/chat/", f"{nickname}\n{day} 09:12\n{words}", community=world.gh.path)
-    preview.send(take0="on", **{field: preview.find_option(field, name) for field, name in chosen.items()})
+    preview.send(take0="on", **{field: preview.find_option(field, name) for field, name in choices.items()})
     return Voice.objects.latest("pk").thread.number
 
 
@@ -151,33 +154,34 @@ def test_an_answer_goes_back_to_the_group_but_not_on_the_web(world: World, worke
     assert lines[3] == "社区答复：十二月底以前"
 
     for outsider in (Client(), signed_in("yx-worker", "worker", world.yx)):
-        (public,) = read_posts(number, outsider)
-        assert "09:12 · 微信群 · 反映问题" in public
-        assert not [words for words in ("何阿姨", "医保", "十二月底") if words in public]
+        (public_post,) = read_posts(number, outsider)
+        assert "09:12 · 微信群 · 反映问题" in public_post
+        assert not [words for words in ("何阿姨", "医保", "十二月底") if words in public_post]
 
 
 def test_a_referral_names_nobody_from_the_roll(world: World, worker: Client) -> None:
     number = paste_report(world, worker, "开心果 13900000001", "公司欠薪", person0="何秀英")
     intake.refer_voice_elsewhere(number=number, where="区劳动监察大队", by=world.worker, now=timezone.now())
     (reply,) = read_posts(number, worker)
+
     assert "已转交：区劳动监察大队" in reply
     assert "何秀英" not in reply
 
 
 def test_a_linked_report_gets_its_matters_progress_until_it_is_withdrawn(world: World, worker: Client) -> None:
-    how = {"by": world.worker, "now": timezone.now()}
-    matter = record_report(world).voice.thread.number
+    acting = {"by": world.worker, "now": timezone.now()}
+    matter_number = record_report(world).voice.thread.number
     matters.open_matter(
-        number=matter, title="修楼道灯", description="修楼道灯", category="shared", klass="ordinary", **how
+        number=matter_number, title="修楼道灯", description="修楼道灯", category="shared", klass="ordinary", **acting
     )
     number = paste_report(world, worker, "老张", "灯又不亮了")
-    linking.link_voice_to_matter(voice=number, matter=matter, reason="", **how)
+    linking.link_voice_to_matter(voice=number, matter=matter_number, reason="", **acting)
 
-    for reply in (read_posts(number, worker)[0], read_posts(matter, worker)[0]):
+    for reply in (read_posts(number, worker)[0], read_posts(matter_number, worker)[0]):
         assert "回复 @老张" in reply
         assert "“灯又不亮了”\n办理事项：修楼道灯\n当前进度：" in reply
-    assert read_posts(matter)[0].count("修楼道灯") == 1
+    assert read_posts(matter_number)[0].count("修楼道灯") == 1
     assert "办理事项：修楼道灯" in read_posts(number)[0]
 
-    intake.withdraw_voice(number=number, **how)
-    assert "灯又不亮了" not in "".join(read_posts(number, worker) + read_posts(matter, worker))
+    intake.withdraw_voice(number=number, **acting)
+    assert "灯又不亮了" not in "".join(read_posts(number, worker) + read_posts(matter_number, worker))

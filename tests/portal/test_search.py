@@ -1,4 +1,4 @@
-"""查找: what is shown, page by page; and that nobody finds, or can tell that there is, what she may not see."""
+"""查找: results and their pages, and that nobody finds or can infer a record that they may not see."""
 
 from __future__ import annotations
 
@@ -39,11 +39,13 @@ def worker(town: world.World) -> Client:
     return signed_in("gh-worker", "worker", town.gh)
 
 
-def look(client: Client, words: str, **more: object) -> str:
-    asked = "".join(f"&{name}={value}" for name, value in more.items())
-    answer = client.get(f"/search/?q={quote(words)}{asked}")
-    assert answer.status_code == 200
-    return str(answer.content.decode())
+def look(client: Client, words: str, **parameters: object) -> str:
+    extra_query = "".join(f"&{name}={value}" for name, value in parameters.items())
+    response = client.get(f"/search/?q={quote(words)}{extra_query}")
+
+    assert response.status_code == 200
+
+    return str(response.content.decode())
 
 
 def results(page: str) -> str:
@@ -54,14 +56,14 @@ def results(page: str) -> str:
     return re.sub(r"<form.*?</form>", "", found, flags=re.DOTALL)
 
 
-def say(town: world.World, words: str, **more: object) -> Voice:
+def say(town: world.World, words: str, **fields: object) -> Voice:
     return intake.record_voice(
         by=town.worker,
         now=timezone.now(),
         words=words,
         channel="counter",
         place=town.door,
-        **more,  # type: ignore[arg-type]
+        **fields,  # type: ignore[arg-type]
     ).voice
 
 
@@ -81,6 +83,7 @@ def test_matters_voices_and_people_with_the_words_marked(town: world.World, work
     voice = say(town, "井盖翘起来了，会绊人", speaker=Speaker(person=town.wang))
     matter = open_one(town, voice, "井盖要修")
     page = look(worker, "井盖")
+
     assert page.count("<mark>井盖</mark>") == 2
     assert f"/desk/matter/{matter.thread.number}/" in page
     assert f"/desk/voice/{voice.thread.number}/" in page
@@ -91,41 +94,49 @@ def test_matters_voices_and_people_with_the_words_marked(town: world.World, work
 
 
 def test_a_kind_has_pages_of_its_own_and_nothing_twice(town: world.World, worker: Client) -> None:
-    said = [say(town, f"第{turn}次说井盖").thread.number for turn in range(RESULTS_PER_PAGE + 3)]
-    few = look(worker, "井盖")
-    assert len(re.findall(r"<mark>井盖</mark>", few)) == RESULTS_PER_SECTION
-    assert "kind=voices" in few
+    voice_numbers = [say(town, f"第{turn}次说井盖").thread.number for turn in range(RESULTS_PER_PAGE + 3)]
+    overview = look(worker, "井盖")
+
+    assert len(re.findall(r"<mark>井盖</mark>", overview)) == RESULTS_PER_SECTION
+    assert "kind=voices" in overview
+
     first = look(worker, "井盖", kind="voices")
     second = look(worker, "井盖", kind="voices", page=2)
     numbers = [re.findall(r"/desk/voice/([^/]+)/", page) for page in (first, second)]
-    assert numbers[0] + numbers[1] == said[::-1]
+    assert numbers[0] + numbers[1] == voice_numbers[::-1]
     assert len(numbers[0]) == RESULTS_PER_PAGE
     assert "page=2" in first
     assert "page=3" not in second
-    for odd in ("0", "-1", "x", "²", "99999", ""):
-        look(worker, "井盖", kind="voices", page=quote(odd))
+
+    for invalid_page in ("0", "-1", "x", "²", "99999", ""):
+        look(worker, "井盖", kind="voices", page=quote(invalid_page))
     assert "kind=voices" in look(worker, "井盖", kind="no"), "an unknown kind is none"
 
 
 def test_nobody_finds_what_she_may_not_see(town: world.World, worker: Client) -> None:
     voice = say(town, "丁卯年的井盖", speaker=Speaker(person=town.wang))
     open_one(town, say(town, "戊辰"), "戊辰井盖")
-    elsewhere = signed_in("yx-worker", "worker", town.yx)
-    missing = results(look(elsewhere, "壬申无此话"))
-    assert missing.count("未找到相关内容") == 1
+    other_worker = signed_in("yx-worker", "worker", town.yx)
+    empty_results = results(look(other_worker, "壬申无此话"))
+
+    assert empty_results.count("未找到相关内容") == 1
+
     for words in ("丁卯", "丁卯年的", town.wang.name):
-        page = look(elsewhere, words)
+        page = look(other_worker, words)
         assert voice.thread.number not in page
-        assert results(page) == missing
-    assert not re.search("/desk/(voice|matter)/", look(elsewhere, "戊辰")), "the matter is public, the words are not"
+        assert results(page) == empty_results
+    assert not re.search("/desk/(voice|matter)/", look(other_worker, "戊辰")), "the matter is public, the words are not"
     assert voice.thread.number in look(worker, "丁卯")
-    everybody = look(Client(), "丁卯")
-    assert voice.thread.number not in everybody
-    assert results(everybody) == results(look(Client(), "壬申无此话"))
+
+    visitor_page = look(Client(), "丁卯")
+    assert voice.thread.number not in visitor_page
+    assert results(visitor_page) == results(look(Client(), "壬申无此话"))
+
     unit = signed_in("unit-gh-property", None, town.gh)
-    assert results(look(unit, "丁卯")) == results(everybody)
-    public = Client().get("/matters/?q=丁卯").content.decode()
-    assert "0 件事" in public
+    assert results(look(unit, "丁卯")) == results(visitor_page)
+
+    public_list = Client().get("/matters/?q=丁卯").content.decode()
+    assert "0 件事" in public_list
 
 
 def test_the_public_list_is_narrowed_by_words_and_numbers(town: world.World) -> None:
@@ -162,47 +173,62 @@ def test_people_are_found_by_their_present_names(town: world.World, worker: Clie
 def test_the_box_reads_what_a_field_reads(town: world.World, worker: Client) -> None:
     voice = say(town, "三幢门口的路灯不亮", speaker=Speaker(person=town.wang))
     number = voice.thread.number
-    wide = number.translate({code: code + 0xFEE0 for code in range(0x21, 0x7F)})
-    for typed in (wide, f"{number}。", number.replace("-", " ").lower()):
+    full_width_number = number.translate({code: code + 0xFEE0 for code in range(0x21, 0x7F)})
+
+    for typed in (full_width_number, f"{number}。", number.replace("-", " ").lower()):
         assert worker.get(f"/search/?q={quote(typed)}")["Location"].endswith(f"/{number}/"), typed
     for typed in ("路灯不亮。", "“路灯不亮”"):
         assert number in look(worker, typed), typed
+
     Person.objects.filter(pk=town.wang.pk).update(phone="0571-88 00 12 34")
     for typed in ("０５７１ ８８００１２３４", "88001234", "(0571)8800-1234。"):
         assert str(town.wang.uuid) in look(worker, typed), typed
     assert str(town.wang.uuid) not in look(worker, "88001235")
+
     door = town.wang.place.title
     for typed in (f"{town.wang.name} {door}", f"{door}。", door.replace("幢", "号楼")):
         assert str(town.wang.uuid) in look(worker, typed), typed
 
 
 def test_what_somebody_said_is_found_by_the_name_and_the_door_she_gave(town: world.World, worker: Client) -> None:
-    named = say(town, "铁门夜里响", speaker=Speaker(name="欧阳小雨", home="6-201"))
-    behind = say(town, "水压低")
-    for typed, found in (("欧阳小雨", [named]), ("６－２０１。", [named]), ("3幢201", [named, behind])):
+    named_voice = say(town, "铁门夜里响", speaker=Speaker(name="欧阳小雨", home="6-201"))
+    unnamed_voice = say(town, "水压低")
+    for typed, expected_voices in (
+        ("欧阳小雨", [named_voice]),
+        ("６－２０１。", [named_voice]),
+        ("3幢201", [named_voice, unnamed_voice]),
+    ):
         page = look(worker, typed)
-        assert [voice.thread.number in page for voice in (named, behind)] == [
-            voice in found for voice in (named, behind)
+        assert [voice.thread.number in page for voice in (named_voice, unnamed_voice)] == [
+            voice in expected_voices for voice in (named_voice, unnamed_voice)
         ]
+
     say(town, "欧阳小雨家门口灯不亮")
+
     assert "灯不亮" in look(worker, "欧阳小雨"), "whoever speaks of her is found as before"
+
     stranger = signed_in("yx-worker", "worker", town.yx)
-    assert named.thread.number not in look(stranger, "欧阳小雨")
+    assert named_voice.thread.number not in look(stranger, "欧阳小雨")
 
 
 def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World, worker: Client) -> None:
-    there = {"place_path": town.gh.path, "source": "走访", "starts_on": date(2020, 1, 1)}
-    hall = Facility.objects.create(name="便民中心", need="office", lat_e7=0, lon_e7=0, **there)
+    location = {"place_path": town.gh.path, "source": "走访", "starts_on": date(2020, 1, 1)}
+    hall = Facility.objects.create(name="便民中心", need="office", lat_e7=0, lon_e7=0, **location)
     Errand.objects.create(facility=hall, name="办居住证", papers="身份证\n租房合同")
     for turn in range(RESULTS_PER_PAGE + 1):
-        HomeService.objects.create(name=f"理发{turn}号", does="上门理发", phone=f"0571-8800 12{turn:02}", **there)
-    HomeService.objects.create(name="理发关门了", does="上门理发", ends_on=date(2020, 2, 1), **there)
-    far = Facility.objects.create(
-        name="便民点", need="office", lat_e7=0, lon_e7=0, **there | {"place_path": town.yx.path}
+        HomeService.objects.create(name=f"理发{turn}号", does="上门理发", phone=f"0571-8800 12{turn:02}", **location)
+
+    HomeService.objects.create(name="理发关门了", does="上门理发", ends_on=date(2020, 2, 1), **location)
+    other_hall = Facility.objects.create(
+        name="便民点", need="office", lat_e7=0, lon_e7=0, **location | {"place_path": town.yx.path}
     )
-    for client, first, second in ((worker, hall, far), (signed_in("yx-worker", "worker", town.yx), far, hall)):
+    for client, first, second in (
+        (worker, hall, other_hall),
+        (signed_in("yx-worker", "worker", town.yx), other_hall, hall),
+    ):
         page = look(client, "便民")
         assert page.index(str(first.uuid)) < page.index(str(second.uuid)), "her own community first"
+
     for client in (worker, Client()):
         assert "身份证、租房合同" in look(client, "居住证")
         assert "理发7号" in look(client, "（0571）88001207")
@@ -212,6 +238,7 @@ def test_errands_and_who_comes_are_found_by_word_and_telephone(town: world.World
 
 def test_colleagues_and_numbers_are_found_by_staff_alone(town: world.World, worker: Client) -> None:
     number = say(town, "水压低", ticket="RX20260007").thread.number
+
     for typed in ("RX20260007", number.split("-")[2]):
         assert number in look(worker, typed), typed
         assert number not in look(signed_in("yx-worker", "worker", town.yx), typed)
@@ -234,28 +261,39 @@ def test_a_firm_is_found_with_its_matters(town: world.World, worker: Client, typ
     matter = open_one(town, say(town, "上楼太累"), "加装电梯")
     Matter.objects.filter(pk=matter.pk).update(holder=town.property)
     page = look(worker, typed)
+
     assert f"/desk/groups/{town.property.uuid}/" in page
     assert f"/desk/matter/{matter.thread.number}/" in page
-    public = look(Client(), typed)
-    assert matter.thread.number in public
-    assert "/desk/groups/" not in public
+
+    public_page = look(Client(), typed)
+    assert matter.thread.number in public_page
+    assert "/desk/groups/" not in public_page
 
 
 def test_staff_reach_the_public_page_of_another_communitys_matter(town: world.World) -> None:
     number = open_one(town, say(town, "上楼太累"), "加装电梯").thread.number
-    elsewhere = signed_in("yx-worker", "worker", town.yx)
-    public = Client().get("/search/", {"q": number})["Location"]
-    assert elsewhere.get("/search/", {"q": number})["Location"] == public
-    assert f'href="{public}"' in look(elsewhere, "电梯")
-    assert elsewhere.get(public).status_code == 200
+    other_worker = signed_in("yx-worker", "worker", town.yx)
+    public_url = Client().get("/search/", {"q": number})["Location"]
+
+    assert other_worker.get("/search/", {"q": number})["Location"] == public_url
+    assert f'href="{public_url}"' in look(other_worker, "电梯")
+    assert other_worker.get(public_url).status_code == 200
 
 
 @pytest.mark.parametrize("typed", ["7号楼", "七幢 漏水"])
 def test_a_building_is_not_found_in_a_longer_number(town: world.World, worker: Client, typed: str) -> None:
-    wanted = {"七号楼漏水": True, "17号楼漏水": False, "二十七栋漏水": False, "17幢和7幢漏水": True, "７号楼漏水": True}
-    numbers = {title: open_one(town, say(town, title), title).thread.number for title in wanted}
+    expected = {
+        "七号楼漏水": True,
+        "17号楼漏水": False,
+        "二十七栋漏水": False,
+        "17幢和7幢漏水": True,
+        "７号楼漏水": True,
+    }
+    numbers = {title: open_one(town, say(town, title), title).thread.number for title in expected}
+
     for page in (look(worker, typed), look(Client(), typed), worker.get("/desk/matters/", {"q": typed}).text):
-        assert {title: number in page for title, number in numbers.items()} == wanted
-    assert [contains_all_search_words(typed, [title]) for title in wanted] == list(wanted.values())
+        assert {title: number in page for title, number in numbers.items()} == expected
+    assert [contains_all_search_words(typed, [title]) for title in expected] == list(expected.values())
+
     in_columns = Matter.objects.filter(build_column_search_filter(typed, ["title"])).values_list("title", flat=True)
     assert set(in_columns) == {"七号楼漏水", "17幢和7幢漏水"}

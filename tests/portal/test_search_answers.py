@@ -62,8 +62,8 @@ def town(db: None) -> World:
     return world
 
 
-def ask(question: str, client: Client | None = None, **more: str) -> lxml.html.HtmlElement:
-    response = (client or Client()).get("/search/", {"q": question, **more})
+def ask(question: str, client: Client | None = None, **parameters: str) -> lxml.html.HtmlElement:
+    response = (client or Client()).get("/search/", {"q": question, **parameters})
     return lxml.html.fromstring(response.text).xpath("//main")[0]
 
 
@@ -94,8 +94,8 @@ def test_an_errand_is_found_by_its_everyday_names() -> None:
     }
     assert {question: list_headings(ask(question)) for question in expected} == expected
 
-    shown = ask("医保怎么交").text_content()
-    assert [fact in shown for fact in ("所需材料：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
+    text = ask("医保怎么交").text_content()
+    assert [fact in text for fact in ("所需材料：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
 
 
 def test_a_telephone_is_that_of_her_own_community(town: World) -> None:
@@ -122,9 +122,9 @@ def test_a_duty_telephone_stands_in_for_a_committee(town: World) -> None:
 
 def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
     now = timezone.now()
-    how = {"place": town.gh, "starts_on": to_local_date(now), "source": "分工", "by": town.clerk, "now": now}
-    add_assignment_route(category="shared", unit=add_unit(town.street, "市政所", "unit", "0571-8800 0006"), **how)
-    add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", "0571-8800 0007"), **how)
+    common = {"place": town.gh, "starts_on": to_local_date(now), "source": "分工", "by": town.clerk, "now": now}
+    add_assignment_route(category="shared", unit=add_unit(town.street, "市政所", "unit", "0571-8800 0006"), **common)
+    add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", "0571-8800 0007"), **common)
     cache.clear()
 
     assert list_phones(ask("灯坏了找谁", community="GH")) == ["0571-8800 0006", "0571-8800 0001"]
@@ -133,6 +133,7 @@ def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
 
 def test_staff_give_an_errand_the_name_that_residents_use(town: World) -> None:
     assert "惠民券申领" not in ask("菜票怎么领").text_content()
+
     hall = Facility.objects.get(name="便民中心")
     add_facility_errand(
         facility=hall, name="惠民券申领", papers="", other_names="菜票、红本本", by=town.worker, now=timezone.now()
@@ -143,9 +144,10 @@ def test_staff_give_an_errand_the_name_that_residents_use(town: World) -> None:
 def test_only_a_published_notice_answers(town: World) -> None:
     begun(town, ArticleContent("建筑垃圾草稿", (Paragraph("还没有定。"),), kind="notice"))
     out(town, ArticleContent("建筑垃圾堆放点", (Paragraph("请送到北门。"),), kind="notice"))
-    shown = ask("装修垃圾放哪里").text_content()
-    assert "请送到北门。" in shown
-    assert "草稿" not in shown
+    text = ask("装修垃圾放哪里").text_content()
+
+    assert "请送到北门。" in text
+    assert "草稿" not in text
 
 
 def test_errands_are_no_answer_where_the_practice_is_off(town: World) -> None:

@@ -24,30 +24,33 @@ def said(world: World, key: str) -> Receipt:
 
 
 def opens(slip: Receipt, secret: str = "") -> int:
-    sent = {"number": slip.voice.thread.number, "secret": secret or slip.secret}
-    return Client().post("/slip/", sent).status_code
+    fields = {"number": slip.voice.thread.number, "secret": secret or slip.secret}
+    return Client().post("/slip/", fields).status_code
 
 
 def test_a_slip_opens_as_often_as_one_likes(world: World) -> None:
     slip = said(world, "a")
+
     assert [opens(slip) for _time in range(3 * MAX_TRIES_PER_NUMBER)] == [302] * 3 * MAX_TRIES_PER_NUMBER
     assert [opens(slip, "AAAA-AAAA") for _time in range(MAX_TRIES_PER_NUMBER)] == [422] * MAX_TRIES_PER_NUMBER
     assert opens(slip) == 422  # too many wrong ones for this number
-    assert opens(said(world, "b")) == 302  # the neighbour beside her has another
+    assert opens(said(world, "b")) == 302  # another slip from the same address still opens
     assert receipts.is_receipt_secret_valid(slip.voice, slip.secret)
 
 
 def test_wrong_tries_at_many_slips_end_too(world: World) -> None:
-    rows = [said(world, str(number)) for number in range(MAX_TRIES_PER_IP // MAX_TRIES_PER_NUMBER + 1)]
-    assert {opens(slip, "AAAA-AAAA") for slip in rows for _time in range(MAX_TRIES_PER_NUMBER)} == {422}
+    slips = [said(world, str(number)) for number in range(MAX_TRIES_PER_IP // MAX_TRIES_PER_NUMBER + 1)]
+    assert {opens(slip, "AAAA-AAAA") for slip in slips for _time in range(MAX_TRIES_PER_NUMBER)} == {422}
     assert opens(said(world, "new")) == 422
 
 
 def test_a_card_opens_as_often_as_one_likes(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(token_sign_in, "TRIES", 3)
     issued = issue_neighbour_card(world.wang, by=SYSTEM, now=NOON, pin="", key="k")
-    sent = {"number": issued.card.number, "pin": issued.pin}
-    assert {Client().post("/card/", sent).status_code for _time in range(9)} == {302}
-    wrong = {**sent, "pin": "000001"}
-    assert {Client().post("/card/", wrong).status_code for _time in range(3)} == {422}
-    assert Client().post("/card/", sent).status_code == 422
+    fields = {"number": issued.card.number, "pin": issued.pin}
+
+    assert {Client().post("/card/", fields).status_code for _time in range(9)} == {302}
+
+    wrong_fields = {**fields, "pin": "000001"}
+    assert {Client().post("/card/", wrong_fields).status_code for _time in range(3)} == {422}
+    assert Client().post("/card/", fields).status_code == 422

@@ -30,19 +30,21 @@ CLASS_PLACES = (
 def read_names(source: str) -> tuple[set[str], set[str], set[str]]:
     """Every word, those that stand where classes are written, and the stems to which a value is appended."""
     words = set(re.findall(r"[\w-]+", source))
-    written = {name for place in CLASS_PLACES for text in re.findall(place, source) for name in re.findall(NAME, text)}
+    class_names = {
+        name for pattern in CLASS_PLACES for text in re.findall(pattern, source) for name in re.findall(NAME, text)
+    }
     stems = set(re.findall(rf"\b({NAME}[-_])\$?\{{", source))
-    return words, written, stems
+    return words, class_names, stems
 
 
 def find_unused_classes(css: str, source: str) -> list[str]:
     """A plain word must stand where classes are written. A compound may stand anywhere, or be built from its stem."""
     selectors = re.sub(r"/\*.*?\*/|\{[^{}]*\}", " ", css, flags=re.DOTALL)
-    words, written, stems = read_names(source)
+    words, class_names, stems = read_names(source)
 
     def is_used(name: str) -> bool:
-        built = any(name.startswith(stem) and name.removeprefix(stem) in words for stem in stems)
-        return name in written or built or (not name.isalpha() and name in words)
+        is_built_from_stem = any(name.startswith(stem) and name.removeprefix(stem) in words for stem in stems)
+        return name in class_names or is_built_from_stem or (not name.isalpha() and name in words)
 
     return sorted(name for name in set(re.findall(rf"\.({NAME})", selectors)) if not is_used(name))
 

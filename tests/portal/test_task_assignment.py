@@ -46,6 +46,7 @@ def world(time_machine: Any) -> World:
         (OFFICE, "office", world.street),
     ):
         grant_role(Login.objects.get(username=name), role=role, place=place, by=SYSTEM, now=NOON)
+
     return world
 
 
@@ -132,6 +133,7 @@ def test_an_extension_is_not_reviewed_by_the_worker_who_requested_it(world: Worl
     unit_actions.propose_commitment_date(
         number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
     )
+
     assert list_assignees("voice.later_day", WORKER) == []
     assert list_assignees("voice.later_day", COLLEAGUE) == [SECRETARY]
 
@@ -173,6 +175,7 @@ def test_a_claim_lapses_when_the_worker_moves_to_another_community(world: World)
 def test_only_colleagues_who_may_do_a_task_are_offered(world: World) -> None:
     token = f"voice.judgement {deliver_matter(world)}"
     form = sign_in(world, SECRETARY).get("/desk/tasks/", {"do": "assign", "id": token}).context["form"]
+
     assert [name for _ref, name in form.fields["assignee"].choices] == [SECRETARY, COLLEAGUE, OFFICE]
     assert assign(world, token, WORKER).status_code == 422
 
@@ -194,6 +197,7 @@ def test_an_assignment_can_be_changed_or_taken_back(world: World) -> None:
     for username in (COLLEAGUE, OFFICE, ""):
         assign(world, token, username)
         assignees += list_assignees("voice.assign")
+
     assert assignees == [COLLEAGUE, OFFICE, WORKER]
 
 
@@ -232,6 +236,7 @@ def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
 def test_tasks_pass_a_stand_in_who_is_away_herself(world: World, second_stand_in: str, expected: str) -> None:
     open_unassigned_matter(world)
     record_absence(world, COLLEAGUE, second_stand_in, (3, 4))
+
     assert "在此期间也有请假" in record_absence(world, WORKER, COLLEAGUE, (3, 9)).text
     assert list_assignees("voice.assign") == [expected]
 
@@ -245,6 +250,7 @@ def test_a_stand_in_gets_no_task_that_she_may_not_do(world: World) -> None:
 def test_standing_in_for_the_secretary_grants_no_permission(world: World) -> None:
     before = get_viewer(WORKER)
     record_absence(world, SECRETARY, WORKER, (3, 9))
+
     assert load_absences(date(2026, 3, 3)).find_colleague_at_work(get_viewer(SECRETARY).ref) == before.ref
     assert get_viewer(WORKER) == before
 
@@ -276,7 +282,8 @@ def test_queries_do_not_grow_with_tasks_that_are_passed_on(world: World) -> None
         for writer in writers:
             deliver_matter(world, writer=writer)
         office.get("/desk/")
-        with statements() as sent:
+        with statements() as queries:
             office.get("/desk/")
-        counts.append(len(sent))
+        counts.append(len(queries))
+
     assert counts[0] == counts[1]

@@ -38,14 +38,17 @@ def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
         unit_actions.make_commitment(
             number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2)
         )
+
     worker = signed_in("gh-worker", "worker", world.gh)
-    rest = "/desk/tasks/?kind=voice.promise_due"
-    today = worker.get("/desk/").text
-    assert today.index(rest) < today.index("3 项") < today.index("换&lt;灯&gt;")
-    assert "刷墙" not in today
-    listed = worker.get(rest).text
-    assert listed.index("换&lt;灯&gt;") < listed.index("修扶手") < listed.index("刷墙")
-    assert "没有符合条件的记录" in signed_in("yx-worker", "worker", world.yx).get(rest).text
+    pile_url = "/desk/tasks/?kind=voice.promise_due"
+    desk_page = worker.get("/desk/").text
+
+    assert desk_page.index(pile_url) < desk_page.index("3 项") < desk_page.index("换&lt;灯&gt;")
+    assert "刷墙" not in desk_page
+
+    pile_page = worker.get(pile_url).text
+    assert pile_page.index("换&lt;灯&gt;") < pile_page.index("修扶手") < pile_page.index("刷墙")
+    assert "没有符合条件的记录" in signed_in("yx-worker", "worker", world.yx).get(pile_url).text
 
 
 def test_a_task_names_its_community_in_english() -> None:
@@ -53,7 +56,9 @@ def test_a_task_names_its_community_in_english() -> None:
     Place.objects.filter(pk=world.gh.pk).update(name_en="Osmanthus")
     cache.clear()
     secretary = signed_in("gh-colleague", "secretary", world.gh)
+
     assert f"：{world.gh.name}</a>" in secretary.get("/desk/tasks/").text
+
     secretary.cookies["language"] = "en"
     assert ": Osmanthus</a>" in secretary.get("/desk/tasks/").text
 
@@ -80,8 +85,9 @@ def test_a_survey_whose_time_is_over_asks_for_its_results() -> None:
     surveys.homes(6)
     survey = surveys.drawn(world, 4)
     last_day = start_of_day(survey.closes_on)
-    for now, listed in ((last_day, False), (last_day + timedelta(days=1), True)):
-        assert (survey.thread.number in {task.key for task in tasks.list_open_tasks(world.clerk, now=now)}) is listed
+
+    for now, is_listed in ((last_day, False), (last_day + timedelta(days=1), True)):
+        assert (survey.thread.number in {task.key for task in tasks.list_open_tasks(world.clerk, now=now)}) is is_listed
 
 
 def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
@@ -91,7 +97,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     unit_actions.make_commitment(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
     worker = signed_in("gh-worker", "worker", world.gh)
     caller = signed_in("callback", "callback", world.street)
-    other = signed_in("office-1", "office", world.street)
+    clerk = signed_in("office-1", "office", world.street)
     task = f"voice.promise_due {number}"
 
     def hand() -> Assignee:
@@ -99,7 +105,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
         return cast("Assignee", item.hand)
 
     assert hand() == Assignee(world.worker.name, worked=True)
-    name = other.post("/desk/tasks/", {"take": task, "back": "today"}).wsgi_request.viewer.name
+    name = clerk.post("/desk/tasks/", {"take": task, "back": "today"}).wsgi_request.viewer.name
     assert f"</i>{name}</span>" in worker.get("/desk/").text
     worker.post("/desk/tasks/", {"leave": task})
     assert "无法认领" in caller.post("/desk/tasks/", {"take": task}, follow=True).text
@@ -122,10 +128,12 @@ def test_the_head_of_its_community_answers_for_a_task_nobody_touched() -> None:
     office = signed_in("office-1", "office", world.street)
     for name, place in (("yx-worker", world.yx), ("gh-colleague", world.gh)):
         grant_role(Login.objects.get(username=name), role="secretary", place=place, by=SYSTEM, now=NOON)
+
     head = world.colleague.name
     for browser, supervised in ((office, True), (signed_in("gh-worker", "worker", world.gh), False)):
         (item,) = browser.get("/desk/tasks/?kind=notifications.tell").context["page"]
         assert item.hand == Assignee(head, head=True, supervised=supervised)
+
     assert f"{head}负责" in office.get("/desk/tasks/").text
 
 
@@ -144,15 +152,18 @@ def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
     world = build()
     worker = signed_in("gh-worker", "worker", world.gh)
     counts = []
-    for more in (1, 8):
-        for _ in range(more):
+    for added_count in (1, 8):
+        for _ in range(added_count):
             number = heard(world).voice.thread.number
             opened(world, number)
             unit_actions.make_commitment(
                 number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2)
             )
+
         worker.get("/desk/tasks/")
-        with no_query_per_row() as sent:
+        with no_query_per_row() as queries:
             page = worker.get("/desk/tasks/").text
-        counts.append((page.count("刷墙"), len(sent)))
+
+        counts.append((page.count("刷墙"), len(queries)))
+
     assert counts[1] == (9 * counts[0][0], counts[0][1])

@@ -80,6 +80,7 @@ def test_minutes_as_one_says_them(minutes: int, says: str) -> None:
 
 def test_one_parameter_changes_and_the_filters_stay(rf: RequestFactory) -> None:
     context = Context({"request": rf.get("/", {"q": "路灯", "kind": ["a", "b"], "page": "3"})})
+
     assert (
         Template("{% query page=4 as there %}{{ there|safe }}").render(context)
         == "?q=%E8%B7%AF%E7%81%AF&kind=a&kind=b&page=4"
@@ -94,14 +95,15 @@ def test_icon_cannot_break_out() -> None:
 
 
 def test_every_icon_that_is_asked_for_is_in_the_sprite() -> None:
-    drawn = set(re.findall(r'<symbol id="([^"]+)"', (PORTAL / "static/icons/icons.svg").read_text()))
+    sprite_icons = set(re.findall(r'<symbol id="([^"]+)"', (PORTAL / "static/icons/icons.svg").read_text()))
     source = PORTAL.parent
-    wanted = set()
+    used_icons = set()
     for file in source.rglob("*.html"):
         text = file.read_text()
-        wanted |= set(re.findall(r'{% icon "([^"]+)" %}', text)) | set(re.findall(r'\bicon="([a-z0-9-]+)"', text))
-    assert len(wanted) > 20
-    assert wanted <= drawn, wanted - drawn
+        used_icons |= set(re.findall(r'{% icon "([^"]+)" %}', text)) | set(re.findall(r'\bicon="([a-z0-9-]+)"', text))
+
+    assert len(used_icons) > 20
+    assert used_icons <= sprite_icons, used_icons - sprite_icons
 
 
 def test_no_style_attribute_and_no_inline_script_in_any_template() -> None:
@@ -114,8 +116,9 @@ def test_heading_ends_its_line_at_a_comma() -> None:
     assert tags.phrases("水管漏，<b>") == ('<span class="phrase">水管漏，</span><span class="phrase">&lt;b&gt;</span>')
     assert tags.phrases("没有逗号") == "没有逗号"
     assert tags.phrases("") == ""
-    whole = "三号楼加装电梯协商！好不好？"
-    assert re.sub("<[^>]+>", "", tags.phrases(whole)) == whole
+
+    heading = "三号楼加装电梯协商！好不好？"
+    assert re.sub("<[^>]+>", "", tags.phrases(heading)) == heading
     assert (
         Template("{% filter phrases %}{{ x }}，乙{% endfilter %}").render(Context({"x": "<甲>"})).count("&lt;甲&gt;")
         == 1

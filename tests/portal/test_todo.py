@@ -62,13 +62,15 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     late, promised, done, _waiting = (heard(world).voice.thread.number for _ in range(4))
     for number in (late, promised, done):
         opened(world, number)
+
     unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 20), by=world.unit, now=later(hours=2))
     delivered(world, done)
     time_machine.move_to(later(days=12))
     worker = signed_in("gh-worker", "worker", world.gh)
     figures = worker.get("/desk/").context["figures"]
-    assert [one.number for one in figures] == [1, 2, 1, 1, 0]
-    assert [worker.get(one.href).context["page"].paginator.count for one in figures] == [1, 2, 1, 1, 0]
+
+    assert [figure.number for figure in figures] == [1, 2, 1, 1, 0]
+    assert [worker.get(figure.href).context["page"].paginator.count for figure in figures] == [1, 2, 1, 1, 0]
     assert read_rows(worker, "?view=late") == [
         ("notifications.tell", 1),
         ("voice.waiting", 1),
@@ -79,8 +81,9 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
 
 def test_a_request_is_overdue_from_its_hour_on_both_pages(world: World, worker: Client) -> None:
     heard(world)
-    late = heard(world).voice
-    type(late).objects.filter(pk=late.pk).update(due_at=timezone.now() - timedelta(hours=1))
+    late_voice = heard(world).voice
+    type(late_voice).objects.filter(pk=late_voice.pk).update(due_at=timezone.now() - timedelta(hours=1))
+
     assert "逾期 1 小时" in worker.get(reverse("voice:pile")).text
     assert "逾期 1 小时" in worker.get("/desk/").text
     assert ("voice.waiting", 1) in read_rows(worker, "?view=late")
@@ -91,6 +94,7 @@ def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Cli
     voice = heard(world).voice
     type(voice).objects.filter(pk=voice.pk).update(channel="open311")
     page = worker.get(reverse("voice:pile"))
+
     assert "系统对接" in [cell.text for _column, cell in page.context["table_rows"][0].cells]
     assert "别的程序" not in page.text
     assert "系统对接" in worker.get(reverse("voice:pile"), {"save": "csv"}).getvalue().decode()
@@ -98,37 +102,46 @@ def test_the_list_and_its_export_name_the_source_alike(world: World, worker: Cli
 
 def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: Client) -> None:
     numbers = [heard(world).voice.thread.number for _ in range(3)]
-    one = signed_in("gh-colleague", "worker", world.gh)
-    other = signed_in("office-1", "office", world.street)
-    assert read_rows(one, "?view=mine") == []
-    other.post("/desk/tasks/", {"take": f"voice.waiting {numbers[0]}"})
-    one.post("/desk/tasks/", {"do": "take", "id": [f"voice.waiting {number}" for number in numbers[1:]]})
-    assert read_rows(one, "?view=mine") == [("voice.waiting", 2)]
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    office = signed_in("office-1", "office", world.street)
+
+    assert read_rows(colleague, "?view=mine") == []
+
+    office.post("/desk/tasks/", {"take": f"voice.waiting {numbers[0]}"})
+    colleague.post("/desk/tasks/", {"do": "take", "id": [f"voice.waiting {number}" for number in numbers[1:]]})
+    assert read_rows(colleague, "?view=mine") == [("voice.waiting", 2)]
     assert "无法认领" in worker.post("/desk/tasks/", {"pile": "voice.waiting"}, follow=True).text
-    assert read_rows(other, "?view=mine") == [("voice.waiting", 1)]
+    assert read_rows(office, "?view=mine") == [("voice.waiting", 1)]
 
 
 def test_a_pile_without_a_handler_is_claimed_with_one_press(world: World, worker: Client) -> None:
     for name in ("赵阿婆", "钱阿婆"):
         needs(person(world, name), replace(world.worker, ref="login:gone"))
+
     assert read_rows(worker, "?view=mine") == []
+
     worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today", "view": "mine"})
     assert read_rows(worker, "?view=mine") == []  # the tab showed none of them
-    answer = worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today"})
-    assert (answer["Location"], read_rows(worker, "?view=mine")) == ("/desk/", [("care.alone", 2)])
+
+    response = worker.post("/desk/tasks/", {"pile": "care.alone", "back": "today"})
+    assert (response["Location"], read_rows(worker, "?view=mine")) == ("/desk/", [("care.alone", 2)])
 
 
 def test_urgent_rows_never_fold_and_name_the_person_with_a_logged_look(world: World, worker: Client) -> None:
     zhao = person(world, "赵阿婆")
-    for home, helper in ((world.wang, world.li), (zhao, person(world, "钱义工"))):
-        needs(home, world.worker)
+    for resident, helper in ((world.wang, world.li), (zhao, person(world, "钱义工"))):
+        needs(resident, world.worker)
         helps(helper, world.worker)
+
     needs_nobody_yet = [person(world, name) for name in ("孙阿婆", "周阿婆")]
     for pair in paired(world):
         visited(pair, world.worker, "nobody")
-    for home in needs_nobody_yet:
-        needs(home, world.worker)
+
+    for resident in needs_nobody_yet:
+        needs(resident, world.worker)
+
     text = worker.get("/desk/").text
+
     assert set(Look.objects.filter(purpose="办理待办").values_list("subject", "field")) == {
         (world.wang.uuid, "care"),
         (zhao.uuid, "care"),
@@ -144,10 +157,11 @@ def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> No
     visited(paired(world)[0], world.worker, "nobody")
     colleague = signed_in("gh-colleague", "worker", world.gh)
     links = lxml.html.fromstring(colleague.get("/desk/").text).xpath("//tr[@class='is-urgent']//a[@class='button']")
-    helper, result = (colleague.get(link.get("href")).text for link in links)
+    contacts_page, result_page = (colleague.get(link.get("href")).text for link in links)
+
     assert [link.text for link in links] == ["联系人", "登记结果"]
-    assert "李志强" in lxml.html.fromstring(helper).get_element_by_id("contacts").text_content()
-    assert "保存结果" in result
+    assert "李志强" in lxml.html.fromstring(contacts_page).get_element_by_id("contacts").text_content()
+    assert "保存结果" in result_page
 
 
 def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) -> None:
@@ -155,26 +169,31 @@ def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) 
     helps(world.li, world.worker)
     visited(paired(world)[0], world.worker)
     caller = signed_in("callback", "callback", world.street)
+
     assert read_rows(caller) == [("care.confirm", 1)]
+
     text = caller.get("/desk/").text
     assert ["王桂芳" in text, world.door.name in text] == [False, False]
 
 
 def test_a_unit_sees_its_own_next_steps(world: World) -> None:
-    asked, promised = (opened(world, heard(world).voice.thread.number).thread.number for _ in range(2))
+    unaccepted, promised = (opened(world, heard(world).voice.thread.number).thread.number for _ in range(2))
     unit_actions.make_commitment(number=promised, what="刷墙", due=date(2026, 3, 3), by=world.unit, now=later(hours=2))
     unit = signed_in("unit-gh-property", None, world.gh)
+
     assert read_figures(unit) == {"待签收": 1, "待承诺时限": 0, "待办结": 1, "今天到期": 1, "已逾期": 0}
+
     links = [href for _row, href in unit.get("/desk/").context["rows"]]
-    assert links == [f"/unit/matter/{promised}/", f"/unit/matter/{asked}/"]
-    assert unit.post("/desk/tasks/", {"take": f"voice.unit_accept {asked}"}).status_code == 404
+    assert links == [f"/unit/matter/{promised}/", f"/unit/matter/{unaccepted}/"]
+    assert unit.post("/desk/tasks/", {"take": f"voice.unit_accept {unaccepted}"}).status_code == 404
 
 
 def test_only_the_office_has_a_column_of_communities(world: World, worker: Client) -> None:
     heard(world)
     column = '<th scope="col">社区</th>'
     office = signed_in("office-1", "office", world.street)
-    assert [column in one.get("/desk/").text for one in (office, worker)] == [True, False]
+
+    assert [column in browser.get("/desk/").text for browser in (office, worker)] == [True, False]
     for place, count in ((world.gh, 1), (world.yx, 0)):
         assert len(office.get(f"/desk/tasks/?kind=voice.waiting&place={place.path}").context["page"]) == count
 
@@ -185,7 +204,10 @@ def test_todays_visits_are_appointments_and_tomorrows_are_not(world: World, work
     (pair,) = paired(world)
     for days in (1, 2):
         arranged(pair, world.worker, days)
-    assert [(one.at, one.note) for one in worker.get("/desk/").context["appointments"]] == [(later(days=1), "李志强")]
+
+    assert [(appointment.at, appointment.note) for appointment in worker.get("/desk/").context["appointments"]] == [
+        (later(days=1), "李志强")
+    ]
     assert signed_in("yx-worker", "worker", world.yx).get("/desk/").context["appointments"] == []
 
 
@@ -194,19 +216,22 @@ def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Cl
     opened(world, first)
     opened(world, other)
     linking.link_voice_to_matter(voice=second, matter=first, by=world.worker, now=later(hours=2))
-    assert [(one.number, one.voices) for one in worker.get("/desk/").context["topics"]] == [(first, 2)]
+
+    assert [(topic.number, topic.voices) for topic in worker.get("/desk/").context["topics"]] == [(first, 2)]
+
     time_machine.move_to(later(days=15))
     assert signed_in("gh-worker", "worker", world.gh).get("/desk/").context["topics"] == []
 
 
 def test_the_page_sends_as_many_queries_for_many_tasks_as_for_few(world: World, worker: Client) -> None:
     counts = []
-    for more in (2, 8):
-        for _ in range(more):
+    for added_count in (2, 8):
+        for _ in range(added_count):
             heard(world)
             opened(world, heard(world).voice.thread.number)
         worker.get("/desk/")
-        with no_query_per_row() as sent:
+        with no_query_per_row() as queries:
             worker.get("/desk/")
-        counts.append(len(sent))
+        counts.append(len(queries))
+
     assert counts[0] == counts[1]

@@ -20,8 +20,8 @@ WORDS = '三楼的灯坏了，"晚上"看不见 <路>'
 
 
 def hidden(page: str) -> dict[str, str]:
-    found = re.findall(r'<input type="hidden" name="([^"]+)" value="([^"]*)"', page)
-    return {name: html.unescape(value) for name, value in found}
+    fields = re.findall(r'<input type="hidden" name="([^"]+)" value="([^"]*)"', page)
+    return {name: html.unescape(value) for name, value in fields}
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def form(db: None, client: Client, monkeypatch: pytest.MonkeyPatch) -> dict[str,
         **hidden(client.get("/say/").text),
         "community": Place.objects.get(code="GH").pk,
         "words": WORDS,
-        "photos": [SimpleUploadedFile(f"{n}.jpg", b"x" * 3000) for n in range(2)],
+        "photos": [SimpleUploadedFile(f"{index}.jpg", b"x" * 3000) for index in range(2)],
         "name": "写在照片后面的",
         "kind": "complaint",
     }
@@ -48,21 +48,23 @@ def test_a_form_holds_as_many_of_the_largest_photos_as_it_asks_for() -> None:
 
 
 def test_what_was_typed_can_be_sent_again(client: Client, form: dict[str, object]) -> None:
-    refused = client.post("/say/", form)
-    assert (refused.status_code, Voice.objects.count()) == (413, 0)
-    assert 'type="file" name="photos" multiple' in refused.text
-    assert "no-store" in refused["Cache-Control"]
-    assert client.post("/say/", hidden(refused.text)).status_code == 302
+    refusal = client.post("/say/", form)
+
+    assert (refusal.status_code, Voice.objects.count()) == (413, 0)
+    assert 'type="file" name="photos" multiple' in refusal.text
+    assert "no-store" in refusal["Cache-Control"]
+    assert client.post("/say/", hidden(refusal.text)).status_code == 302
+
     voice = Voice.objects.get()
     assert (voice.words.text, voice.speaker_name) == (WORDS, form["name"])
 
 
 def test_without_its_token_the_text_is_only_shown(client: Client, form: dict[str, object]) -> None:
-    refused = client.post("/say/", {**form, "csrfmiddlewaretoken": ""})
-    assert WORDS in html.unescape(refused.text)
-    assert "words" not in hidden(refused.text)
+    refusal = client.post("/say/", {**form, "csrfmiddlewaretoken": ""})
+    assert WORDS in html.unescape(refusal.text)
+    assert "words" not in hidden(refusal.text)
 
 
 def test_an_endless_body_is_not_read(client: Client, form: dict[str, object]) -> None:
-    refused = client.post("/say/", form, CONTENT_LENGTH=str(uploads.READ_BYTES + 1))
-    assert (refused.status_code, "三楼" in refused.text) == (413, False)
+    refusal = client.post("/say/", form, CONTENT_LENGTH=str(uploads.READ_BYTES + 1))
+    assert (refusal.status_code, "三楼" in refusal.text) == (413, False)

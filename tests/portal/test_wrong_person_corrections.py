@@ -45,52 +45,65 @@ def clean() -> bool:
 
 
 def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, other: Person) -> None:
-    row = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
+    session = claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     card = Holder.objects.get(person=world.li).account
+
     with pytest.raises(Refusal, match="其他同事"):
-        claims.correct_help_people(row=row, helper=other, recipient=world.wang, by=world.colleague, now=later(hours=31))
-    row = claims.correct_help_people(row=row, helper=other, recipient=world.wang, by=world.worker, now=later(hours=31))
-    assert (row.state, row.minutes, build_card_statement(card).balance) == ("given", 0, 0)
+        claims.correct_help_people(
+            row=session, helper=other, recipient=world.wang, by=world.colleague, now=later(hours=31)
+        )
+
+    session = claims.correct_help_people(
+        row=session, helper=other, recipient=world.wang, by=world.worker, now=later(hours=31)
+    )
+
+    assert (session.state, session.minutes, build_card_statement(card).balance) == ("given", 0, 0)
     assert noted() == [{"what": "help", "was": str(world.li.uuid), "now": str(other.uuid)}]
     assert clean()
 
 
 def test_the_page_of_a_help_asks_which_of_two(world: World, other: Person) -> None:
-    row = confirmed(world)
+    session = confirmed(world)
     worker = signed_in("gh-worker", "worker", world.gh)
-    sent = {"helper": "王桂芳", "served": "李志强", "do": "people"}
-    page = worker.post(f"/desk/hours/{row.uuid}/", sent).content.decode()
+    fields = {"helper": "王桂芳", "served": "李志强", "do": "people"}
+    page = worker.post(f"/desk/hours/{session.uuid}/", fields).content.decode()
+
     assert page.count('type="radio" name="helper_is"') == 2
-    assert worker.post(f"/desk/hours/{row.uuid}/", {**sent, "helper_is": str(other.uuid)}).status_code == 302
-    row.refresh_from_db()
-    assert (row.helper, row.served) == (other, world.li)
+    assert worker.post(f"/desk/hours/{session.uuid}/", {**fields, "helper_is": str(other.uuid)}).status_code == 302
+
+    session.refresh_from_db()
+    assert (session.helper, session.served) == (other, world.li)
 
 
 def test_a_seat_at_a_meeting(world: World, other: Person) -> None:
-    how = {"by": SYSTEM, "now": NOON}
-    row = meetings.create_meeting(kind="talk", title="电梯", place=world.gh, **how)
-    number = row.thread.number
-    meetings.call_meeting(number=number, starts_at=later(hours=1), room="二楼", **how)
+    acting = {"by": SYSTEM, "now": NOON}
+    meeting = meetings.create_meeting(kind="talk", title="电梯", place=world.gh, **acting)
+    number = meeting.thread.number
+    meetings.call_meeting(number=number, starts_at=later(hours=1), room="二楼", **acting)
     seat = meetings.sign_in_attendee(number=number, person=world.wang, by=SYSTEM, now=later(hours=1))
-    there = meetings.sign_in_attendee(number=number, person=world.li, by=SYSTEM, now=later(hours=1))
+    other_seat = meetings.sign_in_attendee(number=number, person=world.li, by=SYSTEM, now=later(hours=1))
+
     clerk = signed_in("gh-worker", "secretary", world.gh)
     address = f"/desk/meetings/{number}/seat/{seat.uuid}/who/"
+
     assert "已签到" in clerk.post(address, {"who": "李志强"}).content.decode()
     assert clerk.post(address, {"who": "王桂芳", "who_is": str(other.uuid)}).status_code == 302
-    assert {one.person for one in Attendance.objects.all()} == {other, there.person}
+    assert {attendance.person for attendance in Attendance.objects.all()} == {other, other_seat.person}
     assert noted() == [{"what": "seat", "was": str(world.wang.uuid), "now": str(other.uuid)}]
     assert clean()
 
 
 def test_a_consent_that_another_gave(world: World, other: Person) -> None:
-    said = {"purpose": Purpose.PHOTO, "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
-    row = record_consent(person=world.wang, **said)
+    consent_fields = {"purpose": Purpose.PHOTO, "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
+    consent = record_consent(person=world.wang, **consent_fields)
     worker: Client = signed_in("gh-worker", "worker", world.gh)
-    address = f"/desk/consents/{row.uuid}/who/"
+    address = f"/desk/consents/{consent.uuid}/who/"
+
     assert address in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
     assert worker.post(address, {"who": "王桂芳", "who_is": str(other.uuid)}).status_code == 302
-    soon = later(hours=24 * 400)
-    assert [has_consented(one, Purpose.PHOTO, now=soon) for one in (world.wang, other)] == [False, True]
+
+    next_year = later(hours=24 * 400)
+    assert [has_consented(person, Purpose.PHOTO, now=next_year) for person in (world.wang, other)] == [False, True]
     assert Consent.objects.get(person=other).wording == "可以用我的照片"
     assert noted() == [{"what": "consent", "was": str(world.wang.uuid), "now": str(other.uuid)}]
     assert signed_in("yx-worker", "worker", world.yx).get(address).status_code == 404

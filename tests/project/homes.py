@@ -1,4 +1,4 @@
-"""Installations of their own for tests: a small living one in the test database, and empty places to bring it to."""
+"""Installations for tests: a small populated one in the test database, and empty ones to restore it to."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ SECOND = "垃圾没人收，也不该读到"
 
 @dataclass
 class Town:
-    """What stands in the test database."""
+    """The records that were created in the test database."""
 
     world: World
     first: str
@@ -44,21 +44,21 @@ def settle() -> Town:
     world = build()
     now = timezone.now() - timedelta(days=3)
     grant_role(Login.objects.get(username="gh-worker"), role="worker", place=world.gh, by=SYSTEM, now=now)
-    heard = [
+    threads = [
         intake.record_voice(
             by=world.worker, now=now, words=words, channel="counter", place=world.door, speaker=Speaker(person=who)
         ).voice.thread
         for words, who in ((SAID, world.wang), (SECOND, world.li))
     ]
-    kept = attachments.create_attachment(heard[0], photo(), role="photo", now=now)
+    attachment = attachments.create_attachment(threads[0], photo(), role="photo", now=now)
     matters.open_matter(
-        number=heard[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
+        number=threads[0].number, title="楼道灯", description="坏了", category="shared", klass="ordinary",
         ask=world.property, by=world.worker, now=now,
     )  # fmt: skip
     unit_actions.make_commitment(
-        number=heard[0].number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
+        number=threads[0].number, what="换灯", due=to_local_date(now) + timedelta(days=2), by=world.unit, now=now
     )
-    return Town(world, heard[0].number, heard[1].number, kept)
+    return Town(world, threads[0].number, threads[1].number, attachment)
 
 
 @dataclass
@@ -70,39 +70,39 @@ class Home:
     extra: dict[str, str] = field(default_factory=dict)
 
     def env(self) -> dict[str, str]:
-        """The environment Mulin lives in there."""
-        own = {"MULIN_HOME": str(self.folder), "DATABASE_URL": self.url}
-        return {**os.environ, **own, **self.extra}
+        """Return the environment variables of this installation."""
+        location = {"MULIN_HOME": str(self.folder), "DATABASE_URL": self.url}
+        return {**os.environ, **location, **self.extra}
 
     def run(self, *words: str) -> subprocess.CompletedProcess[str]:
-        """One `mulin` command."""
+        """Run one `mulin` command."""
         return subprocess.run(
             [sys.executable, "-m", "mulin", *words], env=self.env(), capture_output=True, text=True, check=False
         )
 
     def succeeds(self, *words: str) -> str:
-        """What a command prints that has to end well."""
-        done = self.run(*words)
-        assert done.returncode == 0, done.stdout[-2000:] + done.stderr
-        return done.stdout
+        """Run a command, assert that it succeeds, and return its output."""
+        process = self.run(*words)
+        assert process.returncode == 0, process.stdout[-2000:] + process.stderr
+        return process.stdout
 
     def script(self, script: str) -> subprocess.CompletedProcess[str]:
-        """A few lines of Python, with Django set up."""
+        """Run Python code with Django set up."""
         setup = "from mulin.operations.django_setup import prepare; prepare()\n"
         return subprocess.run(
             [sys.executable, "-c", setup + script], env=self.env(), capture_output=True, text=True, check=False
         )
 
     def ask(self, script: str) -> str:
-        """What a few lines of Python print there."""
-        done = self.script(script)
-        assert done.returncode == 0, done.stderr
-        return done.stdout.strip()
+        """Run Python code, assert that it succeeds, and return its output."""
+        process = self.script(script)
+        assert process.returncode == 0, process.stderr
+        return process.stdout.strip()
 
 
 @contextmanager
 def new_home(folder: Path) -> Iterator[Home]:
-    """A place of the kind the tests run on, with nothing in it."""
+    """Yield an empty installation on the kind of database that the tests run on."""
     if connection.vendor == "sqlite":
         yield Home(folder)
         return

@@ -69,9 +69,10 @@ def test_a_password_that_breaks_the_address_is_not_quoted(password: str) -> None
 def test_a_stray_argument_is_quoted_without_its_password(capsys: pytest.CaptureFixture[str]) -> None:
     with pytest.raises(SystemExit):
         main(["migrate", "postgresql://app:hush@hush@db.invalid/mulin?password=hush"])
-    said = capsys.readouterr().err
-    assert "db.invalid" in said
-    assert "hush" not in said
+    stderr = capsys.readouterr().err
+
+    assert "db.invalid" in stderr
+    assert "hush" not in stderr
 
 
 @pytest.mark.parametrize(
@@ -86,15 +87,16 @@ def test_a_stray_argument_is_quoted_without_its_password(capsys: pytest.CaptureF
 def test_every_fault_ends_in_a_sentence(fault, status: int, words: str, monkeypatch, capsys) -> None:
     monkeypatch.setattr(migrating, "run_migrate_command", Mock(side_effect=fault))
     assert main(["migrate"]) == status
-    said = capsys.readouterr().err
-    assert words in said
-    assert "hush" not in said
+
+    stderr = capsys.readouterr().err
+    assert words in stderr
+    assert "hush" not in stderr
 
 
 def test_a_damaged_database_leads_to_the_backup(tmp_path: Path) -> None:
     (tmp_path / "mulin.sqlite3").write_bytes(b"no database" * 500)
-    done = Home(tmp_path).run("verify")
-    assert (done.returncode, "mulin restore" in done.stderr, "Traceback" in done.stderr) == (2, True, False)
+    process = Home(tmp_path).run("verify")
+    assert (process.returncode, "mulin restore" in process.stderr, "Traceback" in process.stderr) == (2, True, False)
 
 
 @pytest.mark.parametrize("option", ["--bind=127.0.0.1:http", "--bind=127.0.0.1:99999", "--workers=-1"])
@@ -107,10 +109,11 @@ def test_options_that_could_never_serve_are_refused(option: str, capsys: pytest.
 def test_a_place_that_cannot_be_written_is_named_before_django_starts(command: list[str], tmp_path: Path) -> None:
     subprocess.run(["tar", "-xf", ARCHIVE, "-C", tmp_path], check=True)
     (tmp_path / "file").touch()
-    bare = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
-    words = [sys.executable, "-m", "mulin", *command, str(tmp_path / "file" / "below")]
-    done = subprocess.run(words, env=bare, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert (done.returncode, "该路径不是文件夹" in done.stderr) == (2, True)
+    env = {name: value for name, value in os.environ.items() if name != "DJANGO_SETTINGS_MODULE"}
+    arguments = [sys.executable, "-m", "mulin", *command, str(tmp_path / "file" / "below")]
+    process = subprocess.run(arguments, env=env, cwd=tmp_path, capture_output=True, text=True, check=False)
+
+    assert (process.returncode, "该路径不是文件夹" in process.stderr) == (2, True)
 
 
 def test_a_closed_pipe_ends_the_command_quietly(tmp_path: Path) -> None:
@@ -118,12 +121,13 @@ def test_a_closed_pipe_ends_the_command_quietly(tmp_path: Path) -> None:
     os.close(reader)
     command = [sys.executable, "-m", "mulin", "bench", "--list"]
     with os.fdopen(writer, "w") as pipe:
-        done = subprocess.run(command, stdout=pipe, stderr=subprocess.PIPE, env=Home(tmp_path).env(), check=False)
-    assert (done.returncode, done.stderr) == (141, b"")
+        process = subprocess.run(command, stdout=pipe, stderr=subprocess.PIPE, env=Home(tmp_path).env(), check=False)
+    assert (process.returncode, process.stderr) == (141, b"")
 
 
 def test_a_command_answers_in_chinese_under_an_ascii_locale(tmp_path: Path) -> None:
     ascii_only = {"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0", "MULIN_HOME": str(tmp_path)}
     command = [sys.executable, "-m", "mulin", "import", "assets", "--help"]
-    done = subprocess.run(command, env=os.environ | ascii_only, capture_output=True, check=False)
-    assert (done.returncode, "万元" in done.stdout.decode()) == (0, True)
+    process = subprocess.run(command, env=os.environ | ascii_only, capture_output=True, check=False)
+
+    assert (process.returncode, "万元" in process.stdout.decode()) == (0, True)

@@ -1,4 +1,4 @@
-"""What keeps a command from beginning is said in a sentence with what to do, status 2; never as a traceback."""
+"""A command that cannot start says what to do and exits with status 2, without a traceback."""
 
 from __future__ import annotations
 
@@ -31,6 +31,7 @@ REAL = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOST
 def test_it_says_what_is_missing(tmp_path: Path, command: str, extra: dict[str, str], said: str) -> None:
     done = Home(tmp_path / "home", extra=extra).run(command)
     told = done.stdout + done.stderr
+
     assert done.returncode == 2, told
     assert said in told
     assert "Traceback" not in told
@@ -38,9 +39,10 @@ def test_it_says_what_is_missing(tmp_path: Path, command: str, extra: dict[str, 
 
 def test_a_new_home_is_nobody_elses_and_slow_libraries_wait(tmp_path: Path) -> None:
     home = Home(tmp_path / "home", extra=REAL)
-    loaded = home.ask("import sys, mulin.project.cli, mulin.project.urls; print(*sys.modules)").split()
+    modules = home.ask("import sys, mulin.project.cli, mulin.project.urls; print(*sys.modules)").split()
+
     assert stat.S_IMODE(home.folder.stat().st_mode) == 0o700
-    assert [name for name in SLOW_LIBRARIES if name in loaded] == []
+    assert [name for name in SLOW_LIBRARIES if name in modules] == []
 
 
 def test_production_imports_neither_the_demo_nor_the_benchmarks(tmp_path: Path) -> None:
@@ -54,10 +56,10 @@ cli.parser()
 preflight.find_startup_obstacle()
 print(*sys.modules)
 """
-    loaded = Home(tmp_path / "home", extra=REAL).ask(code).split()
+    modules = Home(tmp_path / "home", extra=REAL).ask(code).split()
 
-    assert "mulin.operations.tick" in loaded
-    assert [name for name in loaded if name.startswith(("mulin.demo", "mulin.bench"))] == []
+    assert "mulin.operations.tick" in modules
+    assert [name for name in modules if name.startswith(("mulin.demo", "mulin.bench"))] == []
 
 
 def test_a_command_leaves_everything_in_the_one_file(tmp_path: Path) -> None:

@@ -43,9 +43,11 @@ ENVIRONMENT = {
 
 
 def run(*command: object, cwd: Path) -> str:
-    done = subprocess.run([*map(str, command)], cwd=cwd, env=ENVIRONMENT, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout[-2000:] + done.stderr[-4000:]
-    return done.stdout
+    process = subprocess.run(
+        [*map(str, command)], cwd=cwd, env=ENVIRONMENT, capture_output=True, text=True, check=False
+    )
+    assert process.returncode == 0, process.stdout[-2000:] + process.stderr[-4000:]
+    return process.stdout
 
 
 @pytest.fixture(scope="module")
@@ -54,23 +56,29 @@ def source(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("source")
     for name in ("pyproject.toml", "README.md", "LICENSE", ".gitignore"):
         shutil.copy(ROOT / name, folder)
+
     for name in ("deploy", "src", "tools"):
         shutil.copytree(ROOT / name, folder / name, ignore=shutil.ignore_patterns("__pycache__"))
-    me = ("-c", "user.name=test", "-c", "user.email=test@localhost")
-    for words in (["init", "-q"], ["add", "."], [*me, "commit", "-q", "-m", "All of it"]):
-        run("git", *words, cwd=folder)
+
+    identity = ("-c", "user.name=test", "-c", "user.email=test@localhost")
+    for arguments in (["init", "-q"], ["add", "."], [*identity, "commit", "-q", "-m", "All of it"]):
+        run("git", *arguments, cwd=folder)
+
     return folder
 
 
 def install(what: object, place: Path) -> Path:
-    """The command of a new environment that has the package and borrows its dependencies from that of the tests."""
+    """Install the package in a new environment that borrows the tests' dependencies; return its `mulin` command."""
     run(sys.executable, "-m", "venv", "--without-pip", place, cwd=place)
     python = place / "bin" / "python"
     [site] = place.glob("lib/python*/site-packages")
     (site / "needed.pth").write_text(sysconfig.get_path("purelib"), encoding="utf-8")
+
     run(*PIP, "--python", python, "install", "--no-compile", *HERE, what, cwd=place)
-    where = run(python, "-c", "import mulin; print(mulin.__file__)", cwd=place)
-    assert Path(where.strip()).is_relative_to(site)
+    module_path = run(python, "-c", "import mulin; print(mulin.__file__)", cwd=place)
+
+    assert Path(module_path.strip()).is_relative_to(site)
+
     return place / "bin" / "mulin"
 
 
@@ -78,8 +86,8 @@ def install(what: object, place: Path) -> Path:
 def wheel(source: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("wheel")
     run(*PIP, "wheel", *HERE, "--wheel-dir", folder, f"git+file://{source}", cwd=folder)
-    [built] = folder.glob("*.whl")
-    return built
+    [wheel_path] = folder.glob("*.whl")
+    return wheel_path
 
 
 @pytest.fixture(scope="module")
@@ -88,10 +96,13 @@ def mulin(wheel: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def test_the_wheel_holds_every_file_but_no_tests(source: Path, wheel: Path) -> None:
-    inside = {name for name in zipfile.ZipFile(wheel).namelist() if ".dist-info/" not in name}
-    tracked = run("git", "ls-files", "src/mulin", cwd=source).splitlines()
-    tracked += ["mulin/deploy/Caddyfile", "mulin/deploy/mulin.service"]
-    assert {name for name in inside if not name.endswith(".so")} == {name.removeprefix("src/") for name in tracked}
+    wheel_files = {name for name in zipfile.ZipFile(wheel).namelist() if ".dist-info/" not in name}
+    tracked_files = run("git", "ls-files", "src/mulin", cwd=source).splitlines()
+    tracked_files += ["mulin/deploy/Caddyfile", "mulin/deploy/mulin.service"]
+
+    assert {name for name in wheel_files if not name.endswith(".so")} == {
+        name.removeprefix("src/") for name in tracked_files
+    }
 
 
 def test_the_wheel_asks_for_no_peer_of_the_benches(wheel: Path) -> None:
@@ -116,11 +127,11 @@ def test_the_installed_command_says_its_version(mulin: Path, tmp_path: Path) -> 
 
 def answers_with_pages_paper_and_styles(command: list[str], env: dict[str, str], port: int, folder: Path) -> None:
     def get(path: str) -> bytes:
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=PATIENCE) as answer:
-            return answer.read()
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=PATIENCE) as response:
+            return response.read()
 
-    with (folder / "log").open("wb") as out:
-        process = subprocess.Popen(command, cwd=folder, env=env, stdout=out, stderr=out)
+    with (folder / "log").open("wb") as log_file:
+        process = subprocess.Popen(command, cwd=folder, env=env, stdout=log_file, stderr=log_file)
     try:
         Server(process, port, folder / "log").answers()
         page = get("/matters/").decode()

@@ -29,11 +29,11 @@ NOBODYS = "c0ffee00-0000-4000-8000-000000000000"  # a uuid under which there is 
 
 
 def patterns(resolver: URLResolver, before: str = "") -> Iterator[tuple[str, URLPattern]]:
-    for one in resolver.url_patterns:
-        if isinstance(one, URLResolver):
-            yield from patterns(one, before + str(one.pattern))
+    for pattern in resolver.url_patterns:
+        if isinstance(pattern, URLResolver):
+            yield from patterns(pattern, before + str(pattern.pattern))
         else:
-            yield before + str(one.pattern), one
+            yield before + str(pattern.pattern), pattern
 
 
 def admission(pattern: URLPattern) -> PageAccess | None:
@@ -51,7 +51,7 @@ def world(db: None) -> World:
 
 @pytest.fixture
 def visitors(world: World) -> dict[str, Client]:
-    known = {
+    clients = {
         "passer-by": Client(),
         "worker": signed_in("gh-worker", "worker", world.gh),
         "worker elsewhere": signed_in("yx-worker", "worker", world.yx),
@@ -60,15 +60,17 @@ def visitors(world: World) -> dict[str, Client]:
         "unit": signed_in("unit-gh-property", None, world.gh),
         "other unit": signed_in("unit-water", None, world.street),
     }
-    assert tuple(known) == VISITORS
-    return known
+
+    assert tuple(clients) == VISITORS
+
+    return clients
 
 
 @pytest.fixture
 def numbers(world: World) -> dict[str, str]:
     """A waiting voice, and a matter that a unit works on; both private words."""
     now = timezone.now()
-    said = []
+    voice_numbers = []
     for words in (f"{CANARY}一", f"{CANARY}二"):
         slip = intake.record_voice(
             by=world.worker,
@@ -78,9 +80,10 @@ def numbers(world: World) -> dict[str, str]:
             place=world.door,
             speaker=Speaker(person=world.wang),
         )
-        said.append(slip.voice.thread.number)
+        voice_numbers.append(slip.voice.thread.number)
+
     matters.open_matter(
-        number=said[1],
+        number=voice_numbers[1],
         title="楼道灯",
         description="坏了",
         category="shared",
@@ -90,19 +93,19 @@ def numbers(world: World) -> dict[str, str]:
         now=now,
     )
     due = to_local_date(now) + timedelta(days=2)
-    unit_actions.make_commitment(number=said[1], what="换灯", due=due, by=world.unit, now=now)
-    unit_actions.request_call_to_reporting_resident(number=said[1], text="在家吗", by=world.unit, now=now)
-    return {"waiting": said[0], "running": said[1]}
+    unit_actions.make_commitment(number=voice_numbers[1], what="换灯", due=due, by=world.unit, now=now)
+    unit_actions.request_call_to_reporting_resident(number=voice_numbers[1], text="在家吗", by=world.unit, now=now)
+    return {"waiting": voice_numbers[0], "running": voice_numbers[1]}
 
 
 def test_every_address_declares_who_may_see_it() -> None:
-    silent = [route for route, pattern in ALL if admission(pattern) is None]
-    assert silent == []
+    undeclared_routes = [route for route, pattern in ALL if admission(pattern) is None]
+    assert undeclared_routes == []
     assert len(ALL) > 60
 
 
 def address(route: str, pattern: URLPattern, world: World, number: str) -> str:
-    given = {
+    values = {
         "number": number,
         "uuid": str(world.wang.uuid),
         "person": str(world.wang.uuid),
@@ -117,11 +120,13 @@ def address(route: str, pattern: URLPattern, world: World, number: str) -> str:
         "role": "worker",
     }
     names = list(pattern.pattern.converters) or list(getattr(pattern.pattern.regex, "groupindex", {}))
-    written = route.lstrip("^").rstrip("$")
+
+    path = route.lstrip("^").rstrip("$")
     for name in names:
-        value = given.get(name) or NOBODYS
-        written = re.sub(rf"<(?:\w+:)?{name}>|\(\?P<{name}>[^)]*\)", value, written)
-    return "/" + written.replace("\\", "")
+        value = values.get(name) or NOBODYS
+        path = re.sub(rf"<(?:\w+:)?{name}>|\(\?P<{name}>[^)]*\)", value, path)
+
+    return "/" + path.replace("\\", "")
 
 
 def may_enter(rule: PageAccess, visitor: str, world: World) -> bool:
@@ -135,6 +140,7 @@ def may_enter(rule: PageAccess, visitor: str, world: World) -> bool:
     }.get(visitor)
     if rule.everybody:
         return True
+
     return viewer is not None and rule.admits(viewer)
 
 
@@ -149,6 +155,7 @@ def look_at(answer: HttpResponse, *, rule: PageAccess, visitor: str, enters: boo
         assert answer.status_code in {302, 404}, told
         if answer.status_code == 302:
             assert answer.headers["Location"].startswith("/in/"), told
+
     body = b"" if answer.streaming else answer.content
     if visitor in {"passer-by", "worker elsewhere", "callback", "unit", "other unit"}:
         assert CANARY.encode() not in body, told
@@ -161,27 +168,33 @@ def look_at(answer: HttpResponse, *, rule: PageAccess, visitor: str, enters: boo
 
 @pytest.fixture
 def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Each login and its roles are read once, and 404 is bare: most answers are 404, and its page is dear."""
+    """Read each login and its roles once, and send a bare 404: most responses are 404, and its page is slow."""
     read_logins_once(monkeypatch)
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
 
 
 def asking(method: str, pattern: URLPattern, where: str, world: World, *, turn: int) -> Sequence[str]:
-    """Who sends that request. Where one answer stands for several visitors, they take turns; in soak all ask."""
+    """Choose who sends a request. Where one response stands for several visitors, they take turns, except in soak."""
     rule = admission(pattern)
+
     assert rule is not None
+
     if os.environ.get("MULIN_SOAK"):
         return VISITORS
     if method.upper() not in rule.methods:  # refused before anybody asks who it is
         return [VISITORS[turn % len(VISITORS)]]
-    entering = [one for one in VISITORS if may_enter(rule, one, world)]
-    shut_out = [one for one in VISITORS if one not in entering]  # `page` refuses them all before the view runs
+
+    admitted = [visitor for visitor in VISITORS if may_enter(rule, visitor, world)]
+    refused = [
+        visitor for visitor in VISITORS if visitor not in admitted
+    ]  # `page` refuses them all before the view runs
     if method == "get" and not pattern.pattern.regex.groups:
         # an address without arguments: other visitors read it in tests/trust/test_every_private_word.py
-        entering = ["office"] if "office" in entering else entering[:1]
+        admitted = ["office"] if "office" in admitted else admitted[:1]
     elif 0 < where.count(NOBODYS) == pattern.pattern.regex.groups:  # no row is there that only some may see
-        entering = one_of(entering, turn)
-    return [*entering, *one_of(shut_out, turn + (method == "post"))]
+        admitted = one_of(admitted, turn)
+
+    return [*admitted, *one_of(refused, turn + (method == "post"))]
 
 
 def one_of(visitors: list[str], turn: int) -> list[str]:
@@ -194,22 +207,25 @@ def one_of(visitors: list[str], turn: int) -> list[str]:
 def test_the_whole_map_for_every_visitor(
     visitor: str, world: World, visitors: dict[str, Client], numbers: dict[str, str]
 ) -> None:
-    """Whoever is not admitted gets 404 or the door, whatever the method; nobody gets a 500; private words stay."""
-    seen = 0
+    """Whoever is not admitted gets 404 or the sign-in page; nobody gets a 500 or sees private words."""
+    request_count = 0
     for turn, (route, pattern) in enumerate(ALL):
         rule = admission(pattern)
+
         assert rule is not None
+
         enters = may_enter(rule, visitor, world)
-        about = numbers.values() if enters else [numbers["running"]]
-        for where in dict.fromkeys(address(route, pattern, world, number) for number in about):
-            methods = ["get"] if where.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
+        thread_numbers = numbers.values() if enters else [numbers["running"]]
+        for url in dict.fromkeys(address(route, pattern, world, number) for number in thread_numbers):
+            methods = ["get"] if url.startswith(("/in/out/", "/tour", "/demo")) else ["get", "post"]
             for method in methods:
-                if visitor in asking(method, pattern, where, world, turn=turn):
-                    answer = getattr(visitors[visitor], method)(where)
-                    told = f"{method} {where} as {visitor}: {answer.status_code}"
+                if visitor in asking(method, pattern, url, world, turn=turn):
+                    answer = getattr(visitors[visitor], method)(url)
+                    told = f"{method} {url} as {visitor}: {answer.status_code}"
                     look_at(answer, rule=rule, visitor=visitor, enters=enters, told=told)
-                    seen += 1
-    assert seen > 200
+                    request_count += 1
+
+    assert request_count > 200
 
 
 def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) -> None:
@@ -218,8 +234,8 @@ def test_post_without_a_token_is_refused(world: World, numbers: dict[str, str]) 
         rule = admission(pattern)
         assert rule is not None
         if "POST" in rule.methods:
-            where = address(route, pattern, world, numbers["running"])
-            assert client.post(where).status_code in ({401, 403, 404} if rule.program else {403, 404}), where
+            url = address(route, pattern, world, numbers["running"])
+            assert client.post(url).status_code in ({401, 403, 404} if rule.program else {403, 404}), url
 
 
 def test_a_slip_opens_only_its_own_voice(world: World, numbers: dict[str, str]) -> None:
@@ -227,6 +243,7 @@ def test_a_slip_opens_only_its_own_voice(world: World, numbers: dict[str, str]) 
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [numbers["waiting"]]
     session.save()
+
     assert CANARY in client.get(f"/slip/{numbers['waiting']}/").content.decode()
     assert client.get(f"/slip/{numbers['running']}/").status_code == 404
     assert client.post(f"/slip/{numbers['running']}/withdraw/").status_code == 404

@@ -1,4 +1,4 @@
-"""One built world for all walks: building and walking it costs more than what is tried in it."""
+"""One world shared by all crawls: building and crawling it costs more than the tests that use it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.trust.crawler import Ground
 
 @pytest.fixture(scope="session")
 def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) -> Callable[[], Ground]:
-    """Lets the world of the samples stand in the empty test database: made and walked once, then brought back."""
+    """A function that puts the samples' world into the empty test database: built and crawled once, then restored."""
     made: list[tuple[Ground, Snapshot]] = []
 
     def stand() -> Ground:
@@ -30,6 +30,7 @@ def walked(django_db_setup: Snapshot, tmp_path_factory: pytest.TempPathFactory) 
                     settings, "PASSWORD_HASHERS", ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
                 )
                 made.append((Ground(settings.MEDIA_ROOT), taken()))
+
         return made[0][0]
 
     return stand
@@ -42,9 +43,9 @@ def ground(
     """That world until the module ends; each test runs in a savepoint of it."""
     connection = connections["default"]
     with django_db_blocker.unblock():
-        stands = walked()
+        crawled_ground = walked()
         with pytest.MonkeyPatch.context() as patch, transaction.atomic():
             patch.setattr(connection, "close", lambda: None)  # Django's test case would close it after each test
-            yield stands
+            yield crawled_ground
             transaction.set_rollback(True)
         django_db_setup.restore()

@@ -86,17 +86,17 @@ class Page:
 
     @cached_property
     def tree(self) -> lxml.html.HtmlElement:
-        """Its elements; none where it is a file or a redirect."""
+        """The parsed document; an empty one for a file or a redirect."""
         text = self.answer.content.decode() if is_html(self.answer) and not self.answer.streaming else ""
         return lxml.html.document_fromstring(text or "<html>")
 
     def links(self) -> list[str]:
-        """Where it leads on this site."""
+        """Return the addresses on this site that the page links to."""
         targets = (link.get("href", "") for link in self.tree.iter("a"))
         return [urljoin(self.path, target) for target in targets if target.startswith(("/", "?"))]
 
     def forms(self) -> Iterator[Form]:
-        """Its forms."""
+        """Yield the page's forms."""
         for form in self.tree.iter("form"):
             target = urljoin(self.path, form.get("action", ""))
             method = form.get("method", "get")
@@ -105,28 +105,30 @@ class Page:
 
 
 def _fields(form: lxml.html.HtmlElement) -> dict[str, Field]:
-    found: dict[str, Field] = {}
+    fields: dict[str, Field] = {}
     # the attribute `form` gives a field to another form than the one it stands in
-    for one in form.xpath(".//*[not(@form)] | //*[@form = $id]", id=form.get("id", "")):
-        if one.tag not in {"input", "textarea", "select", "button"} or not (name := one.get("name")):
+    for element in form.xpath(".//*[not(@form)] | //*[@form = $id]", id=form.get("id", "")):
+        if element.tag not in {"input", "textarea", "select", "button"} or not (name := element.get("name")):
             continue
-        kind = one.get("type", "text") if one.tag == "input" else one.tag
-        known = found.setdefault(name, Field(name, kind))
+
+        kind = element.get("type", "text") if element.tag == "input" else element.tag
+        form_field = fields.setdefault(name, Field(name, kind))
         if kind in {"radio", "checkbox", "button"}:
-            known.options.append(one.get("value", "on"))
+            form_field.options.append(element.get("value", "on"))
         elif kind == "textarea":
-            known.value += one.value.removeprefix("\n")  # browsers drop the first line break of a textarea
+            form_field.value += element.value.removeprefix("\n")  # browsers drop the first line break of a textarea
         elif kind == "select":
-            known.options += [option.get("value", "") for option in one.iter("option")]
-            known.value = "".join(one.xpath(".//option[@selected]/@value")[-1:])
+            form_field.options += [option.get("value", "") for option in element.iter("option")]
+            form_field.value = "".join(element.xpath(".//option[@selected]/@value")[-1:])
         else:
-            known.value = one.get("value", "")
-    return found
+            form_field.value = element.get("value", "")
+
+    return fields
 
 
 @cache
 def shape(path: str) -> tuple[str, ...] | None:
-    """Which page an address is, whomever it is about; None when it leads nowhere."""
+    """Return a key for the kind of page at an address, whatever record it shows; None for an unknown address."""
     try:
         match = resolve(urlsplit(path).path)
     except Resolver404:
@@ -135,9 +137,9 @@ def shape(path: str) -> tuple[str, ...] | None:
     return (match.view_name, *(str(match.kwargs.get(name, "")) for name in SHAPES), *action)
 
 
-def browser(cookies: Cookies, **more: Any) -> Client:
-    """A browser with these cookies."""
-    client = Client(**more)
+def browser(cookies: Cookies, **options: Any) -> Client:
+    """Return a test client with these cookies."""
+    client = Client(**options)
     client.cookies.load(dict(cookies))
     return client
 
@@ -148,47 +150,52 @@ class Ground:
     def __init__(self, files: Path) -> None:
         kept.clear()
         self.files = files
-        for make in samples.WORLD:
-            make()
+        for build_rows in samples.WORLD:
+            build_rows()
+
         self.pages: list[Page] = []
-        seen: set[tuple[str, ...]] = set()
+        seen_pages: set[tuple[str, ...]] = set()
         queue: list[tuple[str, Cookies]] = []
         sessions: dict[object, Cookies] = {}  # each visitor signs in once, and again when a sample ended her session
-        opened: dict[str, dict[str, Any]] = {}
+        session_data: dict[str, dict[str, Any]] = {}
         for sample in samples.PAGES:
             path = sample.url()
-            steps = (sample.sign_in, sample.prepare)
-            if sample.prepare or not _is_signed_in(sessions.get(steps, {}).get(settings.SESSION_COOKIE_NAME)):
-                sessions[steps] = sample.cookies()
-                if key := sessions[steps].get(settings.SESSION_COOKIE_NAME):
-                    opened[key] = SessionStore(key).load()
-            cookies = sessions[steps]
-            seen.add(shape(path) or ())
+            visitor = (sample.sign_in, sample.prepare)
+            if sample.prepare or not _is_signed_in(sessions.get(visitor, {}).get(settings.SESSION_COOKIE_NAME)):
+                sessions[visitor] = sample.cookies()
+                if session_key := sessions[visitor].get(settings.SESSION_COOKIE_NAME):
+                    session_data[session_key] = SessionStore(session_key).load()
+
+            cookies = sessions[visitor]
+            seen_pages.add(shape(path) or ())
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=True)]
-        for key, session in opened.items():
-            _open_again(key, session)
+
+        for session_key, session in session_data.items():
+            _open_again(session_key, session)
+
         while queue:
             path, cookies = queue.pop(0)
-            which = shape(path)
-            if which is None or which in seen or path.startswith(("/size/", "/language/")):
+            page_key = shape(path)
+            if page_key is None or page_key in seen_pages or path.startswith(("/size/", "/language/")):
                 continue
-            seen.add(which)
+            seen_pages.add(page_key)
             queue += [(link, cookies) for link in self._look(path, cookies, sampled=False)]
+
         self.forms = self._forms()
 
     def _look(self, path: str, cookies: Cookies, *, sampled: bool) -> list[str]:
-        with statements() as sent:
-            answer = browser(cookies, raise_request_exception=False).get(path)
-        page = Page(path, cookies, answer, sampled, {found[1] for sql in sent if (found := WRITING.match(sql))})
+        with statements() as queries:
+            response = browser(cookies, raise_request_exception=False).get(path)
+        page = Page(path, cookies, response, sampled, {found[1] for sql in queries if (found := WRITING.match(sql))})
         self.pages.append(page)
         return page.links()
 
     def _forms(self) -> list[Form]:
-        found: dict[tuple[object, ...], Form] = {}
+        distinct_forms: dict[tuple[object, ...], Form] = {}
         for page in self.pages:
             for form in page.forms():
-                found.setdefault((form.method, shape(form.action), *sorted(form.fields)), form)
-        return list(found.values())
+                distinct_forms.setdefault((form.method, shape(form.action), *sorted(form.fields)), form)
+        return list(distinct_forms.values())
 
     def posts(self) -> list[Form]:
         """The forms that change something."""
@@ -196,28 +203,29 @@ class Ground:
 
     @cached_property
     def accepted(self) -> list[Form]:
-        """The forms that take what somebody sends who means well and has her token. Each is sent once, and undone."""
+        """The forms that accept plausible input with a valid CSRF token. Each is sent once and rolled back."""
         token = browser({}).get("/say/").cookies["csrf"].value
-        found = []
+        accepted_forms = []
         for form in self.posts():
             with self.undone():
                 client = browser({**form.cookies, "csrf": token}, enforce_csrf_checks=True)
                 status = client.post(form.action, {**filled(form), "csrfmiddlewaretoken": token}).status_code
             assert status != 403, form
-            found += [form] if status in {200, 302} else []
-        return found
+            accepted_forms += [form] if status in {200, 302} else []
+
+        return accepted_forms
 
     def visitors(self) -> list[Cookies]:
-        """Everybody whose eyes the samples borrow, the passer-by first."""
-        found: dict[str, Cookies] = {}
+        """Return the cookies of each visitor that the samples use, the anonymous one first."""
+        cookies_by_visitor: dict[str, Cookies] = {}
         for page in self.pages:
             if page.sampled:
-                found.setdefault(_who(page.cookies), page.cookies)
-        return sorted(found.values(), key=len)
+                cookies_by_visitor.setdefault(_who(page.cookies), page.cookies)
+        return sorted(cookies_by_visitor.values(), key=len)
 
     @contextmanager
     def undone(self) -> Iterator[None]:
-        """Whatever happens in here did not, in the tables and in the folder of files."""
+        """Begin with the original media files, and roll the database back afterwards."""
         folder = Path(settings.MEDIA_ROOT)
         if not folder.exists() or _names(folder) != _names(self.files):
             shutil.rmtree(folder, ignore_errors=True)
@@ -228,9 +236,9 @@ class Ground:
 
 
 def _is_signed_in(session_key: str | None) -> bool:
-    asked = HttpRequest()
-    asked.session = SessionStore(session_key)
-    return get_user(asked).is_authenticated
+    request = HttpRequest()
+    request.session = SessionStore(session_key)
+    return get_user(request).is_authenticated
 
 
 def _open_again(key: str, session: dict[str, Any]) -> None:
@@ -259,51 +267,52 @@ def is_html(answer: HttpResponse) -> bool:
     return answer.headers.get("Content-Type", "").startswith("text/html")
 
 
-def filled(form: Form, **other: object) -> dict[str, object]:
-    """The form as somebody fills it in who means well; `other` says otherwise for some fields."""
+def filled(form: Form, **overrides: object) -> dict[str, object]:
+    """Return plausible values for every field of the form; keyword arguments replace some of them."""
     today = to_local_date(timezone.now())
-    words = {
+    plausible_texts = {
         "phone": "13800001234", "door": "3-201", "birth_year": "1950", "name": "赵小满", "username": "zhaoxiaoman",
         "display_name": "赵小满", "code": "GH9", "about": "", "lat": "", "lon": "", "shape": "", "name_en": "",
         "starts_at": f"{today + timedelta(days=9)}T15:00",
     }  # fmt: skip
-    sent: dict[str, object] = {}
-    for one in form.fields.values():
-        if one.kind == "file" and one.name == "recording":
-            sent[one.name] = io.BytesIO(wav())
-            sent[one.name].name = "x.wav"  # type: ignore[attr-defined]
-        elif one.kind == "file":
-            data = "姓名,门牌\n赵小满,3-201\n".encode() if "import" in form.action else photo()
-            sent[one.name] = io.BytesIO(data)
-            sent[one.name].name = "x.csv" if "import" in form.action else "x.jpg"  # type: ignore[attr-defined]
-        elif one.kind == "checkbox":
-            sent[one.name] = one.options[0]
-        elif one.options:
-            sent[one.name] = one.value or next((value for value in one.options if value), "")
-        elif one.kind == "date":
-            sent[one.name] = str(today + timedelta(days=3))
+    values: dict[str, object] = {}
+    for form_field in form.fields.values():
+        if form_field.kind == "file" and form_field.name == "recording":
+            values[form_field.name] = io.BytesIO(wav())
+            values[form_field.name].name = "x.wav"  # type: ignore[attr-defined]
+        elif form_field.kind == "file":
+            content = "姓名,门牌\n赵小满,3-201\n".encode() if "import" in form.action else photo()
+            values[form_field.name] = io.BytesIO(content)
+            values[form_field.name].name = "x.csv" if "import" in form.action else "x.jpg"  # type: ignore[attr-defined]
+        elif form_field.kind == "checkbox":
+            values[form_field.name] = form_field.options[0]
+        elif form_field.options:
+            values[form_field.name] = form_field.value or next((value for value in form_field.options if value), "")
+        elif form_field.kind == "date":
+            values[form_field.name] = str(today + timedelta(days=3))
         else:
-            sent[one.name] = one.value or words.get(one.name, "说一句话")
-    return {**sent, **other}
+            values[form_field.name] = form_field.value or plausible_texts.get(form_field.name, "说一句话")
+
+    return {**values, **overrides}
 
 
-def send(form: Form, sent: dict[str, object], **more: Any) -> HttpResponse:
+def send(form: Form, sent: dict[str, object], **options: Any) -> HttpResponse:
     """Send the form as its page would."""
-    client = browser(form.cookies, **more)
+    client = browser(form.cookies, **options)
     if form.method != "post":
         return client.get(form.action, query_string=_encoded(sent))
     if form.multipart:
         return client.post(form.action, {name: _part(value) for name, value in sent.items()})
-    kind = "application/x-www-form-urlencoded"
-    return client.post(form.action, _encoded(sent), content_type=kind)
+    content_type = "application/x-www-form-urlencoded"
+    return client.post(form.action, _encoded(sent), content_type=content_type)
 
 
 def _part(value: object) -> object:
     return [value.encode("utf-8", "surrogatepass")] if isinstance(value, str) else value
 
 
-def _encoded(sent: dict[str, object]) -> str:
-    return "&".join(f"{_quoted(name)}={_quoted(value)}" for name, value in sent.items() if isinstance(value, str))
+def _encoded(values: dict[str, object]) -> str:
+    return "&".join(f"{_quoted(name)}={_quoted(value)}" for name, value in values.items() if isinstance(value, str))
 
 
 @cache
@@ -314,10 +323,10 @@ def _quoted(text: str) -> str:
 
 def checksums() -> dict[str, str]:
     """A hash of every row of every table."""
-    found = {}
+    checksum_by_table = {}
     with connection.cursor() as cursor:
         for table in sorted(connection.introspection.table_names(cursor)):
             cursor.execute(f"SELECT * FROM {connection.ops.quote_name(table)}")  # noqa: S608 - the database's own names
             rows = sorted(repr(row) for row in cursor.fetchall())
-            found[table] = hashlib.sha256("\n".join(rows).encode()).hexdigest()
-    return found
+            checksum_by_table[table] = hashlib.sha256("\n".join(rows).encode()).hexdigest()
+    return checksum_by_table

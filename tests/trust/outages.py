@@ -15,7 +15,7 @@ from django.db import OperationalError, connection, connections
 
 @contextmanager
 def refused() -> Iterator[None]:
-    """Nobody listens."""
+    """Point the connection at a database that cannot be reached."""
     connection.close()
     with tempfile.TemporaryDirectory() as empty, pytest.MonkeyPatch.context() as patch:
         patch.setitem(connection.settings_dict, "HOST", empty)
@@ -45,28 +45,30 @@ class Commits:
 @contextmanager
 def lose_commit(nth: int, *, stored: bool) -> Iterator[Commits]:
     """Hang up on the nth COMMIT: after the server has carried it out, or before it arrives."""
-    real = connections["default"]
+    database = connections["default"]
     commits = Commits()
-    whole = real.commit
+    original_commit = database.commit
 
     def commit() -> None:
         commits.seen += 1
-        if commits.seen == nth and real.vendor == "sqlite":
+        if commits.seen == nth and database.vendor == "sqlite":
             if stored:
-                real.connection.commit()
+                database.connection.commit()
             raise OperationalError("server closed the connection unexpectedly")
+
         if commits.seen == nth:
-            with socket.socket(fileno=os.dup(real.connection.fileno())) as line:
+            with socket.socket(fileno=os.dup(database.connection.fileno())) as server_socket:
                 if stored:
-                    line.settimeout(60)
-                    line.sendall(b"Q\0\0\0\x0bCOMMIT\0")
-                    answer = b""
-                    while not answer.endswith(b"Z\0\0\0\x05I"):  # ready for the next query
-                        answer += line.recv(1024)
-                line.shutdown(socket.SHUT_RDWR)
-        whole()
+                    server_socket.settimeout(60)
+                    server_socket.sendall(b"Q\0\0\0\x0bCOMMIT\0")
+                    reply = b""
+                    while not reply.endswith(b"Z\0\0\0\x05I"):  # ready for the next query
+                        reply += server_socket.recv(1024)
+                server_socket.shutdown(socket.SHUT_RDWR)
+
+        original_commit()
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(real, "commit", commit)
+        patch.setattr(database, "commit", commit)
         yield commits
     connection.close()

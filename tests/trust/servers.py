@@ -36,21 +36,27 @@ class Visit:
 
     def ask(self, method: str, path: str, sent: dict[str, str] | None = None) -> Answer:
         """One request; the connection is new each time, as from a phone."""
-        line = http.client.HTTPConnection("127.0.0.1", self.port, timeout=30, source_address=(self.source, 0))
+        http_connection = http.client.HTTPConnection(
+            "127.0.0.1", self.port, timeout=30, source_address=(self.source, 0)
+        )
         try:
             headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
             body = None
             if sent is not None:
                 body = urlencode({**sent, "csrfmiddlewaretoken": self.cookies.get("csrf", "")})
                 headers["Content-Type"] = "application/x-www-form-urlencoded"
-            line.request(method, path, body, headers)
-            got = line.getresponse()
-            for name, value in got.getheaders():
-                if name.lower() == "set-cookie" and (pair := re.match(r"([\w-]+)=([^;]*)", value)):
-                    self.cookies[pair[1]] = pair[2]
-            return Answer(got.status, got.read().decode(errors="replace"), got.headers.get("Location", ""))
+
+            http_connection.request(method, path, body, headers)
+            response = http_connection.getresponse()
+            for name, value in response.getheaders():
+                if name.lower() == "set-cookie" and (cookie_match := re.match(r"([\w-]+)=([^;]*)", value)):
+                    self.cookies[cookie_match[1]] = cookie_match[2]
+
+            return Answer(
+                response.status, response.read().decode(errors="replace"), response.headers.get("Location", "")
+            )
         finally:
-            line.close()
+            http_connection.close()
 
     def send(self, path: str, sent: dict[str, str]) -> Answer:
         """Open the page once for its token, then send."""
@@ -61,9 +67,9 @@ class Visit:
 
 def free_port() -> int:
     """A port nobody listens on."""
-    with socket.socket() as plug:
-        plug.bind(("127.0.0.1", 0))
-        return int(plug.getsockname()[1])
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return int(probe.getsockname()[1])
 
 
 @contextmanager

@@ -1,4 +1,4 @@
-"""What bad input gets, one by one: a clear Chinese sentence, what was typed is kept, nothing half-written."""
+"""Bad input gets a clear Chinese message; what was typed is kept, and nothing is half written."""
 
 from __future__ import annotations
 
@@ -50,8 +50,8 @@ def world() -> World:
 def number(world: World) -> str:
     """A matter whose unit has promised."""
     now = timezone.now()
-    said = intake.record_voice(by=world.worker, now=now, words="水管滴水", channel="counter", place=world.door)
-    number = said.voice.thread.number
+    slip = intake.record_voice(by=world.worker, now=now, words="水管滴水", channel="counter", place=world.door)
+    number = slip.voice.thread.number
     matters.open_matter(
         number=number, title="水管", description="滴水", category="shared", klass="ordinary", ask=world.property,
         by=world.worker, now=now,
@@ -78,35 +78,36 @@ def secretary(world: World) -> Client:
 
 def deliver(unit: Client, number: str, data: bytes, name: str = "x.jpg") -> tuple[int, str]:
     promise = Commitment.objects.get(matter__thread__number=number)
-    sent = {"commitment": str(promise.uuid), "text": TYPED, "photos": SimpleUploadedFile(name, data)}
-    answer = unit.post(f"/unit/matter/{number}/deliver/", sent)
-    return answer.status_code, answer.content.decode()
+    fields = {"commitment": str(promise.uuid), "text": TYPED, "photos": SimpleUploadedFile(name, data)}
+    response = unit.post(f"/unit/matter/{number}/deliver/", fields)
+    return response.status_code, response.content.decode()
 
 
 def big_photo() -> bytes:
     """Ten megabytes as a telephone takes them."""
     noise = random.Random(3).randbytes(2400 * 1800 * 3)  # noqa: S311
-    out = io.BytesIO()
-    Image.frombytes("RGB", (2400, 1800), noise).save(out, "JPEG", quality=98)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    Image.frombytes("RGB", (2400, 1800), noise).save(buffer, "JPEG", quality=98)
+    return buffer.getvalue()
 
 
 def animated() -> bytes:
     """A PNG whose second frame claims to be a thousand times larger."""
     frames = [Image.new("RGB", (10, 10), colour) for colour in ("red", "blue")]
-    out = io.BytesIO()
-    frames[0].save(out, "PNG", save_all=True, append_images=frames[1:])
-    return out.getvalue()
+    buffer = io.BytesIO()
+    frames[0].save(buffer, "PNG", save_all=True, append_images=frames[1:])
+    return buffer.getvalue()
 
 
 def text_bomb() -> bytes:
     """A photo that carries fifty megabytes of nothing in a comment of a few kilobytes."""
     body = b"k\0\0" + zlib.compress(b"0" * 50_000_000)
     chunk = len(body).to_bytes(4, "big") + b"zTXt" + body + zlib.crc32(b"zTXt" + body).to_bytes(4, "big")
-    out = io.BytesIO()
-    Image.new("RGB", (8, 8)).save(out, "PNG")
-    data = out.getvalue()
-    return data[:33] + chunk + data[33:]
+    buffer = io.BytesIO()
+    Image.new("RGB", (8, 8)).save(buffer, "PNG")
+    png = buffer.getvalue()
+    # The signature and the IHDR chunk take the first 33 bytes.
+    return png[:33] + chunk + png[33:]
 
 
 HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
@@ -129,13 +130,14 @@ HOSTILE: dict[str, tuple[Callable[[], bytes], str, str]] = {
 @pytest.mark.once  # refused before anything is stored
 @pytest.mark.parametrize("kind", HOSTILE)
 def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Client, number: str, kind: str) -> None:
-    make, name, said = HOSTILE[kind]
-    before = Entry.objects.count()
-    status, page = deliver(unit, number, make(), name)
+    build_file, name, message = HOSTILE[kind]
+    entry_count = Entry.objects.count()
+    status, page = deliver(unit, number, build_file(), name)
+
     assert status == 422
-    assert said in page
+    assert message in page
     assert TYPED in page
-    assert (Attachment.objects.count(), Entry.objects.count()) == (0, before)
+    assert (Attachment.objects.count(), Entry.objects.count()) == (0, entry_count)
     assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
 
 
@@ -154,54 +156,61 @@ def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Clien
 def test_a_photo_is_stored_anew_under_a_name_of_ours(
     unit: Client, number: str, make: Callable[[], bytes], name: str
 ) -> None:
-    """What is kept is a JPEG made here: no place, no camera, nothing behind the picture, no name from outside."""
+    """The stored file is a new JPEG, without location, camera data, appended content or the uploaded name."""
     status, page = deliver(unit, number, make(), name)
+
     assert status == 302, page
-    kept = Attachment.objects.get()
-    stored = (get_media_folder() / kept.path).read_bytes()
-    assert kept.path == f"{kept.uuid.hex[:2]}/{kept.uuid.hex}.jpg"
-    assert b"<script" not in stored
-    assert b"PK\x03\x04" not in stored
-    with Image.open(io.BytesIO(stored)) as again:
-        assert (again.format, dict(again.getexif()), max(again.size) <= attachments.MAX_LONG_EDGE) == ("JPEG", {}, True)
-    answer = unit.get(f"/photo/{kept.uuid}/")
-    assert answer["Content-Type"] == "image/jpeg"
-    assert answer["X-Content-Type-Options"] == "nosniff"
+
+    attachment = Attachment.objects.get()
+    stored_bytes = (get_media_folder() / attachment.path).read_bytes()
+    assert attachment.path == f"{attachment.uuid.hex[:2]}/{attachment.uuid.hex}.jpg"
+    assert b"<script" not in stored_bytes
+    assert b"PK\x03\x04" not in stored_bytes
+
+    with Image.open(io.BytesIO(stored_bytes)) as image:
+        assert (image.format, dict(image.getexif()), max(image.size) <= attachments.MAX_LONG_EDGE) == ("JPEG", {}, True)
+
+    response = unit.get(f"/photo/{attachment.uuid}/")
+    assert response["Content-Type"] == "image/jpeg"
+    assert response["X-Content-Type-Options"] == "nosniff"
 
 
 def test_what_is_no_picture_is_handed_out_to_keep_not_to_open(unit: Client, number: str) -> None:
     assert deliver(unit, number, b"%PDF-1.7 <script>alert(1)</script>\n%%EOF\n", "x.html")[0] == 302
-    kept = Attachment.objects.get()
-    answer = unit.get(f"/photo/{kept.uuid}/")
-    assert answer["Content-Type"] == "application/pdf"
-    assert answer["Content-Disposition"] == f'attachment; filename="{kept.uuid}.pdf"'
-    assert answer["X-Content-Type-Options"] == "nosniff"
+
+    attachment = Attachment.objects.get()
+    response = unit.get(f"/photo/{attachment.uuid}/")
+    assert response["Content-Type"] == "application/pdf"
+    assert response["Content-Disposition"] == f'attachment; filename="{attachment.uuid}.pdf"'
+    assert response["X-Content-Type-Options"] == "nosniff"
 
 
 def zipped(**parts: bytes) -> bytes:
-    out = io.BytesIO()
-    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, data in parts.items():
-            archive.writestr(name.replace("__", "/"), data)
-    return out.getvalue()
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in parts.items():
+            archive.writestr(name.replace("__", "/"), content)
+    return buffer.getvalue()
 
 
 def entities() -> bytes:
     """A sheet whose XML doubles itself thirty times."""
-    book = io.BytesIO()
-    sheet = openpyxl.Workbook()
-    sheet.active.append(["姓名"])
-    sheet.save(book)
-    lines = "".join(f'<!ENTITY a{n} "&a{n - 1};&a{n - 1};">' for n in range(1, 31))
-    out = io.BytesIO()
-    with zipfile.ZipFile(book) as old, zipfile.ZipFile(out, "w") as new:
-        for name in old.namelist():
-            body = old.read(name)
+    original = io.BytesIO()
+    workbook = openpyxl.Workbook()
+    workbook.active.append(["姓名"])
+    workbook.save(original)
+
+    declarations = "".join(f'<!ENTITY a{level} "&a{level - 1};&a{level - 1};">' for level in range(1, 31))
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(original) as source, zipfile.ZipFile(buffer, "w") as target:
+        for name in source.namelist():
+            body = source.read(name)
             if name.endswith("sheet1.xml"):
-                start = f'<?xml version="1.0"?><!DOCTYPE x [<!ENTITY a0 "0123456789">{lines}]>'.encode()
+                start = f'<?xml version="1.0"?><!DOCTYPE x [<!ENTITY a0 "0123456789">{declarations}]>'.encode()
                 body = start + body.replace(b"<sheetData>", b"<sheetData><row><c t='str'><v>&a30;</v></c></row>")
-            new.writestr(name, body)
-    return out.getvalue()
+            target.writestr(name, body)
+
+    return buffer.getvalue()
 
 
 @pytest.mark.parametrize(
@@ -223,24 +232,28 @@ def test_a_list_that_is_none_is_refused_in_words(secretary: Client, data: bytes,
     page = answer.content.decode()
     if answer.status_code == 302:  # read as a list: then its columns make no sense, which the next page says
         page = secretary.get(answer["Location"]).content.decode()
+
     assert said in page
     assert Person.objects.count() == 2
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "gbk", "gb18030"])
 def test_a_list_in_any_encoding_people_have_is_read(secretary: Client, encoding: str) -> None:
-    data = "姓名,门牌\n赵建国,3-201\n".encode(encoding)
-    answer = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", data)})
-    assert answer.status_code == 302
-    assert "赵建国" in secretary.get(answer["Location"]).content.decode()
+    content = "姓名,门牌\n赵建国,3-201\n".encode(encoding)
+    response = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", content)})
+
+    assert response.status_code == 302
+    assert "赵建国" in secretary.get(response["Location"]).content.decode()
 
 
 def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) -> None:
     rows = "".join(f"赵建国,3-201,{1940 + turn % 60}\n" for turn in range(60)).encode("gbk")
-    data = "姓名,门牌,出生年份\n".encode("gbk") + rows + "王桂芳".encode("gbk")[:-1] + b",3-202,1944\n"
-    answer = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", data)})
-    assert answer.status_code == 302
-    page = secretary.get(answer["Location"]).content.decode()
+    content = "姓名,门牌,出生年份\n".encode("gbk") + rows + "王桂芳".encode("gbk")[:-1] + b",3-202,1944\n"
+    response = secretary.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", content)})
+
+    assert response.status_code == 302
+
+    page = secretary.get(response["Location"]).content.decode()
     assert "部分文字为乱码" in page
     assert "62" in page
 
@@ -250,13 +263,14 @@ def test_half_a_character_in_a_list_is_named_with_its_line(secretary: Client) ->
     [("王" * 500, 422), ("𠮷𣑊𠀀", 302), ("阿依古丽·买买提", 302), ("王🏮芳", 422), ("<b>王</b>", 302)],
 )
 def test_names(worker: Client, world: World, name: str, status: int) -> None:
-    sent = {"name": name, "community": str(world.gh.uuid), "door": "3-201", "key": "n1"}
-    answer = worker.post("/desk/people/new/", sent | {"community": community(worker)})
-    page = answer.content.decode()
-    known = Person.objects.filter(name=name).exists()
-    assert answer.status_code in {status, 302 if known else 422}
-    assert known is (answer.status_code == 302)
-    if answer.status_code == 422:
+    fields = {"name": name, "community": str(world.gh.uuid), "door": "3-201", "key": "n1"}
+    response = worker.post("/desk/people/new/", fields | {"community": community(worker)})
+    page = response.content.decode()
+    is_stored = Person.objects.filter(name=name).exists()
+
+    assert response.status_code in {status, 302 if is_stored else 422}
+    assert is_stored is (response.status_code == 302)
+    if response.status_code == 422:
         assert html.escape(name)[:120] in page
         assert 'aria-invalid="true"' in page
 
@@ -264,15 +278,15 @@ def test_names(worker: Client, world: World, name: str, status: int) -> None:
 def community(client: Client) -> str:
     """The value the form itself offers for the community."""
     page = client.get("/desk/people/new/").content.decode()
-    part = page.partition('name="community"')[2].partition("</select>")[0]
-    values = [one.partition('"')[0] for one in part.split('value="')[1:]]
+    select_markup = page.partition('name="community"')[2].partition("</select>")[0]
+    values = [option.partition('"')[0] for option in select_markup.split('value="')[1:]]
     return next(value for value in values if value)
 
 
 @pytest.mark.parametrize("words", ["🏮👵🏽‍🦳 楼道灯坏了", "𠮷大爷家𣑊木门坏了", "话" * 20000])
 def test_words_of_every_kind_are_kept_as_they_were_said(client: Client, world: World, words: str) -> None:
-    answer = client.post("/say/", {"community": world.gh.pk, "words": words, "kind": "complaint", "key": "w"})
-    assert answer.status_code == 302
+    response = client.post("/say/", {"community": world.gh.pk, "words": words, "kind": "complaint", "key": "w"})
+    assert response.status_code == 302
     assert Voice.objects.get().words.text == words
 
 
@@ -280,6 +294,7 @@ def test_words_of_every_kind_are_kept_as_they_were_said(client: Client, world: W
 def test_words_that_cannot_be_kept(client: Client, world: World, words: str, said: str) -> None:
     answer = client.post("/say/", {"community": world.gh.pk, "words": words, "kind": "complaint", "name": "王阿姨"})
     page = answer.content.decode()
+
     assert answer.status_code == 422
     assert 'aria-invalid="true"' in page or said in page
     assert "王阿姨" in page
@@ -290,17 +305,18 @@ def test_words_that_cannot_be_kept(client: Client, world: World, words: str, sai
 @pytest.mark.parametrize("day", ["1899-01-01", "2999-12-31", "9999-12-31", "2026-02-30", "昨天"])
 def test_days_nobody_means(unit: Client, worker: Client, number: str, day: str) -> None:
     """A promise, a day it was heard, a pause: refused beside the field, and the words stay."""
-    promised = unit.post(f"/unit/matter/{number}/promise/", {"text": "再来一趟", "due": day, "key": "d"})
-    heard = worker.post(
+    promise_response = unit.post(f"/unit/matter/{number}/promise/", {"text": "再来一趟", "due": day, "key": "d"})
+    intake_response = worker.post(
         "/desk/say/",
         {"community": "BG/GH/", "heard_on": day, "channel": "counter", "words": "路灯坏了", "key": "h"},
     )
-    stopped = worker.post(
+    pause_response = worker.post(
         f"/desk/matter/{number}/pause/", {"reason": first_reason(worker, number), "until": day, "text": "等零件"}
     )
-    for answer, typed in ((promised, "再来一趟"), (heard, "路灯坏了"), (stopped, "等零件")):
-        assert answer.status_code == 422
-        assert typed in answer.content.decode()
+
+    for response, typed in ((promise_response, "再来一趟"), (intake_response, "路灯坏了"), (pause_response, "等零件")):
+        assert response.status_code == 422
+        assert typed in response.content.decode()
     assert Voice.objects.count() == 1
     assert Matter.objects.get().paused_until is None
 
@@ -318,42 +334,50 @@ def first_reason(client: Client, number: str) -> str:
     ],
 )  # fmt: skip
 def test_a_number_that_does_not_exist(client: Client, world: World, typed: str, said: str) -> None:
-    answer = client.get("/search/", {"q": typed})
-    assert answer.status_code == 200
-    assert said in answer.content.decode()
-    slip = client.post("/slip/", {"number": typed, "secret": "7K3Q9XHB"})
-    assert slip.status_code == 422
-    assert typed in slip.content.decode()
-    for code, why in ((f"{typed}x", "校验码应为 12 位"), ("7K3Q 9XHB 7K3Q", "未查到该校验码")):
-        day = client.get("/register/check/", {"code": code})
-        assert day.status_code == 422
-        assert why in day.content.decode()
+    search_response = client.get("/search/", {"q": typed})
+
+    assert search_response.status_code == 200
+    assert said in search_response.content.decode()
+
+    slip_response = client.post("/slip/", {"number": typed, "secret": "7K3Q9XHB"})
+    assert slip_response.status_code == 422
+    assert typed in slip_response.content.decode()
+
+    for code, message in ((f"{typed}x", "校验码应为 12 位"), ("7K3Q 9XHB 7K3Q", "未查到该校验码")):
+        check_response = client.get("/register/check/", {"code": code})
+        assert check_response.status_code == 422
+        assert message in check_response.content.decode()
 
 
 def test_a_wrong_a_revoked_and_an_unknown_card(client: Client, world: World) -> None:
     now = timezone.now()
     issued = actions.issue_neighbour_card(world.wang, by=SYSTEM, now=now)
     for number, pin in ((issued.card.number, "000000"), ("7K3Q9XHB", issued.pin), ("不是卡号", issued.pin)):
-        answer = client.post("/card/", {"number": number, "pin": pin})
-        assert answer.status_code == 422
-        assert "卡号或密码错误，请重试" in answer.content.decode()
-        assert number in answer.content.decode()
-        assert pin not in answer.content.decode().replace(number, "")
+        response = client.post("/card/", {"number": number, "pin": pin})
+        assert response.status_code == 422
+        assert "卡号或密码错误，请重试" in response.content.decode()
+        assert number in response.content.decode()
+        assert pin not in response.content.decode().replace(number, "")
+
     actions.revoke_card(issued.card, by=SYSTEM, now=now)
-    answer = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
-    assert answer.status_code == 422
-    assert "卡号或密码错误" in answer.content.decode()
-    scanned = client.get("/card/", {"t": issued.token}, follow=True)
-    assert scanned.status_code == 200
+    response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
+
+    assert response.status_code == 422
+    assert "卡号或密码错误" in response.content.decode()
+
+    scan_response = client.get("/card/", {"t": issued.token}, follow=True)
+    assert scan_response.status_code == 200
 
 
 def test_two_workers_edit_one_matter_and_the_second_sees_both(worker: Client, number: str) -> None:
     version = Matter.objects.get().version
-    sent = {"title": "水管滴水", "description": "二楼到三楼", "based_on": version}
-    assert worker.post(f"/desk/matter/{number}/edit/", sent).status_code == 302
-    answer = worker.post(f"/desk/matter/{number}/edit/", {**sent, "title": "另一个标题"})
-    page = answer.content.decode()
-    assert answer.status_code == 422
+    fields = {"title": "水管滴水", "description": "二楼到三楼", "based_on": version}
+
+    assert worker.post(f"/desk/matter/{number}/edit/", fields).status_code == 302
+
+    response = worker.post(f"/desk/matter/{number}/edit/", {**fields, "title": "另一个标题"})
+    page = response.content.decode()
+    assert response.status_code == 422
     assert "另一个标题" in page
     assert "水管滴水" in page
     assert Matter.objects.get().title == "水管滴水"

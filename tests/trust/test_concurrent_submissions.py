@@ -43,14 +43,14 @@ TOLD_APART_BY = {"notifications_notification": ["number"], "election_voter": ["p
 @pytest.fixture
 def ground(transactional_db: None, walked: Callable[[], Ground], settings: object) -> Iterator[Ground]:
     settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2"]  # type: ignore[attr-defined]
-    stands = walked()
-    shutil.copytree(stands.files, settings.MEDIA_ROOT, dirs_exist_ok=True)  # type: ignore[attr-defined]
-    yield stands
+    crawled_ground = walked()
+    shutil.copytree(crawled_ground.files, settings.MEDIA_ROOT, dirs_exist_ok=True)  # type: ignore[attr-defined]
+    yield crawled_ground
     cache.clear()
 
 
 def together(pool: ThreadPoolExecutor, work: Callable[[int], object], times: int) -> list[object]:
-    """What came of each, started together in the threads of the pool; an exception is what came of it."""
+    """Start `work` in several threads of the pool at once; return each one's result or exception."""
     start = threading.Barrier(times)
 
     def one(number: int) -> object:
@@ -72,7 +72,7 @@ def threads(count: int) -> Iterator[ThreadPoolExecutor]:
 
 
 def at_once(work: Callable[[int], object], times: int = PRESSES) -> list[object]:
-    """What came of each, started together."""
+    """Start `work` in several new threads at once; return each one's result or exception."""
     with threads(times) as pool:
         return together(pool, work, times)
 
@@ -80,23 +80,26 @@ def at_once(work: Callable[[int], object], times: int = PRESSES) -> list[object]
 def last_writes() -> set[tuple[str, int]]:
     """Each table with the last transaction of PostgreSQL that left a row in it."""
     tables = sorted(set(connection.introspection.table_names()) - BESIDE)
-    asked = (f"SELECT %s, max(xmin::text::bigint) FROM {connection.ops.quote_name(table)}" for table in tables)  # noqa: S608 - the database's own names
+    selects = (f"SELECT %s, max(xmin::text::bigint) FROM {connection.ops.quote_name(table)}" for table in tables)  # noqa: S608 - the database's own names
     with connection.cursor() as cursor:
-        cursor.execute(" UNION ALL ".join(asked), tables)
+        cursor.execute(" UNION ALL ".join(selects), tables)
         return set(cursor.fetchall())
 
 
 def rows(tables: Iterable[str]) -> Rows:
-    """Every row of these by table and key, without what differs in every row."""
-    found: Rows = {}
+    """Return the rows of these tables by table and key, without the columns that differ in every row."""
+    rows_by_table: Rows = {}
     with connection.cursor() as cursor:
         for table in tables:
             cursor.execute(f"SELECT * FROM {connection.ops.quote_name(table)}")  # noqa: S608 - the database's own names
             names = [column[0] for column in cursor.description]
-            plain = [index for index, name in enumerate(names) if not name.endswith(OWN) and name not in OWN]
-            plain += [names.index(name) for name in TOLD_APART_BY.get(table, ())]
-            found[table] = {row[0]: tuple(_plain(row[index]) for index in plain) for row in cursor.fetchall()}
-    return found
+            compared_columns = [index for index, name in enumerate(names) if not name.endswith(OWN) and name not in OWN]
+            compared_columns += [names.index(name) for name in TOLD_APART_BY.get(table, ())]
+            rows_by_table[table] = {
+                row[0]: tuple(_plain(row[index]) for index in compared_columns) for row in cursor.fetchall()
+            }
+
+    return rows_by_table
 
 
 def _plain(value: object) -> object:
@@ -125,22 +128,30 @@ def once_only(form: Form) -> bool:
 def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int, ...]) -> None:
     """Equal requests in parallel, for each accepted form that has one: no new row twice, the register whole."""
     forms = [form for form in ground.accepted if once_only(form)]
+
     assert len(forms) > 25
-    done = 0
+
+    accepted_count = 0
     writes = last_writes()
     before = rows(dict(writes))
     with threads(PRESSES) as pool:
         for form, times in zip(forms, cycle(presses)):
             sent = filled(form)
-            answers = together(pool, lambda _number, form=form, sent=sent: send(form, rewound(sent)).status_code, times)
-            assert all(isinstance(code, int) and code < 500 for code in answers), f"{form} {answers}"
-            earlier = writes
+            statuses = together(
+                pool, lambda _number, form=form, sent=sent: send(form, rewound(sent)).status_code, times
+            )
+
+            assert all(isinstance(code, int) and code < 500 for code in statuses), f"{form} {statuses}"
+
+            earlier_writes = writes
             writes = last_writes()
-            after = rows(dict(writes - earlier))
+            after = rows(dict(writes - earlier_writes))
             assert not doubled(before, after), form
+
             before |= after
-            done += any(code in {200, 302} for code in answers)
-    assert done > 80, "the others are refused after what earlier forms did, and prove nothing"
+            accepted_count += any(code in {200, 302} for code in statuses)
+
+    assert accepted_count > 80, "the others are refused after what earlier forms did, and prove nothing"
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -170,17 +181,18 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
     def accept(by: Viewer) -> object:
         return unit_actions.accept_matter(number=number, by=by, now=now)
 
-    came = at_once(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
+    outcomes = at_once(lambda turn: accept((world.unit, world.water_unit)[turn % 2]))
     assert Entry.objects.filter(verb="accepted").count() == 1
-    assert sum(not isinstance(one, Exception) for one in came) == 1
+    assert sum(not isinstance(outcome, Exception) for outcome in outcomes) == 1
 
     due = to_local_date(now) + timedelta(days=2)
-    came = at_once(
+    outcomes = at_once(
         lambda turn: unit_actions.make_commitment(number=number, what=f"换灯{turn}", due=due, by=world.unit, now=now)
     )
-    assert not [one for one in came if isinstance(one, Exception) and not isinstance(one, Refusal)]
-    left = list(Commitment.objects.filter(delivered_at=None, dropped_at=None))
-    for promise in left:
+    assert not [outcome for outcome in outcomes if isinstance(outcome, Exception) and not isinstance(outcome, Refusal)]
+
+    open_commitments = list(Commitment.objects.filter(delivered_at=None, dropped_at=None))
+    for promise in open_commitments:
         unit_actions.deliver_commitment(
             number=number,
             commitment=promise.uuid,
@@ -189,6 +201,7 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
             by=world.unit,
             now=now,
         )
+
     holder = Viewer(slips=frozenset([number]))
 
     def judge(turn: int) -> object:
@@ -196,8 +209,8 @@ def test_of_eight_judgements_with_one_slip_one_counts_and_of_two_units_one_accep
             voice=number, heard=True, solved=turn % 2 == 0, satisfied=5, how="slip", by=holder, now=now, key=f"j{turn}"
         )
 
-    came = at_once(judge)
-    assert not [one for one in came if isinstance(one, Exception) and not isinstance(one, Refusal)]
+    outcomes = at_once(judge)
+    assert not [outcome for outcome in outcomes if isinstance(outcome, Exception) and not isinstance(outcome, Refusal)]
     assert Evaluation.objects.count() == 1
-    assert sum(not isinstance(one, Exception) for one in came) == 1
+    assert sum(not isinstance(outcome, Exception) for outcome in outcomes) == 1
     assert list(checks.run_integrity_checks()) == []

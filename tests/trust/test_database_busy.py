@@ -1,4 +1,4 @@
-"""The database is locked by another, or hangs up, while something is saved: a kind page that carries what was typed."""
+"""The database is locked, or hangs up, during a save: the error page carries what was typed."""
 
 from __future__ import annotations
 
@@ -36,36 +36,41 @@ def world() -> World:
 
 @contextmanager
 def locked() -> Iterator[None]:
-    """Another connection writes and does not end; ours waits for a moment only."""
+    """Hold a write lock on another connection, and let ours wait for it only briefly."""
     if connection.vendor == "sqlite":
-        other = sqlite3.connect(connection.settings_dict["NAME"], isolation_level=None)
-        other.execute("BEGIN IMMEDIATE")
+        other_connection = sqlite3.connect(connection.settings_dict["NAME"], isolation_level=None)
+        other_connection.execute("BEGIN IMMEDIATE")
         connection.cursor().execute("PRAGMA busy_timeout = 30")
     else:
-        facts = connection.get_connection_params()
-        other = psycopg.connect(
-            **{name: facts[name] for name in ("dbname", "user", "password", "host", "port") if facts.get(name)}
+        parameters = connection.get_connection_params()
+        other_connection = psycopg.connect(
+            **{
+                name: parameters[name]
+                for name in ("dbname", "user", "password", "host", "port")
+                if parameters.get(name)
+            }
         )
-        other.execute("LOCK TABLE records_chain, voice_voice, access_attempt IN EXCLUSIVE MODE")
+        other_connection.execute("LOCK TABLE records_chain, voice_voice, access_attempt IN EXCLUSIVE MODE")
         connection.cursor().execute("SET lock_timeout = '30ms'")
+
     try:
         yield
     finally:
-        other.close()
-        connection.close()  # the next request begins with the usual patience
+        other_connection.close()
+        connection.close()  # so that the next request has the usual timeout
 
 
 @contextmanager
 def cut() -> Iterator[None]:
     """The database hangs up in the middle of the action."""
-    whole = intake.record_voice
+    original_record_voice = intake.record_voice
 
-    def record(**given: Any) -> Any:
+    def record(**arguments: Any) -> Any:
         if connection.vendor == "sqlite":
             connection.connection.set_progress_handler(lambda: 1, 1)
         else:
             connection.cursor().execute("SELECT pg_terminate_backend(pg_backend_pid())")
-        return whole(**given)
+        return original_record_voice(**arguments)
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(intake, "record_voice", record)
@@ -74,7 +79,7 @@ def cut() -> Iterator[None]:
 
 
 def carried(page: str) -> tuple[str, dict[str, str]]:
-    """The form that the page offers to send once more."""
+    """Return the address and the fields of the form that the page offers to send again."""
     form = page.partition('<form method="post"')[2].partition("</form>")[0]
     address = form.partition('action="')[2].partition('"')[0]
     return html.unescape(address), {html.unescape(a): html.unescape(b) for a, b in HIDDEN.findall(form)}
@@ -88,21 +93,25 @@ def test_what_was_typed_is_sent_again_by_one_press(
     client = Client(enforce_csrf_checks=True, raise_request_exception=False)
     client.cookies["language"] = language
     client.get("/say/")
-    sent = {"community": str(world.gh.pk), "words": WORDS, "kind": "idea", "name": "王阿姨", "key": "k1"}
-    before = {table: value for table, value in checksums().items() if table != "access_attempt"}
+    typed_fields = {"community": str(world.gh.pk), "words": WORDS, "kind": "idea", "name": "王阿姨", "key": "k1"}
+    checksums_before = {table: value for table, value in checksums().items() if table != "access_attempt"}
     with trouble():
-        answer = client.post("/say/", {**sent, "csrfmiddlewaretoken": client.cookies["csrf"].value})
-    page = answer.content.decode()
-    assert answer.status_code == 503
-    assert (answer["Retry-After"], answer["Cache-Control"]) == ("60", "private, no-store")
+        response = client.post("/say/", {**typed_fields, "csrfmiddlewaretoken": client.cookies["csrf"].value})
+
+    page = response.content.decode()
+
+    assert response.status_code == 503
+    assert (response["Retry-After"], response["Cache-Control"]) == ("60", "private, no-store")
     assert said in page
     assert html.escape(WORDS) in page
     assert "Traceback" not in page
-    assert {table: value for table, value in checksums().items() if table != "access_attempt"} == before
+    assert {table: value for table, value in checksums().items() if table != "access_attempt"} == checksums_before
+
     address, fields = carried(page)
-    assert {name: fields[name] for name in sent} == sent
+    assert {name: fields[name] for name in typed_fields} == typed_fields
     assert client.post(address, fields).status_code == 302
     assert client.post(address, fields).status_code == 302, "the same form twice"
+
     voice = Voice.objects.select_related("words").get()
     assert voice.words.text == WORDS.replace("\r\n", "\n")
     assert list(checks.run_integrity_checks()) == []
@@ -117,26 +126,29 @@ def test_secrets_stay_out_and_files_come_along_and_it_says_so(world: World) -> N
     client = signed_in("unit-gh-property", None, world.gh)
     client.raise_request_exception = False
     with locked():
-        door = Client(raise_request_exception=False)
-        opened = door.post("/slip/", {"number": "GH-2026-000001-2", "secret": "7K3Q9XHB"})
+        visitor = Client(raise_request_exception=False)
+        slip_response = visitor.post("/slip/", {"number": "GH-2026-000001-2", "secret": "7K3Q9XHB"})
         files = {"photos": SimpleUploadedFile("x.jpg", photo())}
-        said = client.post("/unit/say/", {"text": "水管换好了", "key": "k2", **files})
-    page = opened.content.decode()
-    assert (opened.status_code, carried(page)[1].get("number")) == (503, "GH-2026-000001-2")
+        report_response = client.post("/unit/say/", {"text": "水管换好了", "key": "k2", **files})
+
+    page = slip_response.content.decode()
+
+    assert (slip_response.status_code, carried(page)[1].get("number")) == (503, "GH-2026-000001-2")
     assert "7K3Q9XHB" not in page
     assert "密码和各类验证码不会保留" in page
-    assert carried(said.content.decode())[1]["text"] == "水管换好了"
-    assert "您选择的照片或文件已保留" in said.content.decode()
+    assert carried(report_response.content.decode())[1]["text"] == "水管换好了"
+    assert "您选择的照片或文件已保留" in report_response.content.decode()
 
 
 def test_a_form_of_another_site_is_not_carried(rf: RequestFactory) -> None:
-    """Its token was never ours: one press on our page would be a press on theirs."""
+    """The form has no valid CSRF token, so carrying it would let another site submit it through our page."""
     request = rf.post("/say/", {"words": "替您写好的", "csrfmiddlewaretoken": "x" * 32})
     with locked():
         try:
             Voice.objects.update(kind="idea")
         except OperationalError:
             page = errors.handle_server_error(request).content.decode()
+
     assert carried(page) == ("", {})
     assert "请一分钟后重试" in page
     assert "替您写好的" in page
@@ -152,7 +164,7 @@ def test_a_mistake_of_ours_is_not_called_busy(rf: RequestFactory) -> None:
 def test_a_program_is_told_in_its_own_format(world: World) -> None:
     key = token()
     with locked():
-        answer = Client(raise_request_exception=False).post(
+        response = Client(raise_request_exception=False).post(
             "/open311/v2/requests.json", {"api_key": key, "service_code": "clean", "description": "x", **INSIDE}
         )
-    assert (answer.status_code, answer.json()[0]["code"], answer["Retry-After"]) == (503, 503, "60")
+    assert (response.status_code, response.json()[0]["code"], response["Retry-After"]) == (503, 503, "60")

@@ -44,7 +44,7 @@ def control(folder: Path, *words: str) -> None:
 
 
 class Neighbours:
-    """People who speak one after another, in three threads, until told to stop."""
+    """Residents who send reports one after another, in three threads, until told to stop."""
 
     def __init__(self, port: int, community: str, *, pause: float = 0.05, outages: bool = False) -> None:
         # when the server is killed too
@@ -64,22 +64,24 @@ class Neighbours:
                 return
             if turn % 25 == 0:  # an address may speak thirty times a day
                 visit = Visit(self.port, source=f"127.{net}.{turn // 6000}.{turn // 25 % 240 + 1}")
-            sent = {"community": self.community, "words": f"灯不亮{net}", "kind": "complaint"}
+
+            fields = {"community": self.community, "words": f"灯不亮{net}", "kind": "complaint"}
             with suppress(*self.borne):
-                self.answers.append(visit.send("/say/", sent))
+                self.answers.append(visit.send("/say/", fields))
                 self.answers.append(visit.ask("GET", "/matters/"))
+
             time.sleep(self.pause)
 
     def heard(self) -> set[str]:
-        """The numbers they were given."""
-        return {one.location.split("/")[2] for one in self.answers if one.location.startswith("/said/")}
+        """Return the register numbers that the residents were given."""
+        return {answer.location.split("/")[2] for answer in self.answers if answer.location.startswith("/said/")}
 
     def wait_for_another(self) -> None:
-        """Until one more of them was heard."""
-        before = len(self.heard())
-        until = time.monotonic() + 240
-        while len(self.heard()) == before:
-            assert time.monotonic() < until, "nobody is heard any more"
+        """Wait until one more report is acknowledged."""
+        count_before = len(self.heard())
+        deadline = time.monotonic() + 240
+        while len(self.heard()) == count_before:
+            assert time.monotonic() < deadline, "nobody is heard any more"
             time.sleep(0.02)
 
     def end(self) -> list[Answer]:
@@ -114,11 +116,11 @@ def clear(answer: Answer) -> bool:
 def kill_one_connection(url: str) -> None:
     """PostgreSQL throws every other connection away too, and recovers."""
     query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
-    with suppress(psycopg.OperationalError), psycopg.connect(url) as mine:
-        victims = [row[0] for row in mine.execute(query)]
+    with suppress(psycopg.OperationalError), psycopg.connect(url) as own_connection:
+        victims = [row[0] for row in own_connection.execute(query)]
         os.kill(victims[0], signal.SIGKILL)
         for _try in range(600):  # until this one is thrown away too
-            mine.execute("SELECT 1")
+            own_connection.execute("SELECT 1")
             time.sleep(0.05)
         raise AssertionError("PostgreSQL did not notice")
 
@@ -133,6 +135,7 @@ def kill_all_of_it(folder: Path) -> None:
             time.sleep(0.1)
         else:
             return
+
     raise AssertionError("PostgreSQL did not start again")
 
 
@@ -149,10 +152,10 @@ def knocked(times: int) -> None:
         folder = Path(parse_qs(urlsplit(url).query)["host"][0])
 
         def run(program: str) -> str:
-            done = subprocess.run(
+            process = subprocess.run(
                 [sys.executable, "-c", program], env=env, cwd=ROOT, capture_output=True, text=True, check=True
             )
-            return done.stdout.strip()
+            return process.stdout.strip()
 
         schema_dump.furnish(Path(env["MULIN_HOME"]), url)
         community = run(PREPARE)
@@ -170,22 +173,27 @@ def knocked(times: int) -> None:
                     assert (
                         visit.ask("GET", "/matters/").status == 200
                     )  # the first request after it, in the same process
+
                 control(folder, "-m", "immediate", "stop")
-                down = visit.ask("GET", "/matters/")
-                assert down.status == 503
-                assert "无法连接" in down.text
-                typed = Visit(visit.port, dict(visit.cookies)).send(
+                down_answer = visit.ask("GET", "/matters/")
+                assert down_answer.status == 503
+                assert "无法连接" in down_answer.text
+
+                slip_answer = Visit(visit.port, dict(visit.cookies)).send(
                     "/slip/", {"number": "GH-2026-000001-2", "secret": "x"}
                 )
-                assert typed.status in {403, 503}
-                assert "GH-2026-000001-2" in typed.text
+                assert slip_answer.status in {403, 503}
+                assert "GH-2026-000001-2" in slip_answer.text
+
                 start(folder)
                 back(url)
                 assert visit.ask("GET", "/matters/").status == 200
             finally:
                 answers = people.end()
-        assert not [f"{one.status} {one.text[:200]}" for one in answers if not clear(one)]
+
+        assert not [f"{answer.status} {answer.text[:200]}" for answer in answers if not clear(answer)]
         assert len(people.heard()) >= times
+
         findings, _newline, numbers = run(VERIFY).partition("\n")
         assert findings == "[]"
         assert people.heard() <= set(numbers.split())

@@ -33,7 +33,7 @@ WORDS = "三楼的扶手松了，" + "".join(chr(CHANCE.randrange(0x4E00, 0x9FA5
 
 @contextmanager
 def full() -> Iterator[None]:
-    """SQLite may take no further page; a file of the system may not grow either."""
+    """Let SQLite take no further page."""
     cursor = connection.cursor()
     cursor.execute("VACUUM")  # pages that earlier tests gave back would still be room
     cursor.execute("PRAGMA wal_checkpoint(TRUNCATE)")
@@ -47,7 +47,7 @@ def full() -> Iterator[None]:
 
 @contextmanager
 def no_file_grows() -> Iterator[None]:
-    """No file of this process may become larger than so many bytes, as at a quota."""
+    """Let no file of this process grow beyond 4096 bytes, as at a quota."""
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (4096, hard))
     try:
@@ -58,7 +58,7 @@ def no_file_grows() -> Iterator[None]:
 
 @contextmanager
 def no_table_grows() -> Iterator[None]:
-    """PostgreSQL can make the table of words no longer; its log can go on, whose files are 16 MB from the beginning."""
+    """Stop PostgreSQL's table of sealed texts from growing; its log goes on, as its files are always 16 MB."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT string_agg(md5(n::text), '') FROM generate_series(1, 550000) n")
         Sealed.objects.create(text=cursor.fetchone()[0])
@@ -67,7 +67,9 @@ def no_table_grows() -> Iterator[None]:
             "WHERE oid = 'records_sealed'::regclass"
         )
         pid, size = cursor.fetchone()
+
         assert size > 2**24
+
         limit = f"COPY (SELECT 1) TO PROGRAM 'prlimit --pid {pid} --fsize=%s:'"  # as the user it runs as
         cursor.execute(limit % size)
         try:
@@ -80,14 +82,14 @@ LIMITS = (no_table_grows,) if os.environ.get("DATABASE_URL") else (full, no_file
 
 
 def written() -> dict[str, str]:
-    """Every table; the counter of tries apart, which counts before anything is tried."""
+    """Return a checksum of every table but the attempt counter, which is written before the action."""
     return {table: value for table, value in checksums().items() if table != "access_attempt"}
 
 
 def say(client: Client) -> tuple[int, str]:
     place = Place.objects.get(path="BG/GH/")
-    answer = client.post("/say/", {"community": place.pk, "words": WORDS, "kind": "complaint", "key": "k1"})
-    return answer.status_code, answer.content.decode()
+    response = client.post("/say/", {"community": place.pk, "words": WORDS, "kind": "complaint", "key": "k1"})
+    return response.status_code, response.content.decode()
 
 
 @pytest.mark.django_db(transaction=True)
@@ -97,8 +99,9 @@ def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], Abstra
     client = Client(raise_request_exception=False)
     with limit():
         before = written()
-        code, page = say(client)
-        assert code == 507
+        status, page = say(client)
+
+        assert status == 507
         assert "存储空间已满" in page
         assert "之前保存的内容不受影响" in page
         assert WORDS in page
@@ -106,8 +109,9 @@ def test_a_full_disk_says_so_and_keeps_what_was_typed(limit: Callable[[], Abstra
         assert client.get("/matters/").status_code == 200
         assert client.get("/register/").status_code == 200
     assert written() == before
-    code, _page = say(client)
-    assert code == 302
+
+    status, _page = say(client)
+    assert status == 302
     assert Voice.objects.count() == 1
     assert list(checks.run_integrity_checks()) == []
 
@@ -122,15 +126,16 @@ def half(folder: Path, data: bytes) -> int:
 @pytest.mark.django_db
 def test_a_photo_that_does_not_fit_leaves_no_half(monkeypatch: pytest.MonkeyPatch) -> None:
     with write_to_register(by=SYSTEM, now=NOON) as writer:
-        made = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
-        writer.add_entry(made, "said", {})
+        thread = writer.open_thread(kind="test", place_code="GH", place_path="BG/GH/", state="open", year=2026)
+        writer.add_entry(thread, "said", {})
+
     with monkeypatch.context() as patch:
         patch.setattr(Path, "write_bytes", half)
         with pytest.raises(OSError, match="No space"):
-            attachments.create_attachment(made, photo(), role="after", now=NOON)
+            attachments.create_attachment(thread, photo(), role="after", now=NOON)
     assert Attachment.objects.count() == 0
     assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
-    assert attachments.create_attachment(made, photo(), role="after", now=NOON).size > 0
+    assert attachments.create_attachment(thread, photo(), role="after", now=NOON).size > 0
 
 
 def page_for(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
@@ -138,8 +143,8 @@ def page_for(fault: BaseException, rf: RequestFactory) -> tuple[int, str]:
     try:
         raise fault
     except type(fault):
-        answer = errors.handle_server_error(request)
-    return answer.status_code, answer.content.decode()
+        response = errors.handle_server_error(request)
+    return response.status_code, response.content.decode()
 
 
 def caused(by: BaseException) -> OperationalError:
@@ -160,8 +165,8 @@ def caused(by: BaseException) -> OperationalError:
     ],
 )
 def test_each_fault_has_its_page(fault: BaseException, status: int, words: str, rf: RequestFactory) -> None:
-    code, page = page_for(fault, rf)
-    assert code == status
+    actual_status, page = page_for(fault, rf)
+    assert actual_status == status
     assert words in page
     assert "我写的字" in page
     assert "472905" not in page

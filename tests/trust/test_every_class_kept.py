@@ -22,11 +22,11 @@ YEARS = timedelta(days=40_000)
 Row = tuple[type[Any], Any]
 
 
-def due(kept: RetentionCategory, now: datetime, **more: int) -> set[Row]:
+def due(kept: RetentionCategory, now: datetime, **options: int) -> set[Row]:
     """Rows, and files that wait for a decision."""
     return {
         (type(row), row.pk if isinstance(row, Model) else row.uuid)
-        for row in retention.list_expired_rows(kept, now=now, **more)
+        for row in retention.list_expired_rows(kept, now=now, **options)
     }
 
 
@@ -36,6 +36,7 @@ def first_day(kept: RetentionCategory, now: datetime) -> datetime | None:
     late = YEARS.days
     if not due(kept, now + YEARS):
         return None
+
     while early < late:
         middle = (early + late) // 2
         early, late = (early, middle) if due(kept, now + timedelta(days=middle)) else (middle + 1, late)
@@ -54,29 +55,37 @@ def _values(model: type[Model]) -> Any:
 
 def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
     now = timezone.now()
-    seen = []
+    due_categories = []
     seal_pending_access_log(now=now + timedelta(hours=2))
-    for kept in retention.list_data_categories():
-        day = first_day(kept, now)
+    for category in retention.list_data_categories():
+        day = first_day(category, now)
         if day is None:
             continue
-        seen.append((kept, day))
+
+        due_categories.append((category, day))
         with ground.undone():
-            going = due(kept, day)
-            assert not due(kept, day, days=kept.days + 2), f"{kept.name}: a longer rule keeps it"
-            before = rows(going)
-            gone = 0
-            while went := retention.delete_expired_batch(kept, now=day):
-                gone += went
-            assert gone >= len(going), kept.name
-            assert not due(kept, day), kept.name
-            after = rows(going)
-            others = before.keys() - going
-            assert {row: before[row] for row in others} == {row: after.get(row) for row in others}, kept.name
-            assert not SOAK or list(checks.run_integrity_checks()) == [], kept.name
-    assert len(seen) > len(retention.list_data_categories()) / 2, "the samples hold too little"
+            due_rows = due(category, day)
+
+            assert not due(category, day, days=category.days + 2), f"{category.name}: a longer rule keeps it"
+
+            before = rows(due_rows)
+            deleted_count = 0
+            while batch_count := retention.delete_expired_batch(category, now=day):
+                deleted_count += batch_count
+            assert deleted_count >= len(due_rows), category.name
+            assert not due(category, day), category.name
+
+            after = rows(due_rows)
+            other_rows = before.keys() - due_rows
+            assert {row: before[row] for row in other_rows} == {row: after.get(row) for row in other_rows}, (
+                category.name
+            )
+            assert not SOAK or list(checks.run_integrity_checks()) == [], category.name
+
+    assert len(due_categories) > len(retention.list_data_categories()) / 2, "the samples hold too little"
+
     with ground.undone():  # one verification for all classes
-        for kept, day in seen:
-            while retention.delete_expired_batch(kept, now=day):
+        for category, day in due_categories:
+            while retention.delete_expired_batch(category, now=day):
                 pass
         assert list(checks.run_integrity_checks()) == []

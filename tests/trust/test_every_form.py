@@ -61,18 +61,20 @@ HOSTILE = {
 
 
 def attempt(ground: Ground, form: Form, sent: dict[str, object]) -> tuple[HttpResponse | None, str]:
-    """Send and undo; the answer, and what went wrong on our side."""
+    """Send the form and roll back; return the response and a description of any server fault."""
     with ground.undone():
         try:
-            answer = send(form, sent)
+            response = send(form, sent)
         except Exception as fault:  # noqa: BLE001 - whatever it is, it is the finding
-            place = traceback.extract_tb(fault.__traceback__)[-1]
-            return None, f"{fault!r:.200} at {place.filename}:{place.lineno}"
-    return answer, f"answers {answer.status_code}" if answer.status_code >= 500 else ""
+            frame = traceback.extract_tb(fault.__traceback__)[-1]
+            return None, f"{fault!r:.200} at {frame.filename}:{frame.lineno}"
+    return response, f"answers {response.status_code}" if response.status_code >= 500 else ""
 
 
 def filled_in(form: Form) -> list[str]:
-    return [one.name for one in form.fields.values() if one.kind != "file" and one.name != "csrfmiddlewaretoken"]
+    return [
+        field.name for field in form.fields.values() if field.kind != "file" and field.name != "csrfmiddlewaretoken"
+    ]
 
 
 def route_of(path: str) -> str:
@@ -81,10 +83,11 @@ def route_of(path: str) -> str:
 
 def test_every_address_that_takes_a_post_has_a_form_on_some_page_or_is_tried_without(ground: Ground) -> None:
     """The walk sees the forms of the pages; what no page offers just now is tried with the names of all of them."""
-    offered = {route_of(form.action) for form in ground.posts()}
-    taking = {route for route, pattern in ALL if (rule := admission(pattern)) and "POST" in rule.methods}
-    assert len(offered) > 50
-    assert len(taking - offered) < len(taking) / 3
+    offered_routes = {route_of(form.action) for form in ground.posts()}
+    post_routes = {route for route, pattern in ALL if (rule := admission(pattern)) and "POST" in rule.methods}
+
+    assert len(offered_routes) > 50
+    assert len(post_routes - offered_routes) < len(post_routes) / 3
 
 
 @pytest.mark.usefixtures("_unset_paper")
@@ -93,10 +96,11 @@ def test_who_means_well_gets_through_and_nobody_without_the_token(ground: Ground
     before = checksums()
     for form in {route_of(form.action): form for form in ground.posts()}.values():
         client = browser(form.cookies, enforce_csrf_checks=True)
-        sent = {name: value for name, value in filled(form).items() if name != "csrfmiddlewaretoken"}
-        answer = client.post(form.action, sent)
-        assert answer.status_code == 403, form
-        assert "您填写的内容没有丢失" in answer.content.decode(), form
+        values = {name: value for name, value in filled(form).items() if name != "csrfmiddlewaretoken"}
+        response = client.post(form.action, values)
+        assert response.status_code == 403, form
+        assert "您填写的内容没有丢失" in response.content.decode(), form
+
     assert checksums() == before
     assert len(ground.accepted) > len(ground.posts()) * 0.6, "the walks below would stop at the first check"
 
@@ -107,23 +111,26 @@ def rotated(names: list[str], shift: int) -> dict[str, str]:
     Only one is very long: a request that is too large is refused before anybody reads its fields.
     """
     texts = list(HOSTILE.values())
-    sent = {name: texts[(index * 5 + shift) % len(texts)] for index, name in enumerate(names)}
-    long = [name for name, text in sent.items() if text == HOSTILE["very long"]]
-    return sent | dict.fromkeys(long[1:], HOSTILE["five hundred"])
+    values = {name: texts[(index * 5 + shift) % len(texts)] for index, name in enumerate(names)}
+    long_fields = [name for name, text in values.items() if text == HOSTILE["very long"]]
+    return values | dict.fromkeys(long_fields[1:], HOSTILE["five hundred"])
 
 
 def hostile(ground: Ground, turns: list[tuple[int, int]]) -> None:
     """Send the form of each number with the texts of that shift: at an odd one in all fields, else in those typed."""
-    found = []
+    faults = []
     for number, shift in turns:
         form = ground.forms[number]
-        case = rotated(filled_in(form), shift * 8 + number)
-        worst = {name: text for name, text in case.items() if shift % 2 or form.fields[name].kind in TYPED}
-        _answer, fault = attempt(ground, form, filled(form, **worst))
+        all_texts = rotated(filled_in(form), shift * 8 + number)
+        hostile_values = {
+            name: text for name, text in all_texts.items() if shift % 2 or form.fields[name].kind in TYPED
+        }
+        _response, fault = attempt(ground, form, filled(form, **hostile_values))
         if fault:
-            found.append(f"{form.action} { ({name: text[:20] for name, text in worst.items()}) } {fault}")
+            faults.append(f"{form.action} { ({name: text[:20] for name, text in hostile_values.items()}) } {fault}")
+
     assert len(turns) > 100
-    assert not found, "\n".join(found)
+    assert not faults, "\n".join(faults)
 
 
 def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
@@ -133,9 +140,9 @@ def test_no_hostile_text_is_our_fault(ground: Ground) -> None:
     """
     turns = []
     for number, form in enumerate(ground.forms):
-        typed = any(one.kind in TYPED for one in form.fields.values())
-        turns += [(number, 0)] if typed else []
-        turns += [(number, 1)] if not typed or number % 4 == 1 else []
+        has_typed_field = any(field.kind in TYPED for field in form.fields.values())
+        turns += [(number, 0)] if has_typed_field else []
+        turns += [(number, 1)] if not has_typed_field or number % 4 == 1 else []
     hostile(ground, turns)
 
 
@@ -147,31 +154,40 @@ def test_no_hostile_text_in_any_field(ground: Ground) -> None:
 def test_addresses_that_no_page_offers(ground: Ground) -> None:
     """POST to each of them as two who are let in, by turns, with every field name there is and hostile texts."""
     names = sorted({name for form in ground.posts() for name in filled_in(form)})
-    offered = {route_of(form.action) for form in ground.posts()}
-    someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
-    found = []
-    visitors = [(one, browser(one).get("/").wsgi_request.viewer) for one in ground.visitors()]
+    offered_routes = {route_of(form.action) for form in ground.posts()}
+    sample_world = SimpleNamespace(
+        wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property")
+    )
+    faults = []
+    visitors = [(cookies, browser(cookies).get("/").wsgi_request.viewer) for cookies in ground.visitors()]
+
     for number, (route, pattern) in enumerate(ALL):
         rule = admission(pattern)
-        if rule and "POST" in rule.methods and route not in offered:
-            where = address(route, pattern, someone, NUMBERS["running"])  # type: ignore[arg-type]
-            let_in = [cookies for cookies, viewer in visitors if rule.admits(viewer)] or [{}]
-            for shift in range(len(let_in) if SOAK else 2):
-                cookies = let_in[(number + shift) % len(let_in)]
-                answer, fault = attempt(ground, Form(where, where, "post", False, cookies), rotated(names, shift))
-                assert answer is None or answer.status_code != 413, where
-                found += [f"{where} {fault}"] if fault else []
-    assert not found, "\n".join(found)
+        if rule and "POST" in rule.methods and route not in offered_routes:
+            url = address(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
+            admitted = [cookies for cookies, viewer in visitors if rule.admits(viewer)] or [{}]
+            for shift in range(len(admitted) if SOAK else 2):
+                cookies = admitted[(number + shift) % len(admitted)]
+                response, fault = attempt(ground, Form(url, url, "post", False, cookies), rotated(names, shift))
+                assert response is None or response.status_code != 413, url
+                faults += [f"{url} {fault}"] if fault else []
+
+    assert not faults, "\n".join(faults)
 
 
 def questions(ground: Ground) -> Iterator[tuple[str, Cookies]]:
     """Each view with hostile arguments, in the path and behind the question mark."""
-    asked = sorted({name for form in ground.forms if form.method == "get" for name in form.fields} | {"page", "next"})
-    firsts = {route_of(page.path): page for page in reversed(ground.pages)}
-    for number, page in enumerate(firsts.values()):
+    parameter_names = sorted(
+        {name for form in ground.forms if form.method == "get" for name in form.fields} | {"page", "next"}
+    )
+    first_page_by_route = {route_of(page.path): page for page in reversed(ground.pages)}
+    for number, page in enumerate(first_page_by_route.values()):
         path = page.path.partition("?")[0]
-        sent = {name: text.encode("utf-8", "surrogatepass")[:200] for name, text in rotated(asked, number).items()}
-        yield f"{path}?{urlencode(sent)}", page.cookies
+        query = {
+            name: text.encode("utf-8", "surrogatepass")[:200] for name, text in rotated(parameter_names, number).items()
+        }
+        yield f"{path}?{urlencode(query)}", page.cookies
+
         kinds = ("nul", "huge") if SOAK or number % 8 == 0 else ("huge",)  # `page` refuses a NUL for every view alike
         for value in resolve(path).kwargs.values():
             for kind in kinds if str(value) in path else ():
@@ -181,71 +197,82 @@ def questions(ground: Ground) -> Iterator[tuple[str, Cookies]]:
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
-    found = []
-    tried = 0
+    faults = []
+    request_count = 0
     for path, cookies in questions(ground):
-        tried += 1
+        request_count += 1
         try:
             with transaction.atomic():
-                answer = browser(cookies).get(path)
-            fault = f"answers {answer.status_code}" if answer.status_code >= 500 else ""
+                response = browser(cookies).get(path)
+            fault = f"answers {response.status_code}" if response.status_code >= 500 else ""
         except Exception as error:  # noqa: BLE001 - whatever it is, it is the finding
             fault = f"{error!r:.200}"
-        found += [f"{path[:150]} {fault}"] if fault else []
-    assert tried > 150
-    assert not found, "\n".join(found)
+        faults += [f"{path[:150]} {fault}"] if fault else []
+
+    assert request_count > 150
+    assert not faults, "\n".join(faults)
 
 
 def emptied(form: Form) -> dict[str, object]:
     """As its page shows it to somebody who types nothing and chooses nothing."""
-    return {one.name: one.value if one.kind == "hidden" else "" for one in form.fields.values()}
+    return {field.name: field.value if field.kind == "hidden" else "" for field in form.fields.values()}
 
 
 def is_refused(ground: Ground, form: Form, typed: dict[str, str]) -> bool:
     """Send these texts and nothing else. A refusal says in Chinese what is missing, and shows every text again."""
-    answer, fault = attempt(ground, form, emptied(form) | typed)
+    response, fault = attempt(ground, form, emptied(form) | typed)
+
     assert not fault, f"{form} {fault}"
-    assert answer is not None
-    assert answer.status_code in {200, 302, 404, 422}, form
-    if answer.status_code != 422:
+    assert response is not None
+    assert response.status_code in {200, 302, 404, 422}, form
+
+    if response.status_code != 422:
         return False
-    page = answer.content.decode()
+
+    page = response.content.decode()
     assert "This field" not in page, form
     assert 'id="errors"' in page or 'aria-invalid="true"' in page, form
     assert not [name for name, text in typed.items() if html.escape(text) not in page], form
+
     return True
 
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -> None:
     """Texts are typed, everything else is left empty. A form that wants no more than that is sent quite empty too."""
-    refused = 0
+    refused_count = 0
     for form in ground.posts():
-        texts = [one.name for one in form.fields.values() if one.kind in TYPED and not SECRET_NAMES.search(one.name)]
-        if texts and is_refused(ground, form, {name: f"记号{name}甲乙<丙>" for name in texts}):
-            refused += 1
+        text_fields = [
+            field.name for field in form.fields.values() if field.kind in TYPED and not SECRET_NAMES.search(field.name)
+        ]
+        if text_fields and is_refused(ground, form, {name: f"记号{name}甲乙<丙>" for name in text_fields}):
+            refused_count += 1
         else:
             is_refused(ground, form, {})
-    assert refused > 15
+
+    assert refused_count > 15
 
 
 def test_who_reads_an_old_version_does_not_overwrite_a_new_one(ground: Ground) -> None:
     """Every form that knows its version: the second of two editors is told, and has her words before her."""
-    walked = []
+    checked_forms = []
     for form in ground.posts():
-        texts = [one.name for one in form.fields.values() if one.kind in TYPED and one.value]
-        if "based_on" not in form.fields or not texts:
+        text_fields = [field.name for field in form.fields.values() if field.kind in TYPED and field.value]
+        if "based_on" not in form.fields or not text_fields:
             continue
-        name = texts[0]
+
+        name = text_fields[0]
         with ground.undone():
-            first = send(form, filled(form, **{name: f"{form.fields[name].value}一"}))
-            if first.status_code != 302:
+            first_response = send(form, filled(form, **{name: f"{form.fields[name].value}一"}))
+            if first_response.status_code != 302:
                 continue
-            second = send(form, filled(form, **{name: f"{form.fields[name].value}二"}))
-        assert second.status_code == 422, form
-        assert f"{form.fields[name].value}二" in second.content.decode(), form
-        walked.append(form)
-    assert len(walked) >= 3
+            second_response = send(form, filled(form, **{name: f"{form.fields[name].value}二"}))
+        assert second_response.status_code == 422, form
+        assert f"{form.fields[name].value}二" in second_response.content.decode(), form
+
+        checked_forms.append(form)
+
+    assert len(checked_forms) >= 3
 
 
 LETTERS = st.text(st.characters(codec="utf-8"), max_size=60) | st.sampled_from(sorted(HOSTILE.values()))
@@ -258,8 +285,10 @@ def test_whatever_is_typed_is_no_fault_of_ours(ground: Ground, data: st.DataObje
     names = filled_in(form)
     if not names:
         return
-    changed = data.draw(st.dictionaries(st.sampled_from(names), LETTERS, min_size=1, max_size=3))
-    missing = data.draw(st.sets(st.sampled_from(names), max_size=1))
-    sent = {name: value for name, value in filled(form, **changed).items() if name not in missing}
-    _answer, fault = attempt(ground, form, sent)
+
+    changed_values = data.draw(st.dictionaries(st.sampled_from(names), LETTERS, min_size=1, max_size=3))
+    omitted_names = data.draw(st.sets(st.sampled_from(names), max_size=1))
+    values = {name: value for name, value in filled(form, **changed_values).items() if name not in omitted_names}
+    _response, fault = attempt(ground, form, values)
+
     assert not fault, f"{form} {fault}"

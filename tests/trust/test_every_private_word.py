@@ -64,29 +64,31 @@ SIGN = re.compile(rb"88123\d{6}")
 
 def _sealed_by(text: Model) -> list[Model]:
     """The rows whose words a sealed text is."""
-    found: list[Model] = []
+    owners: list[Model] = []
     for model in apps.get_models():
         for field in model._meta.concrete_fields:
             if field.related_model is type(text) and model._meta.label not in {
                 "records.SealKey",
                 "deliberation.Remark",
             }:
-                found += model._default_manager.filter(**{field.name: text})
+                owners += model._default_manager.filter(**{field.name: text})
+
     for petition in Petition.objects.all():  # only its entries point to its letters
         if text in list_sealed_letter_texts(load_thread_entries(petition.voice.thread)):
-            found.append(petition.voice)
-    return found
+            owners.append(petition.voice)
+
+    return owners
 
 
 def _paired(person: Any, viewer: Viewer) -> bool:
     """Whether a pair or a visit that the viewer may see is about her."""
     pairs = gate.filter_visible(Pair.objects.filter(Q(person=person) | Q(helper__person=person)), viewer, "read")
-    about = Q(pair__person=person) | Q(pair__helper__person=person)
-    opened = gate.filter_visible(Emergency.objects.filter(person=person), viewer, "read")
+    about_person = Q(pair__person=person) | Q(pair__helper__person=person)
+    emergencies = gate.filter_visible(Emergency.objects.filter(person=person), viewer, "read")
     return (
         pairs.exists()
-        or opened.exists()
-        or gate.filter_visible(Visit.objects.filter(about), viewer, "confirm").exists()
+        or emergencies.exists()
+        or gate.filter_visible(Visit.objects.filter(about_person), viewer, "confirm").exists()
     )
 
 
@@ -94,21 +96,23 @@ def _beside(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each m
     """What may be read of a row for another reason than its own policy."""
     match row._meta.label:
         case "people.Person":  # who hears her knows who speaks; who helps her, or arranges it, knows both
-            heard = gate.filter_visible(Voice.objects.filter(speaker=row), viewer, "read")
+            voices = gate.filter_visible(Voice.objects.filter(speaker=row), viewer, "read")
             helps = gate.filter_visible(Help.objects.filter(Q(helper=row) | Q(served=row)), viewer, "read")
-            listed = gate.filter_visible(
+            sign_ups = gate.filter_visible(
                 SignUp.objects.filter(person=row), viewer, "read"
             )  # who runs it reads its list
-            lent = gate.filter_visible(Loan.objects.filter(person=row), viewer, "read")  # a keeper knows who borrows
-            me = Person.objects.filter(uuid__in=[viewer.person] if viewer.person else [])
-            entrusted = Delegation.objects.filter(Q(principal=row, delegate__in=me) | Q(delegate=row, principal__in=me))
-            return any(rows.exists() for rows in (heard, helps, listed, lent, entrusted)) or _paired(row, viewer)
+            loans = gate.filter_visible(Loan.objects.filter(person=row), viewer, "read")  # a keeper knows who borrows
+            own_record = Person.objects.filter(uuid__in=[viewer.person] if viewer.person else [])
+            delegations = Delegation.objects.filter(
+                Q(principal=row, delegate__in=own_record) | Q(delegate=row, principal__in=own_record)
+            )
+            return any(rows.exists() for rows in (voices, helps, sign_ups, loans, delegations)) or _paired(row, viewer)
         case "places.Place":  # a door is read with whoever lives or spoke there
-            heard = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
-            return heard.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
+            voices = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
+            return voices.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
         case "voice.CallRequest":
-            heard = Voice.objects.filter(links__matter=row.matter)
-            return str(row.unit.uuid) in viewer.groups or gate.filter_visible(heard, viewer, "read").exists()
+            voices = Voice.objects.filter(links__matter=row.matter)
+            return str(row.unit.uuid) in viewer.groups or gate.filter_visible(voices, viewer, "read").exists()
         case "worklog.Writeup":  # the sample is a branch's meeting
             return viewer.can("meeting.call", row.thread.place_path)
         case "surveys.SurveyWords":
@@ -118,6 +122,7 @@ def _beside(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each m
         case "meetings.Listed":  # whoever has to pass a message on to a bare name reads that name
             messages = Notification.objects.filter(number=encode_name_only_recipient_number(row.uuid))
             return gate.filter_visible(messages, viewer, "read").exists()
+
     return False
 
 
@@ -127,25 +132,29 @@ def may_read(row: Any, viewer: Viewer) -> bool:
     model = type(row)
     if label == "records.Sealed":
         return any(may_read(owner, viewer) for owner in _sealed_by(row))
+
     if (
         label == "records.Attachment" and row.role in RESIDENT_PHOTO_ROLES
     ):  # what somebody sent with her words is seen with them
         return may_read(row.thread.voice, viewer)
+
     if label in THROUGH:
         return may_read(getattr(row, THROUGH[label]), viewer)
-    about = getattr(row, "person", None)
-    own = label == "access.Login" and viewer.ref == f"login:{row.uuid}"  # with the sentences she keeps
-    if own or (about and str(about.uuid) == viewer.person):  # her own copy holds everything about her
+
+    person = getattr(row, "person", None)
+    is_own_login = label == "access.Login" and viewer.ref == f"login:{row.uuid}"  # with the sentences she keeps
+    if is_own_login or (person and str(person.uuid) == viewer.person):  # her own copy holds everything about her
         return True
-    seen = (
+
+    is_visible = (
         model in gate.get_registered_policies()
         and gate.filter_visible(model._default_manager.filter(pk=row.pk), viewer, "read").exists()
     )
-    return seen or _beside(row, viewer)
+    return is_visible or _beside(row, viewer)
 
 
 def told_where(voice: Voice, viewer: Viewer) -> bool:
-    """Whether she must go there, and it was said beforehand that she reads where it is."""
+    """Whether the viewer works on the matter, and the reporter was told that the unit reads its location."""
     matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).first()
     return voice.for_unit and matter is not None and gate.has_permission(viewer, "work", matter)
 
@@ -159,16 +168,19 @@ def plant() -> dict[bytes, tuple[Model, str]]:
             for column in columns:
                 sign = f"88123{len(planted):06}"
                 text = getattr(row, column)
-                new = f'{text[:-2]}{sign}"}}' if text.endswith('"}') else sign  # some are the fields of a form
-                model._default_manager.filter(pk=row.pk).update(**{column: new})
+                marked_text = f'{text[:-2]}{sign}"}}' if text.endswith('"}') else sign  # some are the fields of a form
+                model._default_manager.filter(pk=row.pk).update(**{column: marked_text})
                 planted[sign.encode()] = (row, column)
+
     return planted
 
 
 def _by_card(name: str) -> Client:
     client = Client()
     issued = access.issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
+
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
+
     return client
 
 
@@ -201,47 +213,51 @@ def visitors() -> dict[str, Client]:
 
 def everywhere(ground: Ground) -> Iterator[str]:
     """Every page of the walk, and each further address once."""
-    reached = set()
+    reached_routes = set()
     for page in ground.pages:
-        reached.add(resolve(page.path.partition("?")[0]).route)
+        reached_routes.add(resolve(page.path.partition("?")[0]).route)
         yield page.path
-    someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
+
+    sample_world = SimpleNamespace(
+        wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property")
+    )
     for route, pattern in ALL:
-        if route not in reached:
-            yield address(route, pattern, someone, NUMBERS["running"])  # type: ignore[arg-type]
+        if route not in reached_routes:
+            yield address(route, pattern, sample_world, NUMBERS["running"])  # type: ignore[arg-type]
 
 
 def admitted(path: str, viewers: dict[str, Viewer], *, method: str) -> list[str]:
     """Those who get as far as the view; that the others learn nothing is `tests/project/test_url_access_by_role.py`."""
     rule = vars(resolve(path.partition("?")[0]).func)["admission"]
-    return [who for who, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
+    return [visitor for visitor, viewer in viewers.items() if method in rule.methods and rule.admits(viewer)]
 
 
-def _read(client: Client, path: str, sent: dict[str, object] | None) -> set[bytes] | None:
+def _read(client: Client, path: str, fields: dict[str, object] | None) -> set[bytes] | None:
     """The numbers that stand on a page; None where she gets no page and no number."""
-    answer = client.post(path, sent) if sent else client.get(path)
-    assert answer.status_code < 500, path
-    assert answer.status_code != 403, f"{path}: it would tell that there is something"
-    signs = set(SIGN.findall(b"".join(answer) if answer.streaming else answer.content))  # type: ignore[arg-type]
-    return signs if signs or answer.status_code == 200 else None
+    response = client.post(path, fields) if fields else client.get(path)
+    assert response.status_code < 500, path
+    assert response.status_code != 403, f"{path}: it would tell that there is something"
+
+    signs = set(SIGN.findall(b"".join(response) if response.streaming else response.content))  # type: ignore[arg-type]
+    return signs if signs or response.status_code == 200 else None
 
 
 def readings(path: str, clients: dict[str, Client], sent: dict[str, object] | None) -> dict[str, set[bytes] | None]:
     """What each reads there. Where the SCOUTS get the page and see no number, the others ask only in soak."""
-    read = {who: _read(clients[who], path, sent) for who in clients if who in SCOUTS and not SOAK}
+    markers = {visitor: _read(clients[visitor], path, sent) for visitor in clients if visitor in SCOUTS and not SOAK}
     match = resolve(path.partition("?")[0])
     by_role = not match.kwargs and not vars(match.func)["admission"].everybody  # such as Today: another page for each
-    if by_role or any(read.values()) or set() not in read.values():
-        read |= {who: _read(clients[who], path, sent) for who in clients if who not in read}
-    return read
+    if by_role or any(markers.values()) or set() not in markers.values():
+        markers |= {visitor: _read(clients[visitor], path, sent) for visitor in clients if visitor not in markers}
+    return markers
 
 
 def typing() -> dict[str, dict[str, object]]:
-    """What is asked by a POST while somebody types, and only read: what was said before and is like it."""
+    """Return the read-only POSTs that suggest similar matters while somebody types."""
     matter = Matter.objects.get(thread__number=NUMBERS["running"])
     home = Place.objects.get(path=get_community_path(matter.place_path))
-    sent = {"words": f"{matter.title} {matter.description}", "community": home.pk}
-    return {"/say/alike/": sent, "/desk/alike/": {**sent, "community": home.path}}
+    fields = {"words": f"{matter.title} {matter.description}", "community": home.pk}
+    return {"/say/alike/": fields, "/desk/alike/": {**fields, "community": home.path}}
 
 
 @pytest.fixture
@@ -261,45 +277,57 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 @pytest.mark.usefixtures("_unset_paper", "_less_repeated")
 def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Ground) -> None:
     paths = [path for path in dict.fromkeys(everywhere(ground)) if shape(path)]
-    asking = visitors()
-    typed = typing()
+    all_clients = visitors()
+    suggestion_requests = typing()
     planted = plant()
     cache.clear()
     before = checksums()
-    viewers = {who: client.get("/").wsgi_request.viewer for who, client in asking.items()}
-    shown: dict[tuple[bytes, str], str] = {}
-    for path in (*paths, *typed):
-        clients = {who: asking[who] for who in admitted(path, viewers, method="POST" if path in typed else "GET")}
-        for who, signs in readings(path, clients, typed.get(path)).items():
+
+    viewers = {visitor: client.get("/").wsgi_request.viewer for visitor, client in all_clients.items()}
+    sightings: dict[tuple[bytes, str], str] = {}
+    for path in (*paths, *suggestion_requests):
+        clients = {
+            visitor: all_clients[visitor]
+            for visitor in admitted(path, viewers, method="POST" if path in suggestion_requests else "GET")
+        }
+        for visitor, signs in readings(path, clients, suggestion_requests.get(path)).items():
             for sign in planted.keys() & (signs or ()):
-                shown.setdefault((sign, who), path)
+                sightings.setdefault((sign, visitor), path)
+
     assert {table for table, value in checksums().items() if value != before[table]} <= WRITTEN_BY_READING
 
-    seen: dict[str, set[str]] = {}
+    readers_by_column: dict[str, set[str]] = {}
     leaks: dict[str, str] = {}
-    for (sign, who), path in shown.items():
+    for (sign, visitor), path in sightings.items():
         row, column = planted[sign]
-        what = f"{row._meta.label}.{column}"
-        seen.setdefault(what, set()).add(who)
-        if not (may_read(row, viewers[who]) or (column == "where" and told_where(row, viewers[who]))):
-            leaks.setdefault(f"{what} to {who}", path)
-    assert not leaks, "\n".join(f"{what}: {path}" for what, path in leaks.items())
+        column_label = f"{row._meta.label}.{column}"
+        readers_by_column.setdefault(column_label, set()).add(visitor)
+        if not (may_read(row, viewers[visitor]) or (column == "where" and told_where(row, viewers[visitor]))):
+            leaks.setdefault(f"{column_label} to {visitor}", path)
+
+    assert not leaks, "\n".join(f"{column_label}: {path}" for column_label, path in leaks.items())
     assert len(paths) > 400
-    assert len(seen) > 15, "a scan that sees nothing proves nothing"
-    assert {"worker", "office", "resident", "unit"} <= seen["voice.CallRequest.text"]
-    assert "worker" in seen["places.Place.name"]
-    assert "passer-by" not in {who for what in seen if not what.startswith("records.") for who in seen[what]}
+    assert len(readers_by_column) > 15, "a scan that sees nothing proves nothing"
+    assert {"worker", "office", "resident", "unit"} <= readers_by_column["voice.CallRequest.text"]
+    assert "worker" in readers_by_column["places.Place.name"]
+    assert "passer-by" not in {
+        visitor
+        for column_label in readers_by_column
+        if not column_label.startswith("records.")
+        for visitor in readers_by_column[column_label]
+    }
 
 
 @pytest.mark.once
 def test_every_column_with_words_about_people_is_planted_or_has_a_reason() -> None:
     """A new table joins by being part of somebody's copy (`personal_data.register`)."""
-    words = {
+    text_columns = {
         f"{label}.{column.name}"
-        for holding in personal_data.list_personal_data_stores()
-        for label in set(holding.covers) - PHONES
+        for store in personal_data.list_personal_data_stores()
+        for label in set(store.covers) - PHONES
         for column in apps.get_model(label)._meta.concrete_fields
         if isinstance(column, CharField | TextField) and not column.choices and not MARKS.fullmatch(column.name)
     }
     planted = {f"{label}.{column}" for label, columns in PRIVATE.items() for column in columns}
-    assert words - planted == set(OPEN)
+
+    assert text_columns - planted == set(OPEN)

@@ -36,5 +36,6 @@ def list_staff_pages(ground: Ground) -> Iterator[tuple[samples.Sample, lxml.html
 def test_staff_pages_have_the_workbench_head_and_one_filled_button(ground: Ground) -> None:
     pages = list(list_staff_pages(ground))
     faults = {(sample.name, fault) for sample, main in pages for fault in find_faults(main)}
+
     assert len(pages) > 400
     assert sorted(faults) == sorted((name, "several filled buttons") for name in SEVERAL_FILLED)

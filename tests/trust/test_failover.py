@@ -52,8 +52,8 @@ def open_form(world: World, *, signed_in: bool = False, key: str = "k1") -> tupl
     if signed_in:
         client.force_login(get_or_create_resident_login(world.wang, now=timezone.now()))
     client.get("/say/")
-    sent = {"community": world.gh.pk, "words": WORDS, "kind": "complaint", "key": key}
-    return client, sent | {"csrfmiddlewaretoken": client.cookies["csrf"].value}
+    fields = {"community": world.gh.pk, "words": WORDS, "kind": "complaint", "key": key}
+    return client, fields | {"csrfmiddlewaretoken": client.cookies["csrf"].value}
 
 
 def pick_photo(colour: str = "olive") -> SimpleUploadedFile:
@@ -73,16 +73,20 @@ def read_shown(page: str) -> list[str]:
 def test_words_photos_and_recording_outlast_two_failed_tries(
     world: World, outage: Callable[[], Any], *, signed_in: bool
 ) -> None:
-    client, sent = open_form(world, signed_in=signed_in)
+    client, form_values = open_form(world, signed_in=signed_in)
     with outage():
-        first = client.post("/say/", sent | {"photos": [pick_photo(), pick_photo("red")], "recording": upload(wav())})
+        first_response = client.post(
+            "/say/", form_values | {"photos": [pick_photo(), pick_photo("red")], "recording": upload(wav())}
+        )
+
     with outage():
-        second = client.post(*carried(first.text))
-    for answer in (first, second):
-        assert (answer.status_code, read_shown(answer.text)) == (503, [WORDS])
-        assert "您的录音已保留" in answer.text
-        assert "您选择的照片或文件已保留" in answer.text
-    assert client.post(*carried(second.text)).status_code == 302
+        second_response = client.post(*carried(first_response.text))
+    for response in (first_response, second_response):
+        assert (response.status_code, read_shown(response.text)) == (503, [WORDS])
+        assert "您的录音已保留" in response.text
+        assert "您选择的照片或文件已保留" in response.text
+    assert client.post(*carried(second_response.text)).status_code == 302
+
     voice = Voice.objects.get()
     assert (voice.words.text, voice.speaker) == (WORDS, world.wang if signed_in else None)
     assert list_roles(voice) == ["audio", "image", "image"]
@@ -93,27 +97,32 @@ def test_words_photos_and_recording_outlast_two_failed_tries(
 def test_whichever_commit_is_lost_it_is_stored_once_and_she_gets_her_receipt(
     world: World, *, stored: bool, signed_in: bool
 ) -> None:
-    stored_unawares = 0
+    stored_despite_error = 0
     for nth in count(1):
         Attempt.objects.all().delete()  # so that every round makes the same commits
-        client, sent = open_form(world, signed_in=signed_in, key=f"k{nth}")
+        client, form_values = open_form(world, signed_in=signed_in, key=f"k{nth}")
         with lose_commit(nth, stored=stored) as commits:
-            answer = client.post("/say/", sent | {"photos": pick_photo()})
+            response = client.post("/say/", form_values | {"photos": pick_photo()})
+
         if commits.seen < nth:
             break
-        assert answer.status_code == 503
-        assert "暂时无法确认本次是否提交成功" in answer.text
-        assert "不会重复记录" in answer.text
-        stored_unawares += Voice.objects.count() == nth
-        receipt = client.post(*carried(answer.text), follow=True)
+
+        assert response.status_code == 503
+        assert "暂时无法确认本次是否提交成功" in response.text
+        assert "不会重复记录" in response.text
+
+        stored_despite_error += Voice.objects.count() == nth
+        receipt = client.post(*carried(response.text), follow=True)
         assert Voice.objects.count() == nth
+
         voice = Voice.objects.latest("pk")
         assert receipt.redirect_chain == [(f"/said/{voice.thread.number}/", 302)]
         assert any(
             receipts.is_receipt_secret_valid(voice, secret) for secret in re.findall(r"\b\w{4}-\w{4}\b", receipt.text)
         )
         assert list_roles(voice) == ["image"]
-    assert stored_unawares >= (2 if stored else 1), "the report's own commit, and the session's after it"
+
+    assert stored_despite_error >= (2 if stored else 1), "the report's own commit, and the session's after it"
     assert list(checks.run_integrity_checks()) == []
 
 
@@ -124,15 +133,17 @@ def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: Worl
     ).voice.thread
     with transaction.atomic():
         first, never_again = (
-            attachments.create_attachment(thread, photo(one), role="photo", now=NOON) for one in ("red", "navy")
+            attachments.create_attachment(thread, photo(colour), role="photo", now=NOON) for colour in ("red", "navy")
         )
         transaction.set_rollback(True)
+
     second = attachments.create_attachment(thread, photo("red"), role="photo", now=NOON)
     if erased:
         attachments.delete_attachment(second, by=world.worker, now=NOON)
-    written = max(file.modified for file in storage.list_files())
+
+    last_written_at = max(file.modified for file in storage.list_files())
     for hours, expected in ((0, {first.path, never_again.path}), (2, {never_again.path})):
-        now = written + timedelta(hours=hours)
+        now = last_written_at + timedelta(hours=hours)
         jobs.enqueue_job(retention_job.NAME, by=SYSTEM, now=now)
         while run_next_job(lambda now=now: now):
             pass
@@ -141,8 +152,13 @@ def test_the_photo_of_a_failed_commit_does_not_stay_as_a_second_copy(world: Worl
 
 def test_her_last_report_of_the_day_still_gets_its_receipt(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(rate_limit, "DAILY_LIMIT", 1)
-    client, sent = open_form(world)
-    assert [client.post("/say/", sent | {"key": key}).status_code for key in ("k1", "k1", "k2")] == [302, 302, 422]
+    client, form_values = open_form(world)
+
+    assert [client.post("/say/", form_values | {"key": key}).status_code for key in ("k1", "k1", "k2")] == [
+        302,
+        302,
+        422,
+    ]
     assert Voice.objects.count() == 1
 
 
@@ -150,37 +166,39 @@ def test_a_session_that_cannot_be_saved_is_answered_in_her_language(world: World
     pages = []
     for nth in count(1):
         Attempt.objects.all().delete()
-        client, sent = open_form(world, key=f"k{nth}")
+        client, form_values = open_form(world, key=f"k{nth}")
         client.cookies["language"] = "en"
         with lose_commit(nth, stored=False) as commits:
-            answer = client.post("/say/", sent)
+            response = client.post("/say/", form_values)
         if commits.seen < nth:
             break
-        pages.append(answer.text)
+        pages.append(response.text)
+
     assert {"It will not be recorded twice" in page for page in pages} == {True}
 
 
 def test_photos_too_large_to_carry_are_asked_for_again(world: World, settings: Any) -> None:
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 200_000
-    client, sent = open_form(world)
-    large = [SimpleUploadedFile("a.jpg", photo() + bytes(60_000)) for _one in range(2)]
+    client, form_values = open_form(world)
+    large_photos = [SimpleUploadedFile("a.jpg", photo() + bytes(60_000)) for _one in range(2)]
     with refused():
-        page = client.post("/say/", sent | {"photos": large, "recording": upload(wav())}).text
+        page = client.post("/say/", form_values | {"photos": large_photos, "recording": upload(wav())}).text
     assert "您的录音已保留" in page
     assert "您选择的照片或文件已保留" not in page
     assert "如需提交，请重新选择" in page
     assert re.search(r'<input[^>]* type="file" name="photos"[^>]* multiple>', page)
+
     address, fields = carried(page)
     assert client.post(address, fields | {"photos": pick_photo()}).status_code == 302
     assert list_roles(Voice.objects.get()) == ["audio", "image"]
 
 
 def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: World) -> None:
-    client, sent = open_form(world)
-    wrong = client.post("/say/", sent | {"kind": "", "recording": upload(wav())})
-    kept = re.findall(r'name="recording_kept" value="([^"]+)"', wrong.text)[0]
+    client, form_values = open_form(world)
+    refusal = client.post("/say/", form_values | {"kind": "", "recording": upload(wav())})
+    kept_recording = re.findall(r'name="recording_kept" value="([^"]+)"', refusal.text)[0]
     with refused():
-        page = client.post("/say/", sent | {"recording_kept": kept}).text
+        page = client.post("/say/", form_values | {"recording_kept": kept_recording}).text
     assert (read_shown(page), "您的录音已保留" in page) == ([WORDS], True)
     assert client.post(*carried(page)).status_code == 302
     assert list_roles(Voice.objects.get()) == ["audio"]
@@ -188,29 +206,29 @@ def test_a_recording_that_a_form_gave_back_is_not_shown_as_her_words(world: Worl
 
 @pytest.mark.parametrize("damaged", ["", "photos:a.jpg:image%2Fjpeg:A", "photos:a.jpg::照片"])
 def test_a_damaged_carried_file_is_a_bad_request(world: World, damaged: str) -> None:
-    client, sent = open_form(world)
-    assert client.post("/say/", sent | {"unsent_file_0": damaged}).status_code == 400
+    client, form_values = open_form(world)
+    assert client.post("/say/", form_values | {"unsent_file_0": damaged}).status_code == 400
     assert not Voice.objects.exists()
 
 
 def test_a_form_without_a_token_promises_nothing_about_twice(world: World) -> None:
-    client, sent = open_form(world, key="")
+    client, form_values = open_form(world, key="")
     with refused():
-        page = client.post("/say/", sent).text
+        page = client.post("/say/", form_values).text
     assert ("不会重复记录" in page, "确认是否已成功" in page) == (False, True)
 
 
 @pytest.mark.parametrize("signed_in", [False, True])
 def test_a_reader_gets_a_plain_page_with_the_telephone(world: World, *, signed_in: bool) -> None:
-    client, _sent = open_form(world, signed_in=signed_in)
+    client, _fields = open_form(world, signed_in=signed_in)
     cache.delete(context_processors.DUTY_KEY)  # the outage has lasted more than a minute
     with refused():
-        answers = {path: client.get(path) for path in ("/", "/matters/?q=1", "/say/", "/no-such-page/")}
-    for path, answer in answers.items():
-        assert answer.status_code == 503
-        assert f'href="{path}"' in answer.text
-        assert "请一分钟后重试" in answer.text
-        assert 'href="tel:00012345678"' in answer.text
+        responses = {path: client.get(path) for path in ("/", "/matters/?q=1", "/say/", "/no-such-page/")}
+    for path, response in responses.items():
+        assert response.status_code == 503
+        assert f'href="{path}"' in response.text
+        assert "请一分钟后重试" in response.text
+        assert 'href="tel:00012345678"' in response.text
     assert client.get("/matters/").status_code == 200
 
 
@@ -223,12 +241,14 @@ def test_a_write_that_reached_a_standby_is_no_fault_of_ours(rf: RequestFactory) 
 
 @pytest.mark.postgresql
 def test_a_connection_to_a_standby_is_not_kept_and_one_to_the_primary_is(world: World) -> None:
-    client, sent = open_form(world)
+    client, form_values = open_form(world)
     make_read_only()
-    assert [client.post("/say/", sent).status_code for _try in range(2)] == [503, 302]
-    kept = connection.connection
+
+    assert [client.post("/say/", form_values).status_code for _try in range(2)] == [503, 302]
+
+    primary_connection = connection.connection
     client.get("/matters/")
-    assert kept is connection.connection is not None
+    assert primary_connection is connection.connection is not None
 
 
 def test_a_list_of_hosts_does_not_wait_long_for_a_silent_machine() -> None:
@@ -247,6 +267,7 @@ def test_a_job_does_each_step_once_whichever_commit_is_lost(nth: int, *, stored:
         except Exception as fault:  # noqa: BLE001 - the worker's loop takes it; see below
             assert errors.is_transient_error(fault)  # noqa: PT017 - only the lost taking comes through
     assert commits.seen == nth
+
     run_next_job(lambda: timezone.now() + timedelta(minutes=3))
     assert (Job.objects.get().state, counting_job.counted()) == (State.DONE, [1] * 9)
 
@@ -273,7 +294,9 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
     monkeypatch.setattr(worker, "MINUTE", 0)
     monkeypatch.setattr(worker, "run_minute_tick", lambda _now: counting_job.count(100))
     monkeypatch.setattr(worker.signal, "setitimer", lambda *_: None)
+
     trouble.__enter__()
     worker.run_worker_loop(Rests())
+
     assert "the tick failed" in caplog.messages
     assert (Job.objects.get().state, counting_job.counted()) == (State.DONE, [1, 1, 1, 1])

@@ -44,7 +44,7 @@ def later() -> list[Path]:
 
 
 def text_of(call: ast.Call, word: str) -> str:
-    value = next((one.value for one in call.keywords if one.arg == word), None)
+    value = next((keyword.value for keyword in call.keywords if keyword.arg == word), None)
     return str(value.value) if isinstance(value, ast.Constant) else ""
 
 
@@ -53,16 +53,19 @@ def risky(text: str) -> Iterator[str]:
     for node in ast.walk(ast.parse(text)):
         if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute)):
             continue
+
         name = node.func.attr
         if name in TAKES_AWAY:
             yield f"{name} {text_of(node, 'name') or text_of(node, 'old_name')}"
         elif name in {"AddField", "AlterField"}:
-            field = next((one.value for one in node.keywords if one.arg == "field"), None)
-            words = {one.arg for one in field.keywords} if isinstance(field, ast.Call) else set()
-            many = isinstance(field, ast.Call) and getattr(field.func, "attr", "") == "ManyToManyField"
-            empty = isinstance(field, ast.Call) and getattr(field.func, "attr", "") in {"CharField", "TextField"}
-            known = words & {"null", "default", "db_default"} or (empty and "blank" in words)  # old rows get ""
-            if name == "AddField" and not many and not known:
+            field = next((keyword.value for keyword in node.keywords if keyword.arg == "field"), None)
+            options = {keyword.arg for keyword in field.keywords} if isinstance(field, ast.Call) else set()
+            is_many_to_many = isinstance(field, ast.Call) and getattr(field.func, "attr", "") == "ManyToManyField"
+            is_text = isinstance(field, ast.Call) and getattr(field.func, "attr", "") in {"CharField", "TextField"}
+            has_value_for_old_rows = options & {"null", "default", "db_default"} or (
+                is_text and "blank" in options
+            )  # old rows get ""
+            if name == "AddField" and not is_many_to_many and not has_value_for_old_rows:
                 yield f"{name} {text_of(node, 'name')}"
 
 
@@ -76,17 +79,20 @@ def test_every_migration_was_applied() -> None:
     """The database of this run was made by them alone."""
     executor = MigrationExecutor(connection)
     leaves = executor.loader.graph.leaf_nodes()
+
     assert {app for app, _name in leaves} >= {"records", "places", "people", "groups", "access", "meetings", "voice"}
     assert executor.migration_plan(leaves) == []
     assert not executor.loader.detect_conflicts()
 
 
 def test_a_later_migration_takes_nothing_away_unseen() -> None:
-    found = [
-        f"{path.parent.parent.name}/{path.name}: {what}" for path in later() for what in risky(path.read_text("utf-8"))
+    operations = [
+        f"{path.parent.parent.name}/{path.name}: {operation}"
+        for path in later()
+        for operation in risky(path.read_text("utf-8"))
     ]
-    assert not set(found) - set(REVIEWED)
-    assert not set(REVIEWED) - set(found), "a reason for something that is not there"
+    assert not set(operations) - set(REVIEWED)
+    assert not set(REVIEWED) - set(operations), "a reason for something that is not there"
 
 
 @pytest.mark.parametrize(

@@ -48,9 +48,11 @@ def back_and_forth(stay: list[tuple[str, str]], folder: Path) -> int:
     with new_home(folder) as home:
         schema_dump.furnish(home.folder, home.url)
         steps, tables, findings, missing = json.loads(home.ask(f"STAY = {stay}{BACK_AND_FORTH}").splitlines()[-1])
+
     assert not {name: numbers for name, numbers in tables.items() if len(set(numbers)) > 1}
     assert sum(numbers[0] > 0 for numbers in tables.values()) >= 20, "an empty database proves nothing"
     assert (findings, missing) == ([], [])
+
     return int(steps)
 
 
@@ -63,10 +65,11 @@ def test_new_migrations_are_undone_and_done_again_over_rows(tmp_path: Path) -> N
     dumped = sorted(re.findall(r"""migrations" VALUES \(\d+, '(\w+)', '(\w+)'""", schema_dump.DUMP.read_text("utf-8")))
     last_change = max(step for step in dumped if step[0] == "voice" and not step[1].endswith("reword_labels"))
     dumped = [step for step in dumped if step[0] != "voice" or step < last_change]
+
     assert back_and_forth([*dict(dumped).items()], tmp_path) > 0
 
 
 @pytest.mark.soak
 def test_every_later_migration_runs_over_rows(tmp_path: Path) -> None:
-    first = [step for step in MigrationLoader(None).disk_migrations if step[1].startswith("0001")]
-    assert back_and_forth(first, tmp_path) > 25
+    first_migrations = [step for step in MigrationLoader(None).disk_migrations if step[1].startswith("0001")]
+    assert back_and_forth(first_migrations, tmp_path) > 25

@@ -31,23 +31,24 @@ PLUGS = {
 @pytest.mark.parametrize("host", ["192.0.2.1", "2001:db8::1", "example.org", "10.0.0.1", "0.0.0.1"])
 def test_what_leaves_the_machine_is_refused_and_noted(host: str) -> None:
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    with watched() as tried, socket.socket(family) as plug:
+    with watched() as attempts, socket.socket(family) as client:
         with pytest.raises(Outbound):
-            plug.connect((host, 80))
+            client.connect((host, 80))
         with pytest.raises(Outbound):
             socket.getaddrinfo(host, 80)
-    assert len(tried) == 2
+    assert len(attempts) == 2
 
 
 def test_what_a_library_swallows_is_noted_too() -> None:
-    with watched() as tried:
+    with watched() as attempts:
         with pytest.raises(URLError):
             urllib.request.urlopen("http://192.0.2.1/", timeout=1)
-        assert tried
+        assert attempts
 
 
 def test_loopback_and_unix_sockets_stay() -> None:
     assert all(stays(address) for address in (("127.0.0.1", 1), ("::1", 1, 0, 0), ("localhost", 1), "/run/x", b"\0x"))
+
     with socket.socket() as server, socket.socket() as client:
         server.bind(("127.0.0.1", 0))
         server.listen()
@@ -55,8 +56,8 @@ def test_loopback_and_unix_sockets_stay() -> None:
 
 
 def test_this_test_runs_under_the_guard(outbound: list[str]) -> None:
-    with socket.socket() as plug, pytest.raises(Outbound):
-        plug.connect(("192.0.2.1", 80))
+    with socket.socket() as client, pytest.raises(Outbound):
+        client.connect(("192.0.2.1", 80))
     assert outbound.pop() == "('192.0.2.1', 80)"
 
 
@@ -73,6 +74,8 @@ def imported(text: str) -> set[str]:
 
 @pytest.mark.once
 def test_no_module_has_the_means_to_go_out() -> None:
-    found = {str(path.relative_to(SOURCE)): CLIENTS & imported(path.read_text("utf-8")) for path in modules()}
-    assert {where for where, names in found.items() if names} == set(PLUGS)
+    clients_by_module = {
+        str(path.relative_to(SOURCE)): CLIENTS & imported(path.read_text("utf-8")) for path in modules()
+    }
+    assert {module for module, names in clients_by_module.items() if names} == set(PLUGS)
     assert CLIENTS & imported("from urllib import request")

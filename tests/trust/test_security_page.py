@@ -16,11 +16,13 @@ def functions(path: Path) -> set[str]:
 
 
 def test_every_test_it_names_exists() -> None:
-    named = re.findall(r"`(tests/[\w/]+\.py)(?:::(\w+))?`", PAGE)
-    assert len(named) > 40
+    named_tests = re.findall(r"`(tests/[\w/]+\.py)(?:::(\w+))?`", PAGE)
+
+    assert len(named_tests) > 40
+
     missing = [
         f"{file}::{name}"
-        for file, name in named
+        for file, name in named_tests
         if not (ROOT / file).exists() or (name and name not in functions(ROOT / file))
     ]
     assert not missing

@@ -63,8 +63,8 @@ def list_addresses(*keys: object) -> Iterator[str]:
     """Every address about residents that takes nothing or one uuid, and the pages that span apps."""
     for route, _pattern in ALL:
         if re.search("people|building|household|looks|rights|card|grid|sheet|import|^desk/$|tasks|^in/|^api/", route):
-            filled = {re.sub(r"<uuid:\w+>", str(key), route) for key in keys}
-            yield from sorted(f"/{one}" for one in filled if "<" not in one and not one.endswith("out/"))
+            paths = {re.sub(r"<uuid:\w+>", str(key), route) for key in keys}
+            yield from sorted(f"/{path}" for path in paths if "<" not in path and not path.endswith("out/"))
 
 
 @pytest.mark.django_db
@@ -79,14 +79,15 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
     mark = wu.marks.get(kind="disabled")
     Mark.objects.filter(pk=mark.pk).update(value=DETAIL, check_due_on=now.date() - timedelta(days=1))
     log_data_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)
-    paper: list[str] = []
+
+    printed_texts: list[str] = []
 
     def keep_words(name: str, data: object, **_options: object) -> None:
-        paper.append(f"{name} {data!r}")
+        printed_texts.append(f"{name} {data!r}")
         raise typeset.NoFont("not set: only its words count")
 
     monkeypatch.setattr(typeset, "sheet", keep_words)
-    signs = {
+    secrets = {
         number,
         DETAIL,
         f">{ETHNICITY}</dd>",
@@ -96,43 +97,56 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
         "核实居民标签",
         ">低保</span>",
     }
+
     addresses = list(list_addresses(wu.uuid, mark.uuid, wu.place.uuid, wu.place.parent.uuid))
 
     def read(browser: Client) -> set[str]:
-        paper.clear()
+        printed_texts.clear()
         pages = [browser.post(f"/desk/people/{wu.uuid}/number/show/")]
         for address in addresses:
             pages.append(page := browser.get(address))
             if page.status_code == 200 and address.startswith(("/desk/people/", "/desk/buildings/")):
                 pages += [browser.get(address + query) for query in QUERIES[1:]]
+
         for words in (number, DETAIL, "低保", ETHNICITY):
             for address in ("/desk/people/", "/search/"):
                 assert "吴月娥" not in browser.get(address, {"q": words}).text, (address, words)
-        seen = [data for page in pages for data in unpack(page.getvalue())] + [" ".join(paper).encode()]
-        return {sign for sign in signs if any(sign.encode() in data for data in seen)}
 
-    assert read(client("worker", world.gh)) >= signs - {f",{ETHNICITY}"}, "the walk must be able to find them"
-    wrong = {role: client(role, world.street) for role in WRONG_ROLES}
-    wrong |= {"another community": client("secretary", world.yx), "passer-by": Client(), "her husband": Client()}
+        seen = [data for page in pages for data in unpack(page.getvalue())] + [" ".join(printed_texts).encode()]
+        return {sign for sign in secrets if any(sign.encode() in data for data in seen)}
+
+    assert read(client("worker", world.gh)) >= secrets - {f",{ETHNICITY}"}, "the walk must be able to find them"
+
+    wrong_clients = {role: client(role, world.street) for role in WRONG_ROLES}
+    wrong_clients |= {
+        "another community": client("secretary", world.yx),
+        "passer-by": Client(),
+        "her husband": Client(),
+    }
     issued = access.issue_neighbour_card(roll["zhou"], by=SYSTEM, now=now)
-    assert wrong["her husband"].post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
-    looks = Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count()
-    assert {role: read(browser) for role, browser in wrong.items()} == {role: set() for role in wrong}
-    assert Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count() == looks
-    assert "吴月娥" not in wrong["steward"].get("/desk/people/?mark=disabled").text
+    assert (
+        wrong_clients["her husband"].post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code
+        == 302
+    )
+
+    look_count = Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count()
+    assert {role: read(browser) for role, browser in wrong_clients.items()} == {role: set() for role in wrong_clients}
+    assert Look.objects.filter(field__in=("identity", "marks", "ethnicity")).count() == look_count
+    assert "吴月娥" not in wrong_clients["steward"].get("/desk/people/?mark=disabled").text
 
 
 def dump_database() -> bytes:
     with connection.cursor() as cursor:
-        rows = []
+        cells = []
         for table in connection.introspection.table_names():
             cursor.execute(f'SELECT * FROM "{table}"')  # noqa: S608 - the database's own names
-            rows += [
-                bytes(v) if isinstance(v, bytes | memoryview) else str(v).encode()
+            cells += [
+                bytes(value) if isinstance(value, bytes | memoryview) else str(value).encode()
                 for row in cursor.fetchall()
-                for v in row
+                for value in row
             ]
-    return b"\n".join(rows)
+
+    return b"\n".join(cells)
 
 
 @pytest.mark.full
@@ -144,32 +158,42 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     now = timezone.now()
     roll = build_roll(world)
     worker = client("worker", world.gh)
-    typed = "990101193211020015"
-    listed = "99010119350308028X"
-    returned = "990101195001010018"
-    worker.post(f"/desk/people/{roll['jiang'].uuid}/number/", {"number": typed}, follow=True)
+    typed_number = "990101193211020015"
+    imported_number = "99010119350308028X"
+    refused_number = "990101195001010018"
+
+    worker.post(f"/desk/people/{roll['jiang'].uuid}/number/", {"number": typed_number}, follow=True)
     worker.post(f"/desk/people/{roll['jiang'].uuid}/number/show/")
     twin = actions.add_person(name="蒋宝林", place=world.door, by=SYSTEM, now=now)
     actions.merge_people(keep=twin, other=roll["jiang"], by=SYSTEM, now=now)
-    asked = actions.create_data_request(person=twin, kind="copy", proof="identity", by=world.worker, now=now)
-    actions.grant_copy_request(request=asked, by=world.worker, now=now)
+    copy_request = actions.create_data_request(person=twin, kind="copy", proof="identity", by=world.worker, now=now)
+    actions.grant_copy_request(request=copy_request, by=world.worker, now=now)
+
     actions.add_person(name="严阿娣", place=roll["shen91"].place, birth_year=1935, by=SYSTEM, now=now)
-    rows = f"姓名,门牌,出生年份,身份证号,低保\n严阿娣,1-101,,{listed},是\n错一位,1-102,{returned},,\n"
-    staged = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})["Location"]
+    rows = f"姓名,门牌,出生年份,身份证号,低保\n严阿娣,1-101,,{imported_number},是\n错一位,1-102,{refused_number},,\n"
+    import_url = worker.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())})[
+        "Location"
+    ]
     columns = {"mapped": "1", "name": "0", "door": "1", "birth_year": "2", "id_card": "3", "whose": "GH"}
-    preview = worker.get(staged, columns).content
-    worker.post(staged, columns)
+    preview = worker.get(import_url, columns).content
+    worker.post(import_url, columns)
     assert Person.objects.filter(name="严阿娣", marks__kind="dibao").exclude(identity_number=None).count() == 1
     assert IdentityNumber.objects.count() == 13
+
     creation.create_backup_set(BackupFolder(tmp_path / "backups"), BackupRetention(), now=now)
 
     files = [path for top in (tmp_path, Path(settings.MEDIA_ROOT)) for path in top.rglob("*") if path.is_file()]
     assert {".data", ".problems"} <= {path.suffix for path in files}
-    places = {"database": dump_database(), "log": caplog.text.encode(), "preview": preview}
-    places |= {str(path): b"\n".join(unpack(path.read_bytes())) for path in files}
-    assert any("严阿娣".encode() in data for name, data in places.items() if "backups" in name), "the backup was read"
-    numbers = [typed, listed, returned, *roll.numbers.values()]
-    assert [(name, one) for name, data in places.items() for one in numbers if one.encode() in data] == []
+    contents = {"database": dump_database(), "log": caplog.text.encode(), "preview": preview}
+    contents |= {str(path): b"\n".join(unpack(path.read_bytes())) for path in files}
+    assert any("严阿娣".encode() in content for name, content in contents.items() if "backups" in name), (
+        "the backup was read"
+    )
+
+    numbers = [typed_number, imported_number, refused_number, *roll.numbers.values()]
+    assert [
+        (name, number) for name, content in contents.items() for number in numbers if number.encode() in content
+    ] == []
 
 
 READ = """
@@ -186,12 +210,12 @@ def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     transactional_db: None, tmp_path: Path
 ) -> None:
     roll = build_roll(settle().world)
-    shelf = BackupFolder(tmp_path / "backups")
+    backup_folder = BackupFolder(tmp_path / "backups")
     now = timezone.now()
-    old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
+    old_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=now - timedelta(hours=1))
     remove_identity_number(person=roll["gu"], by=SYSTEM, now=now)
     delete_resident_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)
-    new = creation.create_backup_set(shelf, BackupRetention(), now=now)
+    new_backup = creation.create_backup_set(backup_folder, BackupRetention(), now=now)
     with new_home(tmp_path / "new") as home:
-        home.succeeds("restore", str(old.folder), "--keys", str(new.keys), "--to-home", str(home.folder))
+        home.succeeds("restore", str(old_backup.folder), "--keys", str(new_backup.keys), "--to-home", str(home.folder))
         assert home.ask(READ) == "['990101194606300315'] 11"

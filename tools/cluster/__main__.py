@@ -57,12 +57,13 @@ def main(argv: list[str] | None = None) -> int:
             print(*configure(*read_cluster(SETTINGS)), sep="\n")
         else:
             run_add_street(Order(args.key, args.name, args.address, args.code, args.district))
-    except (ClusterError, psycopg.Error) as fault:
-        print(fault, file=sys.stderr)
+    except (ClusterError, psycopg.Error) as error:
+        print(error, file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         print("Interrupted.", file=sys.stderr)
         return 130
+
     return 0
 
 

@@ -63,23 +63,26 @@ class Cluster:
 
 
 def read_env(path: Path) -> dict[str, str]:
-    found = re.findall(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$", path.read_text(encoding="utf-8-sig"))
-    return {name: value.strip().strip("\"'") for name, value in found}
+    assignments = re.findall(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$", path.read_text(encoding="utf-8-sig"))
+    return {name: value.strip().strip("\"'") for name, value in assignments}
 
 
 def read_cluster(path: Path) -> tuple[Cluster, Machine]:
     """The cluster that the operator's file describes, and this machine in it."""
     if not os.access(path, os.R_OK):
         raise ClusterError(f"Cannot read {path}. Copy deploy/cluster/cluster.env.example there, and run as root.")
+
     values = read_env(path)
     try:
-        addresses = [str(IPv4Address(one)) for one in values.get("MACHINES", "").replace(",", " ").split()]
-    except ValueError as bad:
-        raise ClusterError(f"MACHINES in {path} takes IPv4 addresses: {bad}") from bad
+        addresses = [str(IPv4Address(address)) for address in values.get("MACHINES", "").replace(",", " ").split()]
+    except ValueError as error:
+        raise ClusterError(f"MACHINES in {path} takes IPv4 addresses: {error}") from error
+
     if len(addresses) != 3 or len(set(addresses)) != 3:
         raise ClusterError(f"MACHINES in {path} must name three machines: two members of etcd cannot lose one.")
     if values.get("THIS_MACHINE") not in addresses:
         raise ClusterError(f"THIS_MACHINE in {path} must be one of MACHINES.")
+
     machines = tuple(Machine(f"machine{number}", address) for number, address in enumerate(addresses, 1))
     cluster = Cluster(machines, values.get("CLUSTER_SECRET", ""), {name: values.get(name, "") for name in STORE})
     machine = machines[addresses.index(values["THIS_MACHINE"])]
@@ -88,28 +91,31 @@ def read_cluster(path: Path) -> tuple[Cluster, Machine]:
             raise ClusterError(f"CLUSTER_SECRET in {path} needs at least {SHORTEST_SECRET} characters.")
         if missing := [name for name in STORE if not cluster.store[name]]:
             raise ClusterError(f"{path} lacks {', '.join(missing)}.")
+
     return cluster, machine
 
 
 def find_postgres() -> Path:
     """The folder of PostgreSQL's programs."""
-    found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: float(path.parts[-3]))
-    if initdb := found[-1] if found else shutil.which("initdb"):
+    debian_programs = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), key=lambda path: float(path.parts[-3]))
+    if initdb := debian_programs[-1] if debian_programs else shutil.which("initdb"):
         return Path(initdb).parent
     raise ClusterError("PostgreSQL is missing. On Debian, as root: deploy/install-cluster-packages")
 
 
 def write_file(template: str, target: Path, values: dict[str, str], *, mode: int = 0o644, group: str = "") -> None:
-    """Fill a template in; a cut leaves the old file or the new one."""
+    """Fill in a template and replace the target atomically, so that a crash leaves the old file or the new one."""
     text = Template((TEMPLATES / template).read_text(encoding="utf-8")).substitute(values)
     target.parent.mkdir(parents=True, exist_ok=True)
-    part = target.with_name(f"{target.name}.part")
-    part.touch(mode=0o600)
-    part.write_text(text, encoding="utf-8")
+
+    partial_file = target.with_name(f"{target.name}.part")
+    partial_file.touch(mode=0o600)
+    partial_file.write_text(text, encoding="utf-8")
     if group:
-        shutil.chown(part, group=group)
-    part.chmod(mode)
-    part.replace(target)
+        shutil.chown(partial_file, group=group)
+
+    partial_file.chmod(mode)
+    partial_file.replace(target)
 
 
 def configure(cluster: Cluster, machine: Machine) -> list[Path]:
@@ -117,15 +123,15 @@ def configure(cluster: Cluster, machine: Machine) -> list[Path]:
     values = cluster.store | {
         "NAME": machine.name,
         "ROOT": machine.root,
-        "ADDRESSES": " ".join(one.address for one in cluster.machines),
+        "ADDRESSES": " ".join(member.address for member in cluster.machines),
         "ETCD_PEER": machine.at(ETCD_PEER),
         "ETCD_CLIENT": machine.at(ETCD_CLIENT),
-        "ETCD_MEMBERS": ",".join(f"{one.name}=http://{one.at(ETCD_PEER)}" for one in cluster.machines),
+        "ETCD_MEMBERS": ",".join(f"{member.name}=http://{member.at(ETCD_PEER)}" for member in cluster.machines),
     }
     files = {"/etc/default/etcd": "etcd.env", "/etc/systemd/system/etcd.service.d/mulin.conf": "members.conf"}
     if machine in cluster.servers:
         values |= {
-            "ETCD_CLIENTS": ",".join(one.at(ETCD_CLIENT) for one in cluster.machines),
+            "ETCD_CLIENTS": ",".join(member.at(ETCD_CLIENT) for member in cluster.machines),
             "FIRST": cluster.servers[0].address,
             "SECOND": cluster.servers[1].address,
             "PATRONI": machine.at(PATRONI),
@@ -134,8 +140,8 @@ def configure(cluster: Cluster, machine: Machine) -> list[Path]:
             "WATCHDOG": "off" if machine.root else "automatic",  # it would reboot the computer that runs a trial
             "CADDY_ADMIN": "off" if machine.root else "localhost:2019",
             **{
-                f"{one.upper()}_PASSWORD": cluster.derive(f"role {one}")
-                for one in ("patroni", "postgres", "replicator")
+                f"{role.upper()}_PASSWORD": cluster.derive(f"role {role}")
+                for role in ("patroni", "postgres", "replicator")
             },
         }
         files |= {
@@ -146,9 +152,11 @@ def configure(cluster: Cluster, machine: Machine) -> list[Path]:
         }
         machine.path("/etc/systemd/system").mkdir(parents=True, exist_ok=True)
         shutil.copy(REPOSITORY / "deploy" / "mulin@.service", machine.path("/etc/systemd/system"))
+
     for target, template in files.items():
         if template == "patroni.yml":  # it holds passwords
             write_file(template, machine.path(target), values, mode=0o640, group="" if os.geteuid() else "postgres")
         else:
             write_file(template, machine.path(target), values)
+
     return [machine.path(target) for target in files]

@@ -30,7 +30,7 @@ class Stored:
 
 def measure_pause(receipts: Iterable[Receipt], killed: float) -> float | None:
     """Seconds to the first receipt of a request sent after the kill; an answer that was under way proves nothing."""
-    return min((one.answered - killed for one in receipts if one.sent > killed), default=None)
+    return min((receipt.answered - killed for receipt in receipts if receipt.sent > killed), default=None)
 
 
 @dataclass(frozen=True)
@@ -44,9 +44,9 @@ class Outcome:
 
     @property
     def held(self) -> bool:
-        """The seconds are a goal and no condition: they depend on what else the computer is doing."""
-        whole = not self.lost and not self.doubled and 0 < self.acknowledged == self.photos
-        return whole and None not in self.pauses.values() and self.verified
+        """Whether the trial passed. The length of a pause does not count: it depends on the computer's other load."""
+        is_data_intact = not self.lost and not self.doubled and 0 < self.acknowledged == self.photos
+        return is_data_intact and None not in self.pauses.values() and self.verified
 
     def describe(self) -> str:
         lines = [
@@ -65,12 +65,12 @@ class Outcome:
 
 def count(receipts: Sequence[Receipt], stored: Sequence[Stored], *, kills: dict[str, float], verified: bool) -> Outcome:
     """A report counts as kept only under the number on its receipt: a new primary may give a lost number out again."""
-    readable = {(one.words, one.number): one.photo_readable for one in stored}
+    readable = {(report.words, report.number): report.photo_readable for report in stored}
     return Outcome(
         acknowledged=len(receipts),
-        lost=sum((one.words, one.number) not in readable for one in receipts),
-        doubled=sum(times - 1 for times in Counter(one.words for one in stored).values()),
-        photos=sum(readable.get((one.words, one.number), False) for one in receipts),
-        pauses={what: measure_pause(receipts, moment) for what, moment in kills.items()},
+        lost=sum((receipt.words, receipt.number) not in readable for receipt in receipts),
+        doubled=sum(times - 1 for times in Counter(report.words for report in stored).values()),
+        photos=sum(readable.get((receipt.words, receipt.number), False) for receipt in receipts),
+        pauses={event: measure_pause(receipts, moment) for event, moment in kills.items()},
         verified=verified,
     )

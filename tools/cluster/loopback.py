@@ -40,6 +40,7 @@ def check_programs() -> None:
         config.find_postgres()
     except ClusterError:
         missing.append("PostgreSQL")
+
     if missing:
         raise ClusterError(
             f"Missing: {', '.join(missing)}. On Debian, as root, this installs them and starts no service:\n"
@@ -54,20 +55,20 @@ def check_ports(ports: list[int]) -> None:
             probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             try:
                 probe.bind((HOST, port))
-            except OSError as taken:
-                raise ClusterError(f"Port {port} of {HOST} is taken. Is another trial running?") from taken
+            except OSError as error:
+                raise ClusterError(f"Port {port} of {HOST} is taken. Is another trial running?") from error
 
 
 def ask_status(address: str, path: str) -> int:
     """The status of a GET; 0 when nobody answers."""
-    line = HTTPConnection(address, timeout=20)
+    connection = HTTPConnection(address, timeout=20)
     try:
-        line.request("GET", path)
-        return line.getresponse().status
+        connection.request("GET", path)
+        return connection.getresponse().status
     except (OSError, HTTPException):
         return 0
     finally:
-        line.close()
+        connection.close()
 
 
 @dataclass
@@ -79,7 +80,7 @@ class Loopback:
 
     @property
     def env(self) -> dict[str, str]:
-        """Nothing of the caller's but the PATH: no proxy, no credentials, no settings."""
+        """Of the caller's environment only the PATH is passed on: no proxy, no credentials, no settings."""
         return {"PATH": os.environ["PATH"], "HOME": str(self.folder), "LANG": "C.UTF-8"}
 
     def start_database(self) -> None:
@@ -97,8 +98,10 @@ class Loopback:
         home.mkdir(parents=True, exist_ok=True)
         for folder in (home.parent, home.parent.parent):
             folder.chmod(0o755)
+
         if user:
             shutil.chown(home, user, user)
+
         command = ["patroni", str(server.path("/etc/patroni/config.yml"))]
         self.processes.start(f"patroni-{server.name}", command, self.env, user=user, data=home / "mulin")
 
@@ -106,7 +109,9 @@ class Loopback:
         self.processes.wait_for("a synchronous standby", lambda: self.find_node("/synchronous"))
 
     def find_node(self, role: str) -> Machine | None:
-        return next((one for one in self.cluster.servers if ask_status(one.at(config.PATRONI), role) == 200), None)
+        return next(
+            (server for server in self.cluster.servers if ask_status(server.at(config.PATRONI), role) == 200), None
+        )
 
     def start_store(self) -> None:
         if not shutil.which("weed"):
@@ -114,18 +119,21 @@ class Loopback:
             command = [sys.executable, "-m", "moto.server", "--host", HOST, "--port", str(STORE_PORTS["s3"])]
             self.processes.start("store", command, self.env)
             return
+
         folder = self.folder / "store"
         store = self.cluster.store
         folder.mkdir(mode=0o700)
         key = {"accessKey": store["STORE_ACCESS_KEY"], "secretKey": store["STORE_SECRET_KEY"]}
         identity = {"name": "mulin", "credentials": [key], "actions": ["Admin", "Read", "Write", "List"]}
         (folder / "s3.json").write_text(json.dumps({"identities": [identity]}), encoding="utf-8")
+
         command = ["weed", f"-logdir={folder}", "server", f"-dir={folder}", f"-ip={HOST}", f"-ip.bind={HOST}", "-s3"]
         command += [f"-s3.ip.bind={HOST}", f"-s3.config={folder}/s3.json", "-s3.port.iceberg=0"]
         command += ["-master.telemetry=false", "-master.volumeSizeLimitMB=64", "-volume.max=16"]
         command += [f"-{part}.localSocket={folder}/{part}.sock" for part in ("filer", "s3")]
         for part, port in STORE_PORTS.items():
             command += [f"-{part}.port={port}", f"-{part}.port.grpc={port + 10}"]
+
         self.processes.start("store", command, self.env)
 
     def create_bucket(self) -> None:
@@ -144,19 +152,23 @@ class Loopback:
         order = Order(f"trial{number}", f"试验{number}街道", f"http://{HOST}:{FRONT + number}", "SY", is_district)
         street, _link = streets.add_street(self.cluster, server, order, cache=CACHE)
         check_ports([street.port + server.shift])
+
         command = [sys.executable, "-m", "mulin", "serve", "--bind", server.at(street.port)]
         env = streets.build_environment(server, street) | self.settings
         self.processes.start(f"{street.key}-{server.name}", command, env)
         self.processes.wait_for(f"the street {street.key}", lambda: ask_status(server.at(street.port), "/") == 200)
         if server == self.cluster.servers[0]:
             self.restart_caddy(FRONT + number)
+
         for line in streets.connect_district(self.cluster, server):
             print(line)
+
         return street
 
     def restart_caddy(self, new_port: int) -> None:
         if "caddy" in self.processes.running:
             self.processes.kill("caddy")
+
         check_ports([new_port])
         file = self.cluster.servers[0].path("/etc/caddy/Caddyfile")
         self.processes.start("caddy", ["caddy", "run", "--adapter", "caddyfile", "--config", str(file)], self.env)
@@ -171,17 +183,23 @@ class Loopback:
 def start_cluster() -> Iterator[Loopback]:
     """etcd, both database nodes and the store. All ends with the block; after a failure the logs are kept."""
     check_programs()
-    ours = (config.ETCD_CLIENT, config.ETCD_PEER, config.POSTGRES, config.PATRONI)
-    check_ports([port + shift for port in ours for shift in SHIFTS])
-    check_ports([FRONT, *(port + more for port in STORE_PORTS.values() for more in (0, 10))])
-    mask = os.umask(0o022)
+    base_ports = (config.ETCD_CLIENT, config.ETCD_PEER, config.POSTGRES, config.PATRONI)
+    check_ports([port + shift for port in base_ports for shift in SHIFTS])
+    check_ports([FRONT, *(port + offset for port in STORE_PORTS.values() for offset in (0, 10))])
+
+    old_umask = os.umask(0o022)
     folder = Path(tempfile.mkdtemp(prefix="mulin-cluster-"))
     folder.chmod(0o711)  # for the user postgres
     (folder / "logs").mkdir()
-    machines = tuple(Machine(f"machine{n}", HOST, shift, f"{folder}/machine{n}") for n, shift in enumerate(SHIFTS, 1))
-    made_up = (f"http://{HOST}:{STORE_PORTS['s3']}", "mulin", "trial", secrets.token_hex(20), HOST)
-    cluster = Cluster(machines, secrets.token_hex(32), dict(zip(config.STORE, made_up, strict=True)))
+
+    machines = tuple(
+        Machine(f"machine{position}", HOST, shift, f"{folder}/machine{position}")
+        for position, shift in enumerate(SHIFTS, 1)
+    )
+    store_values = (f"http://{HOST}:{STORE_PORTS['s3']}", "mulin", "trial", secrets.token_hex(20), HOST)
+    cluster = Cluster(machines, secrets.token_hex(32), dict(zip(config.STORE, store_values, strict=True)))
     running = Loopback(cluster, Processes(folder / "logs"), folder)
+
     handlers = {number: signal.signal(number, signal.default_int_handler) for number in SIGNALS}
     try:
         running.start_store()
@@ -189,17 +207,17 @@ def start_cluster() -> Iterator[Loopback]:
         running.create_bucket()
         yield running
     except Exception:
-        kept = shutil.copytree(folder / "logs", tempfile.mkdtemp(prefix="mulin-cluster-logs-"), dirs_exist_ok=True)
-        print(f"The logs are kept in {kept}", file=sys.stderr)
+        log_copy = shutil.copytree(folder / "logs", tempfile.mkdtemp(prefix="mulin-cluster-logs-"), dirs_exist_ok=True)
+        print(f"The logs are kept in {log_copy}", file=sys.stderr)
         raise
     finally:
-        for number in SIGNALS:  # a second Ctrl-C must not leave anything running
-            signal.signal(number, signal.SIG_IGN)
+        for signal_number in SIGNALS:  # a second Ctrl-C must not leave anything running
+            signal.signal(signal_number, signal.SIG_IGN)
         running.processes.stop_all()
         shutil.rmtree(folder, ignore_errors=True)
         for part, port in STORE_PORTS.items():  # SeaweedFS has no option for the place of these
             with suppress(OSError):
                 Path(f"/tmp/seaweedfs-{part}-grpc-{port + 10}.sock").unlink()  # noqa: S108
-        os.umask(mask)
-        for number, handler in handlers.items():
-            signal.signal(number, handler)
+        os.umask(old_umask)
+        for signal_number, handler in handlers.items():
+            signal.signal(signal_number, handler)

@@ -14,7 +14,7 @@ from tools.cluster.config import ClusterError
 
 
 def _read_status(pid: int) -> list[str]:
-    """The fields of /proc/PID/stat from the state on: parent, group and more; nothing when it is gone."""
+    """Return the fields of /proc/PID/stat from the state on (state, parent, group, ...); none if it is gone."""
     try:
         return Path(f"/proc/{pid}/stat").read_text(encoding="utf-8", errors="replace").rpartition(")")[2].split()
     except OSError:
@@ -27,10 +27,15 @@ def is_alive(pid: int) -> bool:
 
 def list_family(pid: int) -> list[int]:
     """A process, its group and their descendants; PostgreSQL leaves the group of Patroni."""
-    table = {int(one.name): _read_status(int(one.name)) for one in Path("/proc").glob("[0-9]*")}
-    family = [one for one, status in table.items() if one == pid or status[2:3] == [str(pid)]]
+    statuses = {int(folder.name): _read_status(int(folder.name)) for folder in Path("/proc").glob("[0-9]*")}
+    family = [other_pid for other_pid, status in statuses.items() if other_pid == pid or status[2:3] == [str(pid)]]
+    # The list grows while it is read, so that the descendants of descendants are found too.
     for member in family:
-        family += [one for one, status in table.items() if status[1:2] == [str(member)] and one not in family]
+        family += [
+            other_pid
+            for other_pid, status in statuses.items()
+            if status[1:2] == [str(member)] and other_pid not in family
+        ]
     return family
 
 
@@ -89,8 +94,9 @@ class Processes:
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
         self.running.pop(name).wait()
-        until = time.monotonic() + 10
-        while any(map(is_alive, members)) and time.monotonic() < until:
+
+        deadline = time.monotonic() + 10
+        while any(map(is_alive, members)) and time.monotonic() < deadline:
             time.sleep(0.02)
 
     def stop_all(self) -> None:
@@ -101,18 +107,19 @@ class Processes:
                 for pid in find_postmasters(self.data[name]):
                     with suppress(ProcessLookupError):
                         os.kill(pid, signal.SIGQUIT)
-                    until = time.monotonic() + 10
-                    while is_alive(pid) and time.monotonic() < until:
+                    deadline = time.monotonic() + 10
+                    while is_alive(pid) and time.monotonic() < deadline:
                         time.sleep(0.05)
+
             self.kill(name)
 
     def wait_for(self, what: str, ready: Callable[[], object], seconds: float = 240) -> None:
-        until = time.monotonic() + seconds
+        deadline = time.monotonic() + seconds
         while not ready():
             for name, process in self.running.items():
                 if process.poll() is not None:
-                    said = (self.logs / f"{name}.log").read_text(encoding="utf-8", errors="replace")[-1500:]
-                    raise ClusterError(f"{name} ended with status {process.returncode}:\n{said}")
-            if time.monotonic() > until:
+                    log_tail = (self.logs / f"{name}.log").read_text(encoding="utf-8", errors="replace")[-1500:]
+                    raise ClusterError(f"{name} ended with status {process.returncode}:\n{log_tail}")
+            if time.monotonic() > deadline:
                 raise ClusterError(f"Waited {seconds:.0f} s in vain for {what}.")
             time.sleep(0.3)

@@ -31,9 +31,9 @@ def encode_form(fields: dict[str, str], photo: bytes = b"") -> bytes:
 
 
 def take_photo() -> bytes:
-    out = io.BytesIO()
-    Image.effect_noise((160, 120), 60).convert("RGB").save(out, "JPEG")
-    return out.getvalue()
+    buffer = io.BytesIO()
+    Image.effect_noise((160, 120), 60).convert("RGB").save(buffer, "JPEG")
+    return buffer.getvalue()
 
 
 class Resident(threading.Thread):
@@ -49,19 +49,19 @@ class Resident(threading.Thread):
         self.failures: list[float] = []  # when each try was sent that brought no receipt
 
     def ask(self, path: str, body: bytes | None = None) -> tuple[HTTPResponse, bytes]:
-        line = HTTPConnection(self.front, timeout=60, source_address=(f"127.0.0.{10 + self.number}", 0))
+        connection = HTTPConnection(self.front, timeout=60, source_address=(f"127.0.0.{10 + self.number}", 0))
         headers = {"Cookie": "; ".join(f"{name}={value}" for name, value in self.cookies.items())}
         headers |= {"Content-Type": f"multipart/form-data; boundary={BOUNDARY}"} if body else {}
         try:
-            line.request("POST" if body else "GET", path, body, headers)
-            answer = line.getresponse()
-            for cookie in answer.headers.get_all("Set-Cookie", []):
+            connection.request("POST" if body else "GET", path, body, headers)
+            response = connection.getresponse()
+            for cookie in response.headers.get_all("Set-Cookie", []):
                 name, _equals, value = cookie.partition(";")[0].partition("=")
                 if name != "messages":  # a browser would have shown them
                     self.cookies[name] = value
-            return answer, answer.read()
+            return response, response.read()
         finally:
-            line.close()
+            connection.close()
 
     def run(self) -> None:
         self.ask("/say/")
@@ -74,18 +74,20 @@ class Resident(threading.Thread):
         fields = {"community": self.community, "words": words, "kind": "complaint", "key": uuid.uuid4().hex}
         body = encode_form(fields | {"csrfmiddlewaretoken": self.cookies["csrf"]}, take_photo())
         while True:
-            sent = time.monotonic()
+            sent_at = time.monotonic()
             try:
-                answer, page = self.ask("/say/", body)
+                response, page = self.ask("/say/", body)
             except (OSError, HTTPException):
                 self.answers[0] += 1
             else:
-                self.answers[answer.status] += 1
-                if found := re.fullmatch(r"/said/([^/]+)/", answer.headers.get("Location", "")):
-                    self.receipts.append(Receipt(words, found[1], sent, time.monotonic()))
+                self.answers[response.status] += 1
+                if match := re.fullmatch(r"/said/([^/]+)/", response.headers.get("Location", "")):
+                    self.receipts.append(Receipt(words, match[1], sent_at, time.monotonic()))
                     return
-                if answer.status == 503 and (hidden := HIDDEN.findall(page.decode())):  # she presses its button
-                    body = encode_form({name: html.unescape(value) for name, value in hidden})
-            self.failures.append(sent)
+                # The resident presses "send again".
+                if response.status == 503 and (hidden_fields := HIDDEN.findall(page.decode())):
+                    body = encode_form({name: html.unescape(value) for name, value in hidden_fields})
+
+            self.failures.append(sent_at)
             if self.stop.wait(PATIENCE):
                 return

@@ -83,13 +83,15 @@ def choose_street(key: str, site: str, known: list[Street], *, is_district: bool
     """The street of that key, or a new one with the next port."""
     if not KEY.fullmatch(key):
         raise ClusterError(f"A street's key is 2 to 24 small letters and digits, like baiguo, not {key!r}.")
-    for one in known:
-        if (one.key == key) != (one.site == site):
-            raise ClusterError(f"The street {one.key} already has the address {one.site}. Nothing was changed.")
-        if is_district and one.is_district != (one.key == key):
-            raise ClusterError(f"{one.key} is already {'the district' if one.is_district else 'a street'}.")
-    new = Street(key, site, max((one.port for one in known), default=FIRST_PORT - 1) + 1, is_district)
-    return next((one for one in known if one.key == key), new)
+
+    for street in known:
+        if (street.key == key) != (street.site == site):
+            raise ClusterError(f"The street {street.key} already has the address {street.site}. Nothing was changed.")
+        if is_district and street.is_district != (street.key == key):
+            raise ClusterError(f"{street.key} is already {'the district' if street.is_district else 'a street'}.")
+
+    new = Street(key, site, max((street.port for street in known), default=FIRST_PORT - 1) + 1, is_district)
+    return next((street for street in known if street.key == key), new)
 
 
 def list_streets(admin: psycopg.Connection) -> list[Street]:
@@ -105,6 +107,7 @@ def create_roles(cluster: Cluster, admin: psycopg.Connection, street: Street) ->
     database = sql.Identifier(DATABASE)
     if not admin.execute("SELECT 1 FROM pg_database WHERE datname = %s", [DATABASE]).fetchone():
         admin.execute(sql.SQL("CREATE DATABASE {} TEMPLATE template0").format(database))
+
     owner = sql.Identifier(street.owner)
     role = sql.Identifier(street.role)
     with admin.transaction():
@@ -112,6 +115,7 @@ def create_roles(cluster: Cluster, admin: psycopg.Connection, street: Street) ->
             verifier = admin.pgconn.encrypt_password(cluster.derive(f"role {name}").encode(), name.encode()).decode()
             create = sql.SQL("CREATE ROLE {} LOGIN {} PASSWORD {}")
             admin.execute(create.format(sql.Identifier(name), sql.SQL(rights), verifier))
+
         note_street(admin, street)
         admin.execute(sql.SQL("REVOKE CONNECT ON DATABASE {} FROM PUBLIC").format(database))
         admin.execute(sql.SQL("GRANT CONNECT ON DATABASE {} TO {}, {}").format(database, owner, role))
@@ -119,10 +123,10 @@ def create_roles(cluster: Cluster, admin: psycopg.Connection, street: Street) ->
 
 
 def run(command: list[str], env: dict[str, str] | None = None, *, given: str = "") -> str:
-    done = subprocess.run(command, env=env, input=given, capture_output=True, text=True, check=False)  # noqa: S603
-    if done.returncode:
-        raise ClusterError(f"{' '.join(command)[:200]} failed:\n{(done.stdout + done.stderr)[-2000:]}")
-    return done.stdout
+    process = subprocess.run(command, env=env, input=given, capture_output=True, text=True, check=False)  # noqa: S603
+    if process.returncode:
+        raise ClusterError(f"{' '.join(command)[:200]} failed:\n{(process.stdout + process.stderr)[-2000:]}")
+    return process.stdout
 
 
 def _run_postgres(cluster: Cluster, role: str, program: str, *words: str) -> None:
@@ -139,16 +143,21 @@ def create_tables(cluster: Cluster, street: Street, cache: Path) -> None:
     with psycopg.connect(cluster.build_url("postgres"), autocommit=True) as admin:
         if admin.execute("SELECT 1 FROM pg_namespace WHERE nspname = %s", [street.schema]).fetchone():
             return
+
         drop = sql.SQL("DROP SCHEMA IF EXISTS {} CASCADE").format(sql.Identifier(EMPTY))
         admin.execute(drop)
         if not dump.exists():
             cache.mkdir(parents=True, exist_ok=True)
             env = {"DATABASE_URL": cluster.build_url(street.owner, schema=EMPTY), "MULIN_HOME": str(cache / "home")}
             run([sys.executable, "-m", "mulin", "migrate"], env | {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "-"})
-            part = dump.with_suffix(".part")
-            _run_postgres(cluster, street.owner, "pg_dump", "--no-owner", "-x", f"--schema={EMPTY}", f"--file={part}")
-            part.replace(dump)
+
+            partial_dump = dump.with_suffix(".part")
+            _run_postgres(
+                cluster, street.owner, "pg_dump", "--no-owner", "-x", f"--schema={EMPTY}", f"--file={partial_dump}"
+            )
+            partial_dump.replace(dump)
             admin.execute(drop)
+
     rename = f"--command=ALTER SCHEMA {EMPTY} RENAME TO {street.schema}"
     _run_postgres(cluster, street.owner, "psql", "-Xq1", "--set=ON_ERROR_STOP=1", f"--file={dump}", rename)
 
@@ -170,15 +179,18 @@ def write_settings(cluster: Cluster, machine: Machine, street: Street) -> None:
         "UPSTREAMS": " ".join(server.at(street.port) for server in cluster.servers),
         "CADDY_LISTEN": machine.address if machine.root else "0.0.0.0",  # noqa: S104 - a real server's front door
     }
+
     for name, mode in (("backups", 0o700), ("films", 0o755)):
         folder = machine.path(f"/srv/mulin-{name}-{street.key}")
         folder.mkdir(mode=mode, parents=True, exist_ok=True)
         if user:
             shutil.chown(folder, user, user)
+
     if street.is_district:  # it asks the streets under their public names
         unit = machine.path(f"/etc/systemd/system/mulin@{street.key}.service.d")
         unit.mkdir(parents=True, exist_ok=True)
         shutil.copy(REPOSITORY / "deploy" / "outbound.conf", unit)
+
     if not (settings := machine.path(f"/etc/mulin/{street.key}.env")).exists():
         write_file("street.env", settings, values, mode=0o640 if user else 0o600, group=user)
     if not (entry := machine.path(f"/etc/caddy/streets/{street.key}.caddy")).exists():
@@ -221,45 +233,53 @@ def _take_turn(cluster: Cluster) -> Iterator[psycopg.Connection]:
 
 
 def add_street(cluster: Cluster, machine: Machine, order: Order, *, cache: Path) -> tuple[Street, str]:
-    """Do whatever is missing before its start; gives the street and the administrator's link, or where she signs in."""
+    """Do whatever the street still lacks before it can start; return it and the administrator's sign-in link."""
     if machine not in cluster.servers:
         raise ClusterError("This machine only votes. Run the command on each of the two servers.")
+
     site = read_site(order.address)
     with _take_turn(cluster) as admin:
-        known = list_streets(admin)
-        street = choose_street(order.key, site, known, is_district=order.is_district)
-        if street not in known:
+        known_streets = list_streets(admin)
+        street = choose_street(order.key, site, known_streets, is_district=order.is_district)
+        if street not in known_streets:
             create_roles(cluster, admin, street)
         if not machine.root:
             _create_user(f"mulin-{street.key}")
+
         write_settings(cluster, machine, street)
         create_tables(cluster, street, cache)
         run_mulin(machine, street, "migrate")  # gives the application's role its rights
+
         scratch = machine.path(f"/var/cache/mulin-{street.key}/init.env")  # its copy of the settings is not wanted
         try:
-            words = (f"--street={order.name}", f"--code={order.code}", f"--settings={scratch}")
-            said = run_mulin(machine, street, "init", *words)
+            options = (f"--street={order.name}", f"--code={order.code}", f"--settings={scratch}")
+            output = run_mulin(machine, street, "init", *options)
         finally:
             scratch.unlink(missing_ok=True)
-    return street, re.findall(r"https?://\S+", said)[-1]
+
+    return street, re.findall(r"https?://\S+", output)[-1]
 
 
 def connect_district(cluster: Cluster, machine: Machine) -> Iterator[str]:
-    """Give the district, if there is one, a key of each street that it does not read yet; yields what it says."""
+    """Give the district, if there is one, a key of each street that it does not read yet; yield its output."""
     with _take_turn(cluster) as admin:
-        here = [one for one in list_streets(admin) if machine.path(f"/etc/mulin/{one.key}.env").exists()]
-        district = next((one for one in here if one.is_district), None)
-        faults = []
-        for street in here:
+        local_streets = [
+            street for street in list_streets(admin) if machine.path(f"/etc/mulin/{street.key}.env").exists()
+        ]
+        district = next((street for street in local_streets if street.is_district), None)
+        failures = []
+        for street in local_streets:
             if district is None or street.is_district or street.reports:
                 continue
+
             try:
                 key = run_mulin(machine, street, "district", "token")
-                said = run_mulin(machine, district, "district", "add", street.site, "--wait=60", given=key)
-            except ClusterError as fault:
-                faults.append(f"The district cannot read {street.key} yet; run this command again later.\n{fault}")
+                output = run_mulin(machine, district, "district", "add", street.site, "--wait=60", given=key)
+            except ClusterError as error:
+                failures.append(f"The district cannot read {street.key} yet; run this command again later.\n{error}")
             else:
                 note_street(admin, replace(street, reports=True))
-                yield said.strip()
-    if faults:
-        raise ClusterError("\n".join(faults))
+                yield output.strip()
+
+    if failures:
+        raise ClusterError("\n".join(failures))

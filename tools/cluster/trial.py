@@ -48,7 +48,7 @@ def list_receipts(residents: list[Resident]) -> list[Receipt]:
 
 def wait_for_receipts(running: Loopback, residents: list[Resident], since: float) -> None:
     def enough() -> bool:
-        return sum(one.sent > since for one in list_receipts(residents)) >= EACH_PHASE
+        return sum(receipt.sent > since for receipt in list_receipts(residents)) >= EACH_PHASE
 
     running.processes.wait_for(f"{EACH_PHASE} receipts", enough, 120)
 
@@ -58,37 +58,41 @@ def read_stored(running: Loopback, residents: list[Resident]) -> list[Stored]:
     senders = {receipt.words: resident for resident in residents for receipt in resident.receipts}
     stored = []
     for words, number, photo, sha256 in running.query(REPORTS):
-        data = senders[words].ask(f"/say/photo/{photo}/")[1] if photo and words in senders else b""
-        stored.append(Stored(words, number, hashlib.sha256(data).hexdigest() == sha256))
+        content = senders[words].ask(f"/say/photo/{photo}/")[1] if photo and words in senders else b""
+        stored.append(Stored(words, number, hashlib.sha256(content).hexdigest() == sha256))
     return stored
 
 
 def kill_in_turn(running: Loopback, residents: list[Resident], server: str) -> tuple[Machine, dict[str, float]]:
-    """Gives the machine that was the primary, and when it and the server were killed."""
+    """Kill the primary, then a server; return the machine that was the primary and the time of each kill."""
     wait_for_receipts(running, residents, 0)
     primary = running.find_node("/primary")
     if primary is None or running.find_node("/synchronous") is None:
         raise ClusterError("The cluster lost its primary or its synchronous standby before anything was killed.")
+
     kills = {}
-    for what, name in {"primary killed": f"patroni-{primary.name}", "server killed": server}.items():
+    for event, name in {"primary killed": f"patroni-{primary.name}", "server killed": server}.items():
         running.processes.kill(name)
-        kills[what] = time.monotonic()
-        say(f"{what}: {name}")
+        kills[event] = time.monotonic()
+        say(f"{event}: {name}")
         with suppress(ClusterError):  # the count says that writes never came back
-            wait_for_receipts(running, residents, kills[what])
-    killed = kills["server killed"]
+            wait_for_receipts(running, residents, kills[event])
+
+    server_killed_at = kills["server killed"]
     with suppress(ClusterError):
-        wait_for_receipts(running, residents, killed + ALONE)
-    late = sum(sent > killed + NOTICED for resident in residents for sent in resident.failures)
-    say(f"failed tries later than {NOTICED} s after the server was killed: {late}")
+        wait_for_receipts(running, residents, server_killed_at + ALONE)
+
+    late_failures = sum(sent_at > server_killed_at + NOTICED for resident in residents for sent_at in resident.failures)
+    say(f"failed tries later than {NOTICED} s after the server was killed: {late_failures}")
     return primary, kills
 
 
 def report_answers(running: Loopback, residents: list[Resident], key: str) -> None:
     for server in running.cluster.servers:
         log = (running.processes.logs / f"{key}-{server.name}.log").read_text(encoding="utf-8")
-        taken = sum('"/say/"' in line and '"status":302' in line for line in log.replace(" ", "").splitlines())
-        print(f"receipts given by {server.name}: {taken}")
+        receipt_count = sum('"/say/"' in line and '"status":302' in line for line in log.replace(" ", "").splitlines())
+        print(f"receipts given by {server.name}: {receipt_count}")
+
     answers = sum((resident.answers for resident in residents), Counter())
     print("answers by status (0: none; 503: the page that sends again):", dict(sorted(answers.items())))
 
@@ -100,6 +104,7 @@ def run_trial() -> None:
         first, second = servers = running.cluster.servers
         for server in servers:
             street = running.add_street(server, 0)
+
         community = streets.run([sys.executable, "-c", COMMUNITY], streets.build_environment(first, street)).strip()
         front = f"{HOST}:{FRONT}"
         stop = threading.Event()
@@ -111,19 +116,23 @@ def run_trial() -> None:
             primary, kills = kill_in_turn(running, residents, f"{street.key}-{first.name}")
         finally:
             stop.set()
+
         for resident in residents:
             resident.join()
+
         running.start_node(primary)
         running.wait_for_standby()
         say(f"the old primary is back as synchronous standby; load {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")
         report_answers(running, residents, street.key)
         stored = read_stored(running, residents)
+
         verified = True
         try:
             streets.run_mulin(second, street, "verify")
         except ClusterError as findings:
             verified = False
             print(findings)
+
         outcome = count(list_receipts(residents), stored, kills=kills, verified=verified)
         print(outcome.describe(), flush=True)
         if not outcome.held:

@@ -20,10 +20,10 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
     """A matter from a resident's words, promised by a unit."""
     now = timezone.now()
     speaker = Speaker(person=world.wang)
-    said = intake.record_voice(
+    slip = intake.record_voice(
         by=world.worker, now=now, words=f"{WORDS} {title}", channel="counter", place=world.door, speaker=speaker
     )
-    number = said.voice.thread.number
+    number = slip.voice.thread.number
     matters.open_matter(
         number=number,
         title=title,
@@ -41,7 +41,7 @@ def matter(world: World, title: str, *, category: str = "shared") -> str:
 
 
 def make(world: World) -> list[str]:
-    """Three matters and a voice that waits; gives the numbers of the matters."""
+    """Create three matters and a waiting voice, and return the numbers of the matters."""
     numbers = [
         matter(world, "=1+1 楼道灯"),
         matter(world, '路灯，"一排"不亮'),

@@ -1,8 +1,4 @@
-"""Everything the OpenAPI document allows, and what it forbids, thrown at the interface by schemathesis.
-
-Its checks: no fault of ours, only the statuses, headers and shapes the document names, what is allowed is answered,
-what is forbidden is refused, methods there are not get 405. The seed is fixed, so that every run asks the same.
-"""
+"""Fuzz the API with schemathesis, using requests that the OpenAPI document allows and ones that it forbids."""
 
 from __future__ import annotations
 
@@ -24,7 +20,7 @@ from mulin.project.wsgi import application
 from tests.apps.voice.open311.conftest import outlined
 from tests.portal.api.sample_data import make
 
-# the document names the categories of the day; it is read before there is a database to ask
+# The document lists the current categories, but it is read before the test database exists.
 cache.set(categories.KEY, {usual.code: categories.CategoryInfo(*usual, now=True) for usual in DEFAULT_CATEGORIES})
 schema = schemathesis.openapi.from_wsgi("/api/openapi.json", application)
 
@@ -38,6 +34,7 @@ def rows(db: None, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     signals = (request_started, request_finished)
     for signal in signals:  # a server closes its connection after each request; the test's transaction lives on it
         signal.disconnect(close_old_connections)
+
     yield
     for signal in signals:
         signal.connect(close_old_connections)

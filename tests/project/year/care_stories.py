@@ -27,6 +27,7 @@ def enrol(street: Street) -> None:
             person=person,
             said=assessments.HelperOffer("volunteer", until, skills=["company"]),
         )
+
     for person in people[30:42]:
         street.do(
             assessments.record_assessment,
@@ -38,11 +39,11 @@ def enrol(street: Street) -> None:
 
 def match(street: Street) -> Story:
     """Whoever has nobody is proposed a helper; some say no."""
-    proposed = street.do(
+    proposed_pairs = street.do(
         pairing.adopt_pairing_run, run=street.do(pairing.create_pairing_run, path=street.world.gh.path)
     )
     yield 1
-    for pair in proposed:
+    for pair in proposed_pairs:
         street.begin(_answers(street, pair))
 
 
@@ -60,23 +61,28 @@ def _a_pair(street: Street) -> Pair:
 
 def visit(street: Street) -> Story:
     """Any outcome; it may be called off, never scanned out of, or denied."""
-    row = street.do(visits.plan_visit, pair=_a_pair(street), starts_at=street.now + DAY, minutes=60, service="company")
-    do = partial(street.do, visit=row)
+    planned_visit = street.do(
+        visits.plan_visit, pair=_a_pair(street), starts_at=street.now + DAY, minutes=60, service="company"
+    )
+    do = partial(street.do, visit=planned_visit)
     if street.chance(0.1):
         do(visits.cancel_visit)
         return
+
     yield 1
     do(visits.begin_visit, how="phone")
     if street.chance(0.12):
         return
+
     street.now += HOUR / 2
     outcome = street.dice.choice(["well", "well", "thing", "worse", "danger", "nobody"])
     do(visits.end_visit, outcome=outcome)
     yield 1
     if outcome != "nobody":
         do(visits.confirm_or_deny_visit, happened=street.chance(0.8))
+
     yield 1
-    for follow_up in FollowUp.objects.filter(visit=row, done_at=None).order_by("pk"):
+    for follow_up in FollowUp.objects.filter(visit=planned_visit, done_at=None).order_by("pk"):
         street.do(follow_ups.record_follow_up_result, row=follow_up, result="went")
 
 
@@ -110,7 +116,7 @@ def parting(street: Street, how: str) -> Story:
 
 
 def favour(street: Street, service: str, row: Help | None = None) -> Story:
-    """Asked for, arranged, given, approved; or nobody is found, or she says it was not so."""
+    """Asked for, arranged, given, approved; or nobody is found, or the record is objected to."""
     people = street.residents(street.world.gh)
     row = row or street.do(
         helping.request_or_offer_help,
@@ -124,17 +130,21 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
     if street.chance(0.15):
         do(helping.cancel_help)
         return
-    helper = street.dice.choice([one for one in people[:4] if one != row.served])
-    starts = street.now + DAY
-    plan = helping.HelpPlan(service, helper, row.served, starts, starts + HOUR, row.from_card, insurance="街道统一投保")
+
+    helper = street.dice.choice([person for person in people[:4] if person != row.served])
+    starts_at = street.now + DAY
+    plan = helping.HelpPlan(
+        service, helper, row.served, starts_at, starts_at + HOUR, row.from_card, insurance="街道统一投保"
+    )
     do(helping.schedule_help_session, plan=plan, place_path=street.world.gh.path)
     yield 2
-    do(helping.record_help_given, began=starts, ended=starts + HOUR)
+    do(helping.record_help_given, began=starts_at, ended=starts_at + HOUR)
     if street.chance(0.2):
         do(objections.object_to_help, objection=street.dice.choice(["no", "other"]), words="不是这样")
         yield 1
         do(objections.answer_help_objection, counts=False, why="问过两边")
         return
+
     do(helping.confirm_help)
     yield 1
     do(claims.approve_help)
@@ -143,9 +153,9 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
 def redemption(street: Street) -> Story:
     """Whoever earned last spends an hour."""
     person = Help.objects.filter(state="credited").latest("pk").helper
-    asked = street.do(
+    application = street.do(
         applications.create_card_application, person=person, kind="redeem", minutes=60, service="errands", words="买米"
     )
     yield 1
-    street.do(applications.approve_card_application, row=asked)
+    street.do(applications.approve_card_application, row=application)
     yield from favour(street, "errands", Help.objects.latest("pk"))

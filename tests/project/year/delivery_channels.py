@@ -26,15 +26,15 @@ class Network:
 
     @classmethod
     def carry(cls, to: str, messages: list[str]) -> None:
-        fate = cls.fate()
-        if fate in {"works", "unconfirmed"}:
+        outcome = cls.fate()
+        if outcome in {"works", "unconfirmed"}:
             cls.arrive(to, messages)
-        if fate != "works":
-            raise RefusedError if fate == "refused" else TimeoutError
+        if outcome != "works":
+            raise RefusedError if outcome == "refused" else TimeoutError
 
 
 class Sms(AliyunSms):
-    """The real fitting; she reads nothing but the template's variables."""
+    """The real gateway adapter; the resident reads only what the template's variables hold."""
 
     def send_template(self, message: Message) -> None:
         _code, values = self.fill(message)

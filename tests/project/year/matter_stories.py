@@ -34,8 +34,8 @@ CAPACITY = {
 
 def _opened(street: Street, place: Place) -> str:
     person = street.dice.choice(street.residents(place))
-    said = {"words": "楼道灯不亮", "channel": "counter", "speaker": intake.Speaker(person=person)}
-    number = street.do(intake.record_voice, place=person.place, **said).voice.thread.number
+    voice_fields = {"words": "楼道灯不亮", "channel": "counter", "speaker": intake.Speaker(person=person)}
+    number = street.do(intake.record_voice, place=person.place, **voice_fields).voice.thread.number
     street.do(
         matters.open_matter, number=number, title="楼道灯", description="不亮", category="shared", klass="complex"
     )
@@ -53,6 +53,7 @@ def matter(street: Street) -> Story:
     if street.chance(0.15):
         do(unit_actions.decline_matter, by, reason="不归我们")
         return
+
     do(unit_actions.accept_matter, by)
     do(unit_actions.make_commitment, by, what="换灯", due=street.day(5))
     yield 4
@@ -60,19 +61,21 @@ def matter(street: Street) -> Story:
         do(unit_actions.propose_commitment_date, by, due=street.day(6), text="等零件")
         yield 1
         do(matters.decide_extension_request, agreed=street.chance(0.7))
+
     yield from _kept(street, number, by)
 
 
 def _kept(street: Street, number: str, by: Viewer | None) -> Story:
-    for row in Commitment.objects.filter(matter__thread__number=number, delivered_at=None, dropped_at=None):
+    for commitment in Commitment.objects.filter(matter__thread__number=number, delivered_at=None, dropped_at=None):
         street.do(
             unit_actions.deliver_commitment,
             by,
             number=number,
-            commitment=row.uuid,
+            commitment=commitment.uuid,
             text="好了",
             photos=[unit_actions.Photo(photo())],
         )
+
     yield 2
     street.do(
         evaluations.record_evaluation, voice=number, heard=True, solved=street.chance(0.7), satisfied=3, how="phone"
@@ -81,33 +84,41 @@ def _kept(street: Street, number: str, by: Viewer | None) -> Story:
 
 def _called(street: Street, procedure: Procedure, place: Place, about: str, days: int) -> str:
     convenor = street.body("committee" if "committee" in procedure.convenes else procedure.convenes[0], place)
-    row = street.do(
+    new_meeting = street.do(
         meetings.create_meeting, title=procedure.title, procedure=procedure.code, place=place, convenor=convenor
     )
-    do = partial(street.do, number=row.thread.number)
-    for order, (title, number) in enumerate((("楼道灯", about), (f"第{row.pk}处晾衣架", "")), start=1):
+
+    do = partial(street.do, number=new_meeting.thread.number)
+    for order, (title, number) in enumerate((("楼道灯", about), (f"第{new_meeting.pk}处晾衣架", "")), start=1):
         do(meetings.add_agenda_item, title=title, about=number)
         do(meetings.publish_agenda_item_material, order=order, text="两种报价")
+
     if procedure.consent:
         do(meetings.record_mediation_consent, given=True)
     if procedure.powers in {"all", "delegated"}:
         do(meetings.classify_agenda_item, order=1, subject="everyday")
+
     part = Place.objects.get(path=f"{place.path}3/") if procedure.of_part else None
     entitled = len(street.residents(place)) if procedure.eligible in {"residents", "households"} else None
-    given = CallDetails(part=part, women=4 if procedure.women_share else 0, area=800 if procedure.by_area else 0)
+    details = CallDetails(part=part, women=4 if procedure.women_share else 0, area=800 if procedure.by_area else 0)
     do(
         meetings.call_meeting,
         starts_at=street.now + timedelta(days=days),
         room="二楼",
-        particulars=given,
+        particulars=details,
         entitled=entitled,
     )
+
     if capacity := CAPACITY.get(procedure.eligible):
         people = street.dice.sample(street.residents(place)[4:], max(8, procedure.representatives_least))
-        do(meetings.add_to_meeting_roll, lines=[meetings.NewRollLine(capacity, one, affected=True) for one in people])
+        do(
+            meetings.add_to_meeting_roll,
+            lines=[meetings.NewRollLine(capacity, person, affected=True) for person in people],
+        )
+
     do(meetings.invite_to_meeting, unit=street.dice.choice(street.units[1:]))
     do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
-    return row.thread.number
+    return new_meeting.thread.number
 
 
 def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
@@ -116,12 +127,15 @@ def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> 
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
-        wanted = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
-        seats = [do(meetings.sign_in_attendee, person=one).uuid for one in people[4 : 4 + wanted]]
-    own_chair = procedure.supervisor_chairs or procedure.neutral_chair
+        attendee_count = procedure.quorum.least(len(people) + 5) if procedure.quorum else 6
+        seats = [do(meetings.sign_in_attendee, person=person).uuid for person in people[4 : 4 + attendee_count]]
+
+    needs_outside_chair = procedure.supervisor_chairs or procedure.neutral_chair
     do(
         meetings.record_meeting_chair,
-        seat=do(meetings.sign_in_attendee, person=people[1], capacity="guest").uuid if own_chair else seats[-1],
+        seat=do(meetings.sign_in_attendee, person=people[1], capacity="guest").uuid
+        if needs_outside_chair
+        else seats[-1],
     )
     return seats
 
@@ -140,6 +154,7 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
             return
         do(meetings.call_meeting, starts_at=street.now + timedelta(days=days), room="一楼")
         do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
+
     yield days
     street.now += timedelta(minutes=30)
     seats = _seated(street, number, procedure, place)
@@ -147,6 +162,7 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
     if procedure.answer_opinions:
         opinion = do(opinions.record_opinion, item=1, seat=seats[0], side="against", text="太亮")
         do(opinions.answer_opinion, opinion=opinion.uuid, answer="partly", reason="换小一点的")
+
     if procedure.majority:
         motion = do(room.propose_motion, item=1, text="全部换新灯。", mover=seats[0]).uuid
         do(room.second_motion, motion=motion, seat=seats[1])
@@ -154,6 +170,7 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         areas = {"area": 100 * len(seats), "area_yes": 100 * (len(seats) - 1)} if procedure.by_area else {}
         do(room.record_vote_count, motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0, **areas)])
         street.begin(resolution(street, number, motion, about), 1)
+
     do(meetings.record_agenda_item_result, order=1, text="照大家说的办。")
     do(meetings.record_agenda_item_result, order=2, text="再看看。", postponed=street.chance(0.3))
     do(meetings.close_meeting)
@@ -165,8 +182,8 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
 
 def resolution(street: Street, meeting_number: str, motion: UUID, about: str) -> Story:
     """Posted, perhaps objected to or revoked, in force, done."""
-    row = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
-    do = partial(street.do, number=row.thread.number)
+    new_resolution = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
+    do = partial(street.do, number=new_resolution.thread.number)
     unit = street.dice.choice(street.units[1:])
     do(room.add_resolution_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
     do(room.add_resolution_duty, owner=unit, what="数一数", due=street.day(25))
@@ -175,41 +192,54 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     if street.every(6, "revoked"):
         do(room.revoke_resolution, reason="钱不够")
         return
+
     if street.every(3, "objected"):
-        person = street.dice.choice(street.residents(row.meeting.place))
-        said = do(objections.object_to_resolution, text="太贵", channel="counter", person=person)
+        person = street.dice.choice(street.residents(new_resolution.meeting.place))
+        objection = do(objections.object_to_resolution, text="太贵", channel="counter", person=person)
         yield 2
-        do(objections.answer_objections, orders=[said.order], upheld=(upheld := street.chance(0.3)), reason="问过价了")
+        do(
+            objections.answer_objections,
+            orders=[objection.order],
+            upheld=(upheld := street.chance(0.3)),
+            reason="问过价了",
+        )
         if upheld:
             return
+
     yield 15
     do(room.put_resolution_in_force)
     yield street.dice.randint(3, 14)
-    do(room.record_duty_done, street.unit_logins[unit.pk], duty=row.duties.get(number="").uuid, text="数过了")
+    do(
+        room.record_duty_done,
+        street.unit_logins[unit.pk],
+        duty=new_resolution.duties.get(number="").uuid,
+        text="数过了",
+    )
     yield from _kept(street, about, None)
 
 
 def article(street: Street, kind: str) -> Story:
     """A notice hangs first and is reviewed later; the others wait for their review."""
-    said = articles.ArticleContent(
+    content = articles.ArticleContent(
         "明天停水", (Paragraph("上午八点到十一点停水，请先存一点。" * 8),), kind=kind, byline="居委会"
     )
-    do = partial(street.do, uuid=street.do(articles.create_article, said=said, place=street.world.gh).uuid)
+    do = partial(street.do, uuid=street.do(articles.create_article, said=content, place=street.world.gh).uuid)
     do(article_review.submit_article_for_review)
     if kind == "notice":
         do(article_review.publish_urgent_notice)
+
     yield 0
     do(article_review.confirm_published_article if kind == "notice" else article_review.approve_article)
 
 
 def issue(street: Street, place: Place) -> Story:
     """What happened since the last issue is laid out and printed."""
-    row = street.do(
+    new_issue = street.do(
         issues.create_newspaper_issue,
         place=place,
         shape=issues.IssueSettings(name="邻里简讯", day=street.day(1), pages=2),
     )
     yield 1
-    row.refresh_from_db()
-    issues.lay_out_newspaper_issue(uuid=row.uuid, version=row.version, now=street.now)
-    street.do(issue_publishing.publish_newspaper_issue, uuid=row.uuid, version=row.version)
+    new_issue.refresh_from_db()
+    issues.lay_out_newspaper_issue(uuid=new_issue.uuid, version=new_issue.version, now=street.now)
+    street.do(issue_publishing.publish_newspaper_issue, uuid=new_issue.uuid, version=new_issue.version)

@@ -97,41 +97,51 @@ class Listener:
         for message in messages:
             self.log.append(message)
             text = re.sub(rf"({DAY})到({DAY})(?!为止)", r"\1-\2", _in_digits(message))
-            if found := re.search(rf"书.*留好，请在?({DAY})前领取", text):
-                self.fetch_by = _day(found[1])
+            if match := re.search(rf"书.*留好，请在?({DAY})前领取", text):
+                self.fetch_by = _day(match[1])
                 self.understood["book"] += 1
-            if title := next((one for one in self.titles if one in text), ""):
+            if title := next((known_title for known_title in self.titles if known_title in text), ""):
                 self._read_dates(title, text, warned)
                 self._read_rest(title, text, warned)
 
     def _read_dates(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
-        known = self.dates[title]
-        off = set()
-        on = set()
+        known_dates = self.dates[title]
+        dropped_starts = set()
+        announced_dates = set()
         for name, pattern in SENTENCES.items():
-            for found in re.finditer(pattern, text):
-                said = found.groupdict(default="")
+            for match in re.finditer(pattern, text):
+                groups = match.groupdict(default="")
                 self.understood[name] += 1
-                on |= set(_read_many(said.get("when", "") + said.get("only", ""), said.get("place", "")))
-                off |= {one.starts for one in _read_many(said.get("was", ""))}
-                if "since" in said:
-                    off |= {one.starts for one in known if one.starts >= _read_one(said["since"], "").starts}
-                if "only" in said or "nothing" in said:
-                    off |= {one.starts for one in known}
-        off |= {one.starts for one in on}
-        self.dates[title] = {one for one in known if one.starts not in off} | on
-        self.closed[title] -= {one.place for one in on if (title, one.place) not in warned}
+                announced_dates |= set(
+                    _read_many(groups.get("when", "") + groups.get("only", ""), groups.get("place", ""))
+                )
+                dropped_starts |= {occasion.starts for occasion in _read_many(groups.get("was", ""))}
+                if "since" in groups:
+                    dropped_starts |= {
+                        occasion.starts
+                        for occasion in known_dates
+                        if occasion.starts >= _read_one(groups["since"], "").starts
+                    }
+                if "only" in groups or "nothing" in groups:
+                    dropped_starts |= {occasion.starts for occasion in known_dates}
+
+        dropped_starts |= {occasion.starts for occasion in announced_dates}
+        self.dates[title] = {
+            occasion for occasion in known_dates if occasion.starts not in dropped_starts
+        } | announced_dates
+        self.closed[title] -= {occasion.place for occasion in announced_dates if (title, occasion.place) not in warned}
 
     def _read_rest(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
-        if found := re.search(r"(?:：|原定的)(\w+)已停用", text):
-            self.closed[title].add(found[1])
-            warned.add((title, found[1]))
+        if match := re.search(r"(?:：|原定的)(\w+)已停用", text):
+            self.closed[title].add(match[1])
+            warned.add((title, match[1]))
             self.understood["room closed"] += 1
-        if found := re.search(r"(?:：|^)(\w+)已恢复", text):
-            self.closed[title].discard(found[1])
+
+        if match := re.search(r"(?:：|^)(\w+)已恢复", text):
+            self.closed[title].discard(match[1])
             self.understood["room open"] += 1
-        if found := re.search(rf"轮到您.*?({ONE})前(?:答复|致电)", text):
-            self.answer_by[title] = _read_one(found[1], "").starts
+        if match := re.search(rf"轮到您.*?({ONE})前(?:答复|致电)", text):
+            self.answer_by[title] = _read_one(match[1], "").starts
             self.understood["offer"] += 1
         if "抱歉" in text:
             self.apologies.add(title)

@@ -1,4 +1,4 @@
-"""The street of the simulated year, with residents who listen. `find_faults` sets their belief against the tables."""
+"""The simulated street, with residents who read messages. `find_faults` compares their belief with the database."""
 
 from __future__ import annotations
 
@@ -50,26 +50,29 @@ class ListeningStreet(Street):
         self.owed_apologies: list[tuple[Person, str]] = []
         self.faults: list[str] = []
         self._lost: set[tuple[str, int]] = set()
+
         self.rooms = [facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
         library = facility("图书室", self.world.gh)
         self.station = stations.open_lending_station(
             facility=library, group=self.world.committee, by=SYSTEM, now=self.now
         )
+
         self._listeners: dict[str, Listener] = {}
         self._weekly: set[str] = set()
-        self._people = [one.pk for one in self.residents(self.world.gh)[-LISTENERS:]]
-        for index, (key, (way, pace)) in enumerate(zip(self._people, cycle(WISHES))):
+        self._people = [person.pk for person in self.residents(self.world.gh)[-LISTENERS:]]
+        for index, (person_id, (way, pace)) in enumerate(zip(self._people, cycle(WISHES))):
             phone = f"139000000{index:02}"
-            Person.objects.filter(pk=key).update(phone=phone)
+            Person.objects.filter(pk=person_id).update(phone=phone)
             self._listeners[phone] = Listener(self.titles, self.understood)
             self._weekly |= {phone} if pace == "week" else set()
             self.do(
                 notifications.set_notification_preference,
-                person=Person.objects.get(pk=key),
+                person=Person.objects.get(pk=person_id),
                 way=way,
                 address=phone,
                 pace=pace,
             )
+
         Network.fate = self._fate
         Network.arrive = lambda to, messages: self._listeners[to].hear(messages)
 
@@ -89,9 +92,9 @@ class ListeningStreet(Street):
         return self.dice.choice(REASONS)
 
     def some_people(self, many: int, *, busy: bool = False) -> list[Person]:
-        here = list(Person.objects.filter(pk__in=self._people, left_on=None).order_by("pk"))
-        expected = {person for person, _title in self._find_truth()} if busy else set()
-        return self.dice.sample([one for one in here if one.phone in expected] or here, many)
+        residents = list(Person.objects.filter(pk__in=self._people, left_on=None).order_by("pk"))
+        busy_phones = {phone for phone, _title in self._find_truth()} if busy else set()
+        return self.dice.sample([one for one in residents if one.phone in busy_phones] or residents, many)
 
     def listener(self, person: Person) -> Listener:
         return self._listeners[person.phone]
@@ -101,14 +104,14 @@ class ListeningStreet(Street):
 
     def add_thing(self, *, room: bool = False, kind: str = "tool") -> Copy:
         title = self.name("物")
-        more = {"kind": "room", "facility": facility(title, self.world.gh, "activity")} if room else {"kind": kind}
+        details = {"kind": "room", "facility": facility(title, self.world.gh, "activity")} if room else {"kind": kind}
         return self.do(
-            cataloguing.add_catalogue_item, facts=cataloguing.ItemDetails(title, **more), station=self.station
+            cataloguing.add_catalogue_item, facts=cataloguing.ItemDetails(title, **details), station=self.station
         )
 
     @contextmanager
     def shown_to(self, person: Person, title: str) -> Iterator[None]:
-        """Who signs up sees the dates as they stand. That is the only thing she learns without a message."""
+        """Show the current dates to a person who signs up; this is all that she learns without a message."""
         knew = (person.phone, title) in self._find_truth()
         yield
         if not knew:
@@ -121,28 +124,31 @@ class ListeningStreet(Street):
     def _find_truth(self) -> dict[tuple[str, str], set[Date]]:
         """By telephone and title, the dates that each person who lives here is expected at."""
         dates: dict[str, set[Date]] = defaultdict(set)
-        coming = rows("culture.Occasion", cancelled=False, ends_at__gt=self.now)
-        for title, starts, ends, room, spot in coming.values_list(
+        occasions = rows("culture.Occasion", cancelled=False, ends_at__gt=self.now)
+        for title, starts, ends, room, spot in occasions.values_list(
             "activity__title", "starts_at", "ends_at", "room__name", "spot"
         ):
             dates[title].add(Date(_local(starts), _local(ends), f"{room or ''}{spot}"))
-        called = rows("meetings.Meeting", state="noticed", starts_at__gt=self.now)
-        for title, starts, room in called.values_list("title", "starts_at", "room"):
+
+        called_meetings = rows("meetings.Meeting", state="noticed", starts_at__gt=self.now)
+        for title, starts, room in called_meetings.values_list("title", "starts_at", "room"):
             dates[title].add(Date(_local(starts), None, room))
-        kept = rows("sharing.Loan", state="ready", ends_at__gt=self.now)
-        for title, starts, ends in kept.values_list("item__title", "starts_at", "ends_at"):
+
+        ready_loans = rows("sharing.Loan", state="ready", ends_at__gt=self.now)
+        for title, starts, ends in ready_loans.values_list("item__title", "starts_at", "ends_at"):
             dates[title].add(Date(_local(starts), _local(ends), "图书室"))
-        listed = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
-        concerned = [
-            *listed.values_list("person__phone", "activity__title"),
+
+        sign_ups = rows("culture.SignUp", state__in=("in", "offered", "waiting", "entered"), person__left_on=None)
+        phones_and_titles = [
+            *sign_ups.values_list("person__phone", "activity__title"),
             *rows("culture.Activity", leader__left_on=None).exclude(leader=None).values_list("leader__phone", "title"),
             *rows("notifications.Follow", person__left_on=None).values_list("person__phone", "thread__title"),
             *rows("sharing.Loan", person__left_on=None).values_list("person__phone", "item__title"),
         ]
-        return {(phone, title): set(dates[title]) for phone, title in concerned if phone}
+        return {(phone, title): set(dates[title]) for phone, title in phones_and_titles if phone}
 
     def find_faults(self) -> Iterator[str]:
-        """Where somebody's last knowledge is not the truth. Who wants a weekly digest is asked on Fridays."""
+        """Yield each difference between a resident's belief and the truth. Weekly digests are checked on Fridays."""
         now = _local(self.now)
         closed = self._find_closed()
         asked = {phone for phone in self._listeners if phone not in self._weekly or now.weekday() == FRIDAY}
@@ -153,14 +159,16 @@ class ListeningStreet(Street):
             if phone in asked and (believed != truth or her.closed[title] & places != closed & places):
                 wrong = f"{believed - truth} for {truth - believed}, closed {her.closed[title]} for {closed}"
                 yield f"{now} {phone} {title}: {wrong}; {[one for one in her.log if title in one][-5:]}"
+
         for person, title in self.owed_apologies:
             her = self.listener(person)
             if person.phone in asked and title not in {*her.apologies, *her.answer_by}:
                 yield f"{now} {person.phone} lost {title} untold; {[one for one in her.log if title in one][-5:]}"
+
         self.owed_apologies = [pair for pair in self.owed_apologies if pair[0].phone not in asked]
 
     def _note_lost_turns(self) -> None:
-        """A turn may be lost only after the time that she herself was told."""
+        """Record a fault for each turn that lapsed before the deadline that the resident was told."""
         lapsed = rows("culture.SignUp", state="lapsed").values_list("pk", "person__phone", "activity__title")
         for key, phone, title in lapsed:
             if ("place", key) not in self._lost:
@@ -170,6 +178,7 @@ class ListeningStreet(Street):
                     heard = [one for one in self._listeners[phone].log if title in one][-4:]
                     left = rows("culture.Occasion", activity__title=title, cancelled=False, starts_at__gt=self.now)
                     self.faults.append(f"{self.now} {phone} lost her turn, {left.count()} dates left: {told} {heard}")
+
         for key, phone in rows("sharing.Loan", state="dropped", why="lapsed", item__kind="book").values_list(
             "pk", "person__phone"
         ):
@@ -187,6 +196,7 @@ class ListeningStreet(Street):
         self.now = self.at(0, hour, minute)
         run_minute_tick(self.now)
         self._note_lost_turns()
+
         self.now += timedelta(minutes=1)
         delivery.schedule_delivery_if_due(self.now)  # as the next minute's tick would
         rows("jobs.Job").exclude(kind=delivery.JOB_NAME).delete()  # the night's backup is not what is tried here
@@ -205,6 +215,7 @@ class ListeningStreet(Street):
                 if self.meanwhile and not self.clear and self.chance(0.5):
                     with suppress(StuckError):
                         self.dice.choice(self.meanwhile)()
+
             with suppress(StuckError):
                 self.do(
                     notifications.record_contact_attempt, worker, numbers=[line.number], reached=reached, said=line.said
@@ -217,7 +228,7 @@ class ListeningStreet(Street):
     def _read_own_page(self) -> None:
         (person,) = self.some_people(1)
         unread = queries.list_unread_notifications(queries.list_person_notifications(person), self.now)
-        self.listener(person).hear(one.text for one in unread)
+        self.listener(person).hear(message.text for message in unread)
         self.do(
             notifications.mark_notifications_read,
             seen_by(person),
@@ -227,22 +238,26 @@ class ListeningStreet(Street):
 
     def live_a_day(self) -> None:
         """Nothing is changed and nobody rings on a day off. Gateways send in the morning and in the evening."""
-        works = calendar.get_cached_calendar().is_working_day(self.day())
-        self.clear = works and (self.day().weekday() == FRIDAY or self.chance(0.2))
+        is_working_day = calendar.get_cached_calendar().is_working_day(self.day())
+        self.clear = is_working_day and (self.day().weekday() == FRIDAY or self.chance(0.2))
         self._run_clock(8, 30)
-        if works:
+        if is_working_day:
             self.meanwhile.clear()
             self.tell_stories()
         else:
             self._calendar[self.day(1)] += self._calendar.pop(self.day(), [])
+
         if self.clear:
             self._run_clock(17)  # what the tick finds is in time for the day's digest
+
         self._run_clock(18)
-        if works:
+        if is_working_day:
             self._ring()
+
         self._read_own_page()
         if self.clear:
             self._run_clock(19)
             self._ring()
             self.faults += self.find_faults()
+
         self.now = self.at(1, 8)

@@ -29,7 +29,7 @@ ACTIVE = ("in", "offered", "waiting", "entered")
 
 
 def _try(*steps: Callable[[], object]) -> None:
-    """A step that is refused, because a room is taken or a day is past, is simply not taken."""
+    """Take each step, and skip those that are refused because a room is taken or a day is past."""
     for step in steps:
         with suppress(StuckError):
             step()
@@ -44,32 +44,39 @@ def _some_time(street: Street, later: int, hours: int = 2) -> OccasionPlan:
 
 
 def _change_a_date(street: Street, activity: Activity, first: dict[int, OccasionPlan]) -> None:
-    rows = list(activity.occasions.filter(starts_at__gt=street.now).select_related("room").order_by("order"))
-    if not rows:
+    occasions = list(activity.occasions.filter(starts_at__gt=street.now).select_related("room").order_by("order"))
+    if not occasions:
         return
-    row = street.dice.choice(rows)
+
+    occasion = street.dice.choice(occasions)
     do = partial(street.do, number=activity.number)
-    now_is = OccasionPlan(row.starts_at, row.ends_at, row.room, row.spot)
-    day = to_local_date(row.starts_at)
-    other = _some_time(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
-    first.setdefault(row.order, now_is)
-    taken = set(activity.occasions.filter(cancelled=False).exclude(pk=row.pk).values_list("starts_at", flat=True))
-    moves = {
-        "moved": other,
-        "shortened": OccasionPlan(row.starts_at, row.starts_at + timedelta(minutes=30), row.room, row.spot),
-        "another room": OccasionPlan(row.starts_at, row.ends_at, other.room, other.spot),
-        "put back": first[row.order],
+    current_plan = OccasionPlan(occasion.starts_at, occasion.ends_at, occasion.room, occasion.spot)
+    day = to_local_date(occasion.starts_at)
+    other_plan = _some_time(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
+    first.setdefault(occasion.order, current_plan)
+
+    taken_starts = set(
+        activity.occasions.filter(cancelled=False).exclude(pk=occasion.pk).values_list("starts_at", flat=True)
+    )
+    new_plans = {
+        "moved": other_plan,
+        "shortened": OccasionPlan(
+            occasion.starts_at, occasion.starts_at + timedelta(minutes=30), occasion.room, occasion.spot
+        ),
+        "another room": OccasionPlan(occasion.starts_at, occasion.ends_at, other_plan.room, other_plan.spot),
+        "put back": first[occasion.order],
     }
-    what = street.dice.choice([*moves, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
-    if what in moves and moves[what].starts not in taken:
-        do(dates.reschedule_activity_occasion, order=row.order, to=moves[what], why=street.some_reason())
-    elif what == "cancelled":
-        do(dates.cancel_activity_occasion, order=row.order, why=street.some_reason())
-    elif what == "added" and other.starts not in {*taken, row.starts_at}:
-        do(dates.add_occasions_to_activity, when=[other])
-    elif what == "rain":
+
+    change = street.dice.choice([*new_plans, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
+    if change in new_plans and new_plans[change].starts not in taken_starts:
+        do(dates.reschedule_activity_occasion, order=occasion.order, to=new_plans[change], why=street.some_reason())
+    elif change == "cancelled":
+        do(dates.cancel_activity_occasion, order=occasion.order, why=street.some_reason())
+    elif change == "added" and other_plan.starts not in {*taken_starts, occasion.starts_at}:
+        do(dates.add_occasions_to_activity, when=[other_plan])
+    elif change == "rain":
         do(dates.move_or_cancel_activity_day, day=day, why="下雨")
-    elif what == "given up" and street.chance(0.3):
+    elif change == "given up" and street.chance(0.3):
         do(dates.move_or_cancel_activity_day, day=None, why="停办")
 
 
@@ -92,38 +99,56 @@ def activity(street: Street, kind: str) -> Story:
     """A course with fewer places than pupils, or a festival of three days with a stall that wants helpers."""
     title = street.name("课" if kind == "course" else "节")
     do = street.do
-    begins = _some_time(street, 8)
-    steps = [timedelta(days=7 * n) for n in range(5)] if kind == "course" else [timedelta(days=n) for n in range(3)]
-    room = begins.room if kind == "course" else None
-    when = [OccasionPlan(begins.starts + one, begins.ends + one, room, "" if room else "广场") for one in steps]
-    plan = partial(do, planning.announce_activity, place=street.world.gh)
+    first_plan = _some_time(street, 8)
+    offsets = (
+        [timedelta(days=7 * index) for index in range(5)]
+        if kind == "course"
+        else [timedelta(days=index) for index in range(3)]
+    )
+    room = first_plan.room if kind == "course" else None
+    occasion_plans = [
+        OccasionPlan(first_plan.starts + offset, first_plan.ends + offset, room, "" if room else "广场")
+        for offset in offsets
+    ]
+
+    announce = partial(do, planning.announce_activity, place=street.world.gh)
     if kind == "course":
         seats = planning.PlaceSettings(places=3, closes_at=street.at(2, 17))
-        made = plan(kind=kind, words=planning.ActivityDescription(title), when=when, seats=seats)
-        _sign_up(street, made, street.some_people(3))
+        changing_activity = announce(
+            kind=kind, words=planning.ActivityDescription(title), when=occasion_plans, seats=seats
+        )
+        _sign_up(street, changing_activity, street.some_people(3))
     else:
         leader, *helpers = street.some_people(3)
         with street.shown_to(leader, title):
-            whole = plan(kind=kind, words=planning.ActivityDescription(title), when=when, leader=leader)
-        stall = [OccasionPlan(one.starts, one.ends, spot="草坪") for one in when]
-        with street.shown_to(helpers[0], part := street.name("摊")):
-            made = plan(
-                kind="stall", words=planning.ActivityDescription(part), when=stall, parent=whole, leader=helpers[0]
+            festival = announce(
+                kind=kind, words=planning.ActivityDescription(title), when=occasion_plans, leader=leader
             )
-    first: dict[int, OccasionPlan] = {}
-    change = partial(_change_a_date, street, made, first)
-    for day in range(steps[-1].days + 8):
+        stall_plans = [OccasionPlan(occasion.starts, occasion.ends, spot="草坪") for occasion in occasion_plans]
+        with street.shown_to(helpers[0], stall_title := street.name("摊")):
+            changing_activity = announce(
+                kind="stall",
+                words=planning.ActivityDescription(stall_title),
+                when=stall_plans,
+                parent=festival,
+                leader=helpers[0],
+            )
+
+    original_plans: dict[int, OccasionPlan] = {}
+    change = partial(_change_a_date, street, changing_activity, original_plans)
+    for day in range(offsets[-1].days + 8):
         if day in {3, 4, 12} and kind == "course":
-            _sign_up(street, made, street.some_people(2))
+            _sign_up(street, changing_activity, street.some_people(2))
         if street.chance(0.4):
             _try(*[change] * street.dice.randint(1, 4))
             street.meanwhile.append(change)
         if kind == "course" and day == 5 and street.every(3, "course given up"):
-            _try(partial(do, dates.move_or_cancel_activity_day, number=made.number, day=None, why="停办"))
+            _try(partial(do, dates.move_or_cancel_activity_day, number=changing_activity.number, day=None, why="停办"))
         if kind == "festival" and day in {4, 7}:
-            rain = {"day": to_local_date(when[day % 3].starts), "to": street.day(14) if day == 4 else None}
-            _try(partial(do, dates.move_or_cancel_activity_day, number=whole.number, why="下雨", **rain))
-        _give_back_and_accept(street, made)
+            rain = {"day": to_local_date(occasion_plans[day % 3].starts), "to": street.day(14) if day == 4 else None}
+            _try(partial(do, dates.move_or_cancel_activity_day, number=festival.number, why="下雨", **rain))
+
+        _give_back_and_accept(street, changing_activity)
         yield 1
 
 
@@ -144,35 +169,40 @@ def meeting(street: Street) -> Story:
     for person in street.some_people(3):
         with street.shown_to(person, title):
             do(following.follow_thread, thread=thread, person=person)
+
     for _day in range(4):
         yield 2
         _try(*[call] * street.dice.randint(0, 3))
         street.meanwhile.append(call)
+
     if street.chance(0.5):
         do(meetings.cancel_meeting, number=thread.number, reason=street.some_reason())
 
 
 def booking(street: Street) -> Story:
-    """A room every week, or a tool for some days. The keeper takes single days back, and she asks for others."""
+    """A room every week, or a tool for some days. The keeper cancels single days, and the resident asks for others."""
     (person,) = street.some_people(1)
     do = street.do
     copy = street.add_thing(room=street.chance(0.5))
-    for later in (5, 8):
-        first = street.day(later)
+    for days_ahead in (5, 8):
+        first_day = street.day(days_ahead)
         weekly = (time(9), time(11), 5)
         wish = (
-            reservations.RequestedPeriod(first, first, *weekly)
+            reservations.RequestedPeriod(first_day, first_day, *weekly)
             if copy.item.facility
-            else reservations.RequestedPeriod(first, street.day(later + 1))
+            else reservations.RequestedPeriod(first_day, street.day(days_ahead + 1))
         )
-        rows = do(reservations.reserve_item, item=copy.item, person=person, wish=wish)
-        do(reservations.approve_reservation, loan=rows[0])
-        for loan in street.dice.sample(rows, min(len(rows), street.dice.randint(0, 2))):
+        loans = do(reservations.reserve_item, item=copy.item, person=person, wish=wish)
+        do(reservations.approve_reservation, loan=loans[0])
+        for loan in street.dice.sample(loans, min(len(loans), street.dice.randint(0, 2))):
             yield street.dice.randint(0, 1) + 1
             _try(partial(do, waiting_list.cancel_loan_request, loan=loan))
+
         if street.chance(0.3):
-            _try(partial(do, reservations.decline_reservation, loan=rows[-1], answer="要检修"))
+            _try(partial(do, reservations.decline_reservation, loan=loans[-1], answer="要检修"))
+
         yield 3
+
     if copy.item.facility and street.chance(0.5):
         do(facilities.close_facility, SYSTEM, facility=copy.item.facility)
 
@@ -196,25 +226,30 @@ def room_closes(street: Street) -> Story:
 
 
 def gone_by_mistake(street: Street) -> Story:
-    """She gets her places back, or hears why not."""
+    """A resident is recorded as gone by mistake; she gets her places back, or is told why not."""
     (person,) = street.some_people(1, busy=True)
-    rows = SignUp.objects.filter(person=person, activity__occasions__starts_at__gt=street.at(8, 0), state="in")
-    had = list(rows.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True))
+    placed_sign_ups = SignUp.objects.filter(
+        person=person, activity__occasions__starts_at__gt=street.at(8, 0), state="in"
+    )
+    sign_up_ids = list(
+        placed_sign_ups.filter(activity__occasions__cancelled=False).distinct().values_list("pk", flat=True)
+    )
     street.do(moves.record_departure, person=person, died=street.chance(0.5))
     yield street.dice.randint(1, 5)
     street.do(moves.undo_departure, person=person)
-    for row in SignUp.objects.filter(pk__in=had, activity__thread__state="planned").exclude(state="in"):
-        street.owed_apologies.append((person, row.activity.title))
+    for sign_up in SignUp.objects.filter(pk__in=sign_up_ids, activity__thread__state="planned").exclude(state="in"):
+        street.owed_apologies.append((person, sign_up.activity.title))
 
 
 def second_record(street: Street) -> Story:
-    """She is signed up under a second record, which is found and merged some days later."""
+    """A resident is signed up under a second record, which is found and merged some days later."""
     (person,) = street.some_people(1, busy=True)
     double = street.add_double(person)
     # Only after signing up has closed: no seed steers a draw.
-    closed = Activity.objects.filter(kind="course", thread__state="planned").exclude(stage="open")
-    for one in closed.order_by("-pk")[:2]:
-        with suppress(StuckError), street.shown_to(double, one.title):
-            street.do(sign_ups.sign_up_party, number=one.number, party=[double], namesake=True)
+    closed_courses = Activity.objects.filter(kind="course", thread__state="planned").exclude(stage="open")
+    for course in closed_courses.order_by("-pk")[:2]:
+        with suppress(StuckError), street.shown_to(double, course.title):
+            street.do(sign_ups.sign_up_party, number=course.number, party=[double], namesake=True)
+
     yield street.dice.randint(1, 6)
     street.do(merging.merge_people, keep=Person.objects.get(pk=person.pk), other=double)

@@ -42,27 +42,38 @@ class Street:
     def __init__(self, seed: int) -> None:
         self.dice = random.Random(seed)  # noqa: S311 - a die
         self.now = world.NOON
-        self.world = made = world.build()
-        made.yx.kind = "village"
-        made.yx.save()
+        self.world = base = world.build()
+        base.yx.kind = "village"
+        base.yx.save()
+
         names = [
             f"{family}{given}华"
             for family in "赵钱孙周吴郑冯陈蒋沈"
             for given in "春夏秋冬梅兰竹菊金玉文武国家永福秀美德明"
         ]
         for index, name in enumerate(names[Person.objects.count() :]):
-            town.person(made, name, community="YX" if index < VILLAGERS else "GH")
-        self.units = [made.property, made.water, *(self._group("unit", made.street, n) for n in range(UNITS - 2))]
+            town.person(base, name, community="YX" if index < VILLAGERS else "GH")
+
+        self.units = [
+            base.property,
+            base.water,
+            *(self._group("unit", base.street, index) for index in range(UNITS - 2)),
+        ]
         self.unit_logins = {unit.pk: self._login(unit.key, "", group=unit) for unit in self.units}
-        for place in (made.gh, made.yx):
+        for place in (base.gh, base.yx):
             for kind in ("branch", "supervisors"):
                 self._group(kind, place)
             for kind, person in zip(("committee", *["supervisors"] * 3), self.residents(place), strict=False):
                 groups.add_group_member(group=self.body(kind, place), person=person, by=SYSTEM, now=self.now)
+
         self.staff = [
-            self._login("resident-secretary", "secretary", person=self.residents(made.gh)[0]),
-            *(self._login(f"staff-{n}", role) for n, role in enumerate(("secretary", "worker", "worker", "office"))),
+            self._login("resident-secretary", "secretary", person=self.residents(base.gh)[0]),
+            *(
+                self._login(f"staff-{index}", role)
+                for index, role in enumerate(("secretary", "worker", "worker", "office"))
+            ),
         ]
+
         self.done: Counter[str] = Counter()
         self.stuck: Counter[str] = Counter()
         self._turns: Counter[str] = Counter()
@@ -72,9 +83,9 @@ class Street:
         key = f"{place.code}:{kind}{n}"
         return groups.create_group(key=key, kind=kind, name=key, place=place, by=SYSTEM, now=self.now)
 
-    def _login(self, name: str, role: str, **more: Any) -> Viewer:
+    def _login(self, name: str, role: str, **fields: Any) -> Viewer:
         kind = Login.Kind.STAFF if role else Login.Kind.UNIT
-        login = Login.objects.create(username=name, display_name=name, kind=kind, created_at=self.now, **more)
+        login = Login.objects.create(username=name, display_name=name, kind=kind, created_at=self.now, **fields)
         if role:
             grant_role(login, role=role, place=self.world.street, by=SYSTEM, now=self.now)
         return build_login_viewer(login, today=self.day())
@@ -92,7 +103,7 @@ class Street:
         return self.dice.random() < odds
 
     def every(self, times: int, what: str) -> bool:
-        """For what is too rare to be left to chance."""
+        """Return true on every `times`-th call for `what`: for events too rare to be left to chance."""
         self._turns[what] += 1
         return self._turns[what] % times == 0
 
@@ -109,6 +120,7 @@ class Street:
             else:
                 self.done[name] += 1
                 return result
+
         raise StuckError(name, *dict.fromkeys(reasons))
 
     def begin(self, story: Story, later: int = 0, *, forgets: float = 0.06) -> None:
@@ -120,8 +132,8 @@ class Street:
         for story, forgets in self._calendar[self.day()]:
             try:
                 pause = next(story, None)
-            except StuckError as why:
-                self.stuck[" ".join(why.args)] += 1
+            except StuckError as error:
+                self.stuck[" ".join(error.args)] += 1
                 continue
             if pause is not None and not self.chance(forgets):
                 self.begin(story, pause, forgets=forgets)
@@ -130,8 +142,10 @@ class Street:
         """The stories of the day, the calls of the evening, and the night's tick."""
         morning = self.now
         self.tell_stories()
+
         calls = Notification.objects.filter(done_at=None, way__in=["call", "visit"], person__left_on=None)
         if numbers := list(calls.values_list("number", flat=True)):
             self.do(notifications.record_contact_attempt, numbers=numbers, reached=self.chance(0.7))
+
         self.now = morning + timedelta(days=1)
         run_minute_tick(self.now - timedelta(minutes=1))

@@ -37,70 +37,82 @@ def _plain(reference: object) -> str:
 
 def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
     """`tasks`: the keys of everything that stands, with a day, on anybody's list."""
-    listed = set(map(_plain, tasks))
+    listed_keys = set(map(_plain, tasks))
     today = now.date()
-    paired = rows("care.Pair", ~Q(state="ended")).values("person")
+    paired_people = rows("care.Pair", ~Q(state="ended")).values("person")
     overdue = (
         ("voice.Commitment", Q(delivered_at=None, dropped_at=None, due_on__lte=today), "matter__thread__number"),
         ("timebank.Help", Q(state="planned", planned_until__lt=now), "uuid"),
         ("care.Visit", Q(state__in=["planned", "begun"], ends_at__lt=now - timedelta(days=2)), "uuid"),
         (
             "care.Assessment",
-            Q(ended_at=None, person__left_on=None, expires_on__gte=today) & ~Q(person__in=paired),
+            Q(ended_at=None, person__left_on=None, expires_on__gte=today) & ~Q(person__in=paired_people),
             "uuid",
         ),
     )
     for model, condition, column in (*OPEN, *overdue):
         for key in rows(model, condition).values_list(column, flat=True):
-            if _plain(key) not in listed:
+            if _plain(key) not in listed_keys:
                 yield f"{model} {key} is on nobody's list"
+
     yield from _without_next_step()
 
 
 def _without_next_step() -> Iterator[str]:
     for matter in rows("voice.Matter", LIVE, due_at=None, window_ends=None):
         yield f"matter {matter.pk} has no day"
+
     for duty in rows("deliberation.Duty", ~Q(number=""), resolution__state="in_force"):
         if not rows("voice.Commitment", matter__thread__number=duty.number, owner=duty.owner_id).exists():
             yield f"duty {duty.pk} became no promise"
+
     for item in rows("meetings.AgendaItem", postponed=True):
         if not rows("meetings.AgendaItem", title=item.title, meeting__state="wanted", pk__gt=item.pk).exists():
             yield f"item {item.pk} did not come back"
+
     for visit in rows("care.Visit", Q(state="denied") | ~Q(outcome__in=["", "well"])):
         if not rows("care.FollowUp", visit=visit, owner__isnull=False).exists():
             yield f"nobody follows visit {visit.pk} up"
+
     for pair in rows("care.Pair", state="active", next_due=None):
         yield f"pair {pair.pk} has no next day"
 
 
 def _news() -> Iterator[tuple[str, datetime | None, list[int]]]:
-    """What happened, when, and whom it concerns."""
+    """Yield each event as its kind, its time and the ids of the people whom it concerns."""
     speakers = dict(rows("voice.VoiceLink").values_list("matter__thread__number", "voice__speaker"))
-    for row in rows("voice.Commitment").select_related("matter__thread"):
-        yield "promise", row.promised_at, [speakers[row.matter.thread.number]]
-        yield "delivery", row.delivered_at, [speakers[row.matter.thread.number]]
+    for commitment in rows("voice.Commitment").select_related("matter__thread"):
+        yield "promise", commitment.promised_at, [speakers[commitment.matter.thread.number]]
+        yield "delivery", commitment.delivered_at, [speakers[commitment.matter.thread.number]]
+
     for meeting in rows("meetings.Meeting", starts_at__isnull=False):
-        listed = list(meeting.roll.values_list("person", flat=True))
-        spoke = [speakers[item.about] for item in rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)]
+        roll = list(meeting.roll.values_list("person", flat=True))
+        reporters = [speakers[item.about] for item in rows("meetings.AgendaItem", ~Q(about=""), meeting=meeting)]
         entries = rows("records.Entry", thread=meeting.thread_id).order_by("seq")
         for index, call in enumerate(entries.filter(verb__in=["called", "cancelled"])):
-            yield call.verb, call.at, spoke + (listed if index else [])
+            yield call.verb, call.at, reporters + (roll if index else [])
+
         for entry in entries.filter(verb="enlisted").reverse()[:1]:
             yield (
                 "invitation",
                 entry.at,
                 list(
-                    meeting.roll.exclude(Q(capacity="committee") | Q(person__in=spoke)).values_list("person", flat=True)
+                    meeting.roll.exclude(Q(capacity="committee") | Q(person__in=reporters)).values_list(
+                        "person", flat=True
+                    )
                 ),
             )
+
         for entry in entries.filter(verb="disposed")[:1]:
-            yield "decision", entry.at, spoke + listed
-        for row in rows("deliberation.Resolution", meeting=meeting):
-            yield "posting", row.posted_at, spoke + listed
-            yield "in force", row.in_force_at, spoke + listed
-            for duty in row.duties.all():
-                yield "due day", duty.reminded_at, spoke + listed
-    for what, model, moment, people, condition in (
+            yield "decision", entry.at, reporters + roll
+
+        for commitment in rows("deliberation.Resolution", meeting=meeting):
+            yield "posting", commitment.posted_at, reporters + roll
+            yield "in force", commitment.in_force_at, reporters + roll
+            for duty in commitment.duties.all():
+                yield "due day", duty.reminded_at, reporters + roll
+
+    for kind, model, time_column, person_columns, condition in (
         ("answer", "deliberation.Opinion", "answered_at", ["seat__person"], Q()),
         ("objection", "deliberation.ResolutionObjection", "answered_at", ["person"], Q()),
         ("pair", "care.Pair", "began_at", ["person", "helper__person"], Q()),
@@ -110,12 +122,12 @@ def _news() -> Iterator[tuple[str, datetime | None, list[int]]]:
         ("favour", "timebank.Help", "planned_at", ["served", "helper"], Q(requested=True)),
         ("application", "timebank.Application", "decided_at", ["person"], Q()),
     ):
-        for at, *who in rows(model, condition).values_list(moment, *people):
-            yield what, at, who
+        for at, *person_ids in rows(model, condition).values_list(time_column, *person_columns):
+            yield kind, at, person_ids
 
 
 def kinds_of_news() -> set[str]:
-    return {what for what, at, people in _news() if at and people}
+    return {kind for kind, at, people in _news() if at and people}
 
 
 def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
@@ -129,7 +141,7 @@ def untold(absent: set[tuple[int, Any]]) -> Iterator[str]:
 
 
 def on_both_sides() -> Iterator[str]:
-    """A login and the resident it belongs to are one person."""
+    """Yield each check that was made by a party to it. A login and the resident it belongs to are one person."""
     same = {_plain(a): _plain(b) for a, b in rows("access.Login", ~Q(person=None)).values_list("uuid", "person__uuid")}
     for what, second, first in _guards():
         checker, *others = (same.get(_plain(one), _plain(one)) for one in (second, *first))
@@ -145,10 +157,11 @@ def _guards() -> Iterator[tuple[str, str, Iterable[object]]]:
         ("timebank.Application", ("decided_by", "entered_by", "person__uuid")),
         ("press.Review", ("by", "article__made_by")),
     ):
-        vouched = ~Q(state="denied") if model == "care.Visit" else Q()  # anybody may write down that she said no
-        for second, *first in rows(model, vouched).values_list(*columns):
-            yield f"{model}.{columns[0]}", second, first
-    for verb, earlier in (("judged", ["accepted", "delivered"]), ("date_agreed", ["date_proposed"])):
+        condition = ~Q(state="denied") if model == "care.Visit" else Q()  # anybody may write down that she said no
+        for checker, *parties in rows(model, condition).values_list(*columns):
+            yield f"{model}.{columns[0]}", checker, parties
+
+    for verb, earlier_verbs in (("judged", ["accepted", "delivered"]), ("date_agreed", ["date_proposed"])):
         for entry in rows("records.Entry", verb=verb):
-            before = rows("records.Entry", thread=entry.thread_id, verb__in=earlier)
-            yield verb, entry.actor, before.values_list("actor", flat=True)
+            earlier_entries = rows("records.Entry", thread=entry.thread_id, verb__in=earlier_verbs)
+            yield verb, entry.actor, earlier_entries.values_list("actor", flat=True)

@@ -25,7 +25,7 @@ def _gateways(settings: Any) -> None:
 def live(seed: int, days: int) -> ListeningStreet:
     street = ListeningStreet(seed)
     book = street.add_thing(kind="book")
-    for first, every, story in (
+    for first_day, interval, story in (
         (0, 9, lambda: plan_change_stories.activity(street, "course")),
         (2, 14, lambda: plan_change_stories.activity(street, "festival")),
         (1, 7, lambda: plan_change_stories.meeting(street)),
@@ -35,13 +35,17 @@ def live(seed: int, days: int) -> ListeningStreet:
         (6, 5, lambda: plan_change_stories.gone_by_mistake(street)),
         (9, 10, lambda: plan_change_stories.second_record(street)),
     ):
-        for day in range(first, days, every):
+        for day in range(first_day, days, interval):
             street.begin(story(), day, forgets=0)
+
     for _day in range(days):
         street.live_a_day()
+
     if street.faults:
         pytest.fail("\n".join(street.faults[:12]), pytrace=False)
+
     assert list(checks.run_integrity_checks()) == []
+
     return street
 
 
@@ -57,9 +61,9 @@ def test_everybody_last_heard_the_truth_and_nobody_lost_a_turn_untold() -> None:
     assert [name for name in ("moves.undo_departure", "merging.merge_people") if street.done[name] < 3] == []
 
     # The reader does find a change that nobody was told of.
-    known = list(street.find_faults())
+    faults_before = list(street.find_faults())
     rows("culture.Occasion").update(ends_at=F("ends_at") + timedelta(minutes=5))
-    assert len(list(street.find_faults())) > len(known)
+    assert len(list(street.find_faults())) > len(faults_before)
 
 
 @pytest.mark.soak

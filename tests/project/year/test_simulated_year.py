@@ -36,10 +36,11 @@ def plan(street: Street, days: int) -> None:
     care_stories.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
         street.begin(matter_stories.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
+
     services = cycle(Service.values)
     kinds = cycle(["story", "notice", "letter"])
     partings = cycle(["enough", "dies", "mistake", "moves"])
-    for first, every, story in (
+    for first_day, interval, story in (
         (0, 30, lambda: care_stories.match(street)),
         (1, 12, lambda: matter_stories.matter(street)),
         (2, 40, lambda: matter_stories.meeting(street, COUNCIL, fickle=True)),
@@ -51,7 +52,7 @@ def plan(street: Street, days: int) -> None:
         (90, 60, lambda: care_stories.redemption(street)),
         (100, 180, lambda: matter_stories.issue(street, street.world.gh)),
     ):
-        for day in range(first, days, every):
+        for day in range(first_day, days, interval):
             street.begin(story(), day)
 
 
@@ -65,8 +66,8 @@ def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
     plan(street, days)
     for day in range(1, days + 1):
         street.live_a_day()
-        gone = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
-        absent |= {(person, street.day(shift)) for person in gone for shift in (-1, 0)}
+        departed_ids = rows("people.Person", left_on__isnull=False).values_list("pk", flat=True)
+        absent |= {(person, street.day(shift)) for person in departed_ids for shift in (-1, 0)}
         if day % 90 == 0:
             faults = [
                 *table_auditor.without_owner(tasks(street), street.now),
@@ -75,6 +76,7 @@ def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
             ]
             assert faults == [], street.day()
             assert list(checks.run_integrity_checks()) == [], street.day()
+
     return street, absent
 
 
@@ -82,8 +84,10 @@ def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
 def test_nobody_is_left_alone_between_two_steps() -> None:
     street, absent = live(20, days=180)
 
-    held = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
-    assert {code.partition("@")[0] for code in held} == {one.code for one in PROCEDURES}, street.stuck
+    held_procedures = rows("meetings.Meeting", state="confirmed").values_list("procedure", flat=True)
+    assert {code.partition("@")[0] for code in held_procedures} == {procedure.code for procedure in PROCEDURES}, (
+        street.stuck
+    )
     assert set(rows("care.Visit").values_list("outcome", flat=True)) >= {"well", "thing", "worse", "danger", "nobody"}
     assert set(rows("timebank.Help").values_list("service", flat=True)) == set(Service.values)
     assert len(table_auditor.kinds_of_news()) == 17, table_auditor.kinds_of_news()

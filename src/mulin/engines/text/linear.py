@@ -80,18 +80,20 @@ class TextFeatures:
         -------
         ndarray of float64, shape (chosen, length of the text)
         """
-        felt = np.zeros((len(chosen), length))
+        influence = np.zeros((len(chosen), length))
         if not len(self.held):
-            return felt
-        favour = self.weights[:, list(chosen)] - self.weights.mean(axis=1, keepdims=True)
-        each = ((self.parts / self.counts)[:, None] * favour).T
+            return influence
+
+        class_advantage = self.weights[:, list(chosen)] - self.weights.mean(axis=1, keepdims=True)
+        per_occurrence = ((self.parts / self.counts)[:, None] * class_advantage).T
         for columns in self.columns:
-            n = length - len(columns) + 1
-            at = np.searchsorted(self.held, columns.clip(min=self.held[0]))
-            known = np.where(columns >= 0, each[:, at], 0) / n
-            for offset in range(n):
-                felt[:, offset : offset + len(columns)] += known
-        return felt
+            ngram_size = length - len(columns) + 1
+            feature_indices = np.searchsorted(self.held, columns.clip(min=self.held[0]))
+            per_character = np.where(columns >= 0, per_occurrence[:, feature_indices], 0) / ngram_size
+            for offset in range(ngram_size):
+                influence[:, offset : offset + len(columns)] += per_character
+
+        return influence
 
 
 @dataclass(frozen=True)
@@ -126,8 +128,8 @@ class NgramClassifier:
         settings: ClassifierSettings,
     ) -> NgramClassifier:
         """Train a classifier on normalised texts, each with its class and its weight (1 is a full example)."""
-        least = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
-        vocabulary = Vocabulary.learn(texts, settings.sizes, least)
+        min_texts = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
+        vocabulary = Vocabulary.learn(texts, settings.sizes, min_texts)
         counts = vocabulary.build_count_matrix(texts)
         scale = compute_smoothed_idf(counts) * np.sqrt(_compute_ngram_log_odds_spread(counts, classes, count))
         weights = svm.fit_linear_svm(
@@ -146,35 +148,41 @@ class NgramClassifier:
 
     def extract_features(self, text: str) -> TextFeatures:
         """Return one normalised text's n-gram features; faster than building a matrix of one row."""
-        columns = [self.vocabulary.get_column_indices(extract_ngrams([text], [n])[0]) for n in self.vocabulary.sizes]
-        everywhere = np.concatenate(columns)
-        held, counts = np.unique(everywhere[everywhere >= 0], return_counts=True)
-        part = (1 + np.log(counts)) * self.scale[held].astype(np.float64)
-        length = float(np.sqrt((part * part).sum())) or 1.0
-        vector = (part * (self.reach / length)).astype(np.float64)
-        return TextFeatures(tuple(columns), held, counts, vector, self.weights[held], self.weights[-1])
+        columns = [
+            self.vocabulary.get_column_indices(extract_ngrams([text], [size])[0]) for size in self.vocabulary.sizes
+        ]
+        all_columns = np.concatenate(columns)
+        known_columns, counts = np.unique(all_columns[all_columns >= 0], return_counts=True)
+
+        raw_vector = (1 + np.log(counts)) * self.scale[known_columns].astype(np.float64)
+        length = float(np.sqrt((raw_vector * raw_vector).sum())) or 1.0
+        vector = (raw_vector * (self.reach / length)).astype(np.float64)
+        return TextFeatures(
+            tuple(columns), known_columns, counts, vector, self.weights[known_columns], self.weights[-1]
+        )
 
     def to_bytes(self) -> bytes:
         """Serialise the classifier, with 8 bytes per n-gram and 2 per weight."""
-        out = io.BytesIO()
+        buffer = io.BytesIO()
         np.savez_compressed(
-            out,
+            buffer,
             sizes=np.array(self.vocabulary.sizes, "<i8"),
             grams=self.vocabulary.grams.astype("<i8"),
             scale=self.scale.astype("<f2"),
             weights=self.weights.astype("<f2"),
             reach=np.array(self.reach, "<f8"),
         )
-        return out.getvalue()
+        return buffer.getvalue()
 
     @classmethod
     def from_bytes(cls, data: bytes) -> NgramClassifier:
         """Load a serialised classifier, refusing any pickled objects in it."""
-        with np.load(io.BytesIO(data), allow_pickle=False) as held:
-            vocabulary = Vocabulary(tuple(held["sizes"].tolist()), held["grams"].astype(np.int64))
-            scale = held["scale"].astype(np.float32)
-            weights = held["weights"].astype(np.float32)
-            reach = float(held["reach"])
+        with np.load(io.BytesIO(data), allow_pickle=False) as arrays:
+            vocabulary = Vocabulary(tuple(arrays["sizes"].tolist()), arrays["grams"].astype(np.int64))
+            scale = arrays["scale"].astype(np.float32)
+            weights = arrays["weights"].astype(np.float32)
+            reach = float(arrays["reach"])
+
         if scale.shape != (vocabulary.width,) or weights.ndim != 2 or len(weights) != vocabulary.width + 1:
             raise ValueError("the parts of the model do not fit together")
         return cls(vocabulary, scale, weights, reach)
@@ -191,11 +199,12 @@ def _compute_ngram_log_odds_spread(
     """Return the standard deviation over the classes of each n-gram's add-one smoothed log-odds."""
     rows = np.repeat(classes, np.diff(counts.indptr))
     cells = np.bincount(rows * counts.shape[1] + counts.indices, minlength=count * counts.shape[1])
-    with_gram = cells.reshape(count, counts.shape[1]).astype(np.float64)
-    others = with_gram.sum(axis=0) - with_gram + 1
-    with_gram += 1
-    odds = np.log(with_gram / with_gram.sum(axis=1, keepdims=True))
-    odds -= np.log(others / others.sum(axis=1, keepdims=True))
+    in_class = cells.reshape(count, counts.shape[1]).astype(np.float64)
+
+    in_other_classes = in_class.sum(axis=0) - in_class + 1
+    in_class += 1
+    odds = np.log(in_class / in_class.sum(axis=1, keepdims=True))
+    odds -= np.log(in_other_classes / in_other_classes.sum(axis=1, keepdims=True))
     spread: npt.NDArray[np.float64] = odds.std(axis=0)
     return spread if count > 1 else np.ones(counts.shape[1])
 

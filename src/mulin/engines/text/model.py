@@ -84,20 +84,20 @@ class Model:
 
         """
         values = np.zeros((len(titles), len(self.labels)), np.float32)
-        nothing = np.array([not title and not detail for title, detail in zip(titles, details, strict=True)], bool)
+        is_empty = np.array([not title and not detail for title, detail in zip(titles, details, strict=True)], bool)
         for view, texts in ((self.title, titles), (self.detail, details)):
-            there = np.flatnonzero(np.array([bool(text) for text in texts], bool) | nothing)
-            values[there] += view.values([texts[at] for at in there.tolist()])
+            rows = np.flatnonzero(np.array([bool(text) for text in texts], bool) | is_empty)
+            values[rows] += view.values([texts[row] for row in rows.tolist()])
         return values
 
     def to_bytes(self) -> bytes:
         """Serialise the categoriser deterministically, without any executable code."""
-        about = {
+        metadata = {
             "labels": self.labels,
             "examples": self.examples,
             "qualities": {kind: asdict(quality) for kind, quality in sorted(self.qualities.items())},
         }
-        parts = (json.dumps(about, ensure_ascii=True).encode(), self.title.to_bytes(), self.detail.to_bytes())
+        parts = (json.dumps(metadata, ensure_ascii=True).encode(), self.title.to_bytes(), self.detail.to_bytes())
         body = b"".join(parts)
         return _HEAD.pack(_MAGIC, _VERSION, *map(len, parts), hashlib.sha256(body).digest()) + body
 
@@ -113,6 +113,7 @@ class Model:
         """
         if len(data) < _HEAD.size:
             raise ModelError("too short for a model")
+
         magic, version, *lengths, digest = _HEAD.unpack_from(data)
         body = data[_HEAD.size :]
         if magic != _MAGIC:
@@ -121,14 +122,15 @@ class Model:
             raise ModelError(f"version {version} of the model, this program reads {_VERSION}")
         if sum(lengths) != len(body) or hashlib.sha256(body).digest() != digest:
             raise ModelError("the model is damaged")
-        about = json.loads(body[: lengths[0]])
+
+        metadata = json.loads(body[: lengths[0]])
         title = NgramClassifier.from_bytes(body[lengths[0] : lengths[0] + lengths[1]])
         detail = NgramClassifier.from_bytes(body[lengths[0] + lengths[1] :])
         qualities = {
             kind: Quality(**{**quality, "table": tuple(map(tuple, quality["table"]))})
-            for kind, quality in about["qualities"].items()
+            for kind, quality in metadata["qualities"].items()
         }
-        return cls(tuple(about["labels"]), title, detail, about["examples"], qualities)
+        return cls(tuple(metadata["labels"]), title, detail, metadata["examples"], qualities)
 
 
 def train(
@@ -158,24 +160,29 @@ def train(
     '路灯'
 
     """
-    known = [
+    messages = [
         (
-            e.label,
-            normalize_without_spaces(e.title[:MAX_MESSAGE_LENGTH]),
-            normalize_without_spaces(e.detail[:MAX_MESSAGE_LENGTH]),
+            example.label,
+            normalize_without_spaces(example.title[:MAX_MESSAGE_LENGTH]),
+            normalize_without_spaces(example.detail[:MAX_MESSAGE_LENGTH]),
         )
-        for e in examples
+        for example in examples
     ]
-    taught = [(label, normalize_without_spaces(word)) for label, of_label in (words or {}).items() for word in of_label]
-    labels = tuple(sorted({label for label, *_ in known} | {label for label, _ in taught}))
+    keywords = [
+        (label, normalize_without_spaces(word)) for label, label_words in (words or {}).items() for word in label_words
+    ]
+    labels = tuple(sorted({label for label, *_ in messages} | {label for label, _ in keywords}))
     if not labels:
         raise ValueError("no category to learn")
-    place = {label: at for at, label in enumerate(labels)}
-    classes = np.array([place[label] for label, *_ in known], np.int64)
-    titles = [title for _, title, _ in known]
-    details = [detail for *_, detail in known]
-    lesson = TrainingSet(titles, details, classes, [(place[label], word) for label, word in taught], len(labels))
-    everything = np.ones(len(known), bool)
-    title_view, detail_view = lesson.train_classifiers(everything)
-    qualities = lesson.cross_validate() if measure and len(known) >= MIN_EXAMPLES_TO_MEASURE else {}
-    return Model(labels, title_view, detail_view, len(known), qualities)
+
+    class_by_label = {label: index for index, label in enumerate(labels)}
+    classes = np.array([class_by_label[label] for label, *_ in messages], np.int64)
+    titles = [title for _, title, _ in messages]
+    details = [detail for *_, detail in messages]
+    training_set = TrainingSet(
+        titles, details, classes, [(class_by_label[label], word) for label, word in keywords], len(labels)
+    )
+    all_rows = np.ones(len(messages), bool)
+    title_view, detail_view = training_set.train_classifiers(all_rows)
+    qualities = training_set.cross_validate() if measure and len(messages) >= MIN_EXAMPLES_TO_MEASURE else {}
+    return Model(labels, title_view, detail_view, len(messages), qualities)

@@ -39,8 +39,8 @@ def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: fl
     [[0.0, 0.800000011920929, 0.0], [0.800000011920929, 0.0, 0.6000000238418579], [0.0, 0.6000000238418579, 0.0]]
 
     """
-    narrow = _drop_unused_matrix_columns(vectors)
-    rows, columns, values = _find_nearest_rows_by_cosine(narrow, most, least)
+    compact_vectors = _drop_unused_matrix_columns(vectors)
+    rows, columns, values = _find_nearest_rows_by_cosine(compact_vectors, most, least)
     shape = (vectors.shape[0], vectors.shape[0])
     directed = scipy.sparse.csr_matrix((values.clip(max=1), (rows, columns)), shape, dtype=np.float32)
     return directed.maximum(directed.T).tocsr()
@@ -61,23 +61,27 @@ def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.spars
 
 def _find_nearest_rows_by_cosine(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> NeighbourArrays:
     """Return each row's nearest neighbours as arrays of row, column and cosine."""
-    across = narrow.T.tocsr()
+    transposed = narrow.T.tocsr()
     rows = [np.zeros(0, np.int64)]
     columns = [np.zeros(0, np.int64)]
     values = [np.zeros(0, np.float32)]
+
     for start in range(0, narrow.shape[0], _CHUNK):
-        products = (narrow[start : start + _CHUNK] @ across).tocoo()
-        near = (products.data >= least) & (products.row + start != products.col)
-        row = products.row[near]
-        column = products.col[near]
-        value = products.data[near]
+        products = (narrow[start : start + _CHUNK] @ transposed).tocoo()
+        is_candidate = (products.data >= least) & (products.row + start != products.col)
+        row = products.row[is_candidate]
+        column = products.col[is_candidate]
+        value = products.data[is_candidate]
+
         order = np.lexsort((column, -value, row))
         row = row[order].astype(np.int64)
         column = column[order].astype(np.int64)
         value = value[order]
-        first = np.searchsorted(row, np.arange(_CHUNK))
-        nearest = np.arange(len(row)) - first[row] < most
-        rows.append(row[nearest] + start)
-        columns.append(column[nearest])
-        values.append(value[nearest])
+
+        row_starts = np.searchsorted(row, np.arange(_CHUNK))
+        is_nearest = np.arange(len(row)) - row_starts[row] < most
+        rows.append(row[is_nearest] + start)
+        columns.append(column[is_nearest])
+        values.append(value[is_nearest])
+
     return np.concatenate(rows), np.concatenate(columns), np.concatenate(values)

@@ -51,19 +51,21 @@ def extract_ngrams(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, n
 
     """
     codes = np.frombuffer("".join(texts).encode("utf-32-le"), dtype="<u4").astype(np.int64)
-    owner = np.repeat(np.arange(len(texts)), [len(text) for text in texts])
+    text_indices = np.repeat(np.arange(len(texts)), [len(text) for text in texts])
     grams = []
     rows = []
-    for n in sizes:
-        count = max(len(codes) - n + 1, 0)
+    for size in sizes:
+        count = max(len(codes) - size + 1, 0)
         gram = np.zeros(count, dtype=np.int64)
-        for offset in range(n):
+        for offset in range(size):
             gram = gram << _BITS | codes[offset : offset + count]
-        whole = owner[:count] == owner[n - 1 : n - 1 + count]
-        grams.append(gram[whole])
-        rows.append(owner[:count][whole])
+        is_within_one_text = text_indices[:count] == text_indices[size - 1 : size - 1 + count]
+        grams.append(gram[is_within_one_text])
+        rows.append(text_indices[:count][is_within_one_text])
+
     if not grams:
         return np.zeros(0, np.int64), np.zeros(0, np.int64)
+
     return np.concatenate(grams), np.concatenate(rows)
 
 
@@ -84,9 +86,10 @@ def _count_ngrams(
     order = np.lexsort((grams, rows))
     grams = grams[order]
     rows = rows[order]
-    first = np.ones(len(grams), dtype=bool)
-    first[1:] = (grams[1:] != grams[:-1]) | (rows[1:] != rows[:-1])
-    starts = np.flatnonzero(first)
+
+    is_first = np.ones(len(grams), dtype=bool)
+    is_first[1:] = (grams[1:] != grams[:-1]) | (rows[1:] != rows[:-1])
+    starts = np.flatnonzero(is_first)
     return grams[starts], rows[starts], np.diff(np.append(starts, len(grams)))
 
 
@@ -121,8 +124,8 @@ class Vocabulary:
         """Return each n-gram's column in the vocabulary, or -1 if it is unknown."""
         if not self.width:
             return np.full(len(grams), -1, dtype=np.int64)
-        at = np.minimum(np.searchsorted(self.grams, grams), self.width - 1)
-        return np.where(self.grams[at] == grams, at, -1)
+        positions = np.minimum(np.searchsorted(self.grams, grams), self.width - 1)
+        return np.where(self.grams[positions] == grams, positions, -1)
 
     def build_count_matrix(self, texts: Sequence[str]) -> scipy.sparse.csr_matrix:
         """Return a sparse matrix of each text's damped counts, 1 + ln(count), of the known n-grams.
@@ -145,11 +148,12 @@ class Vocabulary:
         """
         grams, rows, counts = _count_ngrams(texts, self.sizes)
         columns = self.get_column_indices(grams)
-        known = columns >= 0
+        is_known = columns >= 0
+
         starts = np.zeros(len(texts) + 1, dtype=np.int64)
-        np.cumsum(np.bincount(rows[known], minlength=len(texts)), out=starts[1:])
-        damped = (1 + np.log(counts[known])).astype(np.float32)
-        return scipy.sparse.csr_matrix((damped, columns[known], starts), shape=(len(texts), self.width))
+        np.cumsum(np.bincount(rows[is_known], minlength=len(texts)), out=starts[1:])
+        damped = (1 + np.log(counts[is_known])).astype(np.float32)
+        return scipy.sparse.csr_matrix((damped, columns[is_known], starts), shape=(len(texts), self.width))
 
 
 def weight_and_normalize_rows(matrix: scipy.sparse.csr_matrix, columns: Floats) -> scipy.sparse.csr_matrix:
@@ -165,5 +169,5 @@ def weight_and_normalize_rows(matrix: scipy.sparse.csr_matrix, columns: Floats) 
 def compute_smoothed_idf(matrix: scipy.sparse.csr_matrix) -> Floats:
     """Return each column's inverse document frequency: ln((1 + texts) / (1 + texts with the n-gram)) + 1."""
     frequency = np.bincount(matrix.indices, minlength=matrix.shape[1])
-    smooth: Floats = (np.log((1 + matrix.shape[0]) / (1 + frequency)) + 1).astype(np.float32)
-    return smooth
+    idf: Floats = (np.log((1 + matrix.shape[0]) / (1 + frequency)) + 1).astype(np.float32)
+    return idf

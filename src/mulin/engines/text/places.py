@@ -38,18 +38,22 @@ class Gazetteer:
     """
 
     def __init__(self, names: Mapping[str, Iterable[str]]) -> None:
-        found: dict[str, dict[str, None]] = {}
-        for place, own in names.items():
-            for name in own:
+        places_by_name: dict[str, dict[str, None]] = {}
+        for place, place_names in names.items():
+            for name in place_names:
                 folded = "".join(map(_normalize_char_width_and_case, name.strip()))
                 if not folded:
                     raise ValueError(f"an empty name for {place}")
-                found.setdefault(folded, {})[place] = None
-        self._places = {name: tuple(places) for name, places in found.items()}
+                places_by_name.setdefault(folded, {})[place] = None
+
+        self._places = {name: tuple(places) for name, places in places_by_name.items()}
         lengths: dict[str, set[int]] = {}
         for name in self._places:
             lengths.setdefault(name[0], set()).add(len(name))
-        self._lengths = {first: sorted(known, reverse=True) for first, known in lengths.items()}
+
+        self._lengths = {
+            first_character: sorted(name_lengths, reverse=True) for first_character, name_lengths in lengths.items()
+        }
 
     def longest(self, text: str, start: int) -> tuple[int, tuple[str, ...]] | None:
         """Return the end and matching places of the longest place name at `start` of a case-normalised text."""
@@ -81,23 +85,25 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
         In reading order; positions in the text as it was written.
 
     """
-    folded: list[str] = []
-    origin: list[int] = []
-    for at, character in enumerate(text):
+    folded_characters: list[str] = []
+    original_positions: list[int] = []
+    for position, character in enumerate(text):
         letters = _normalize_char_width_and_case(character)
-        folded.append(letters)
-        origin.extend([at] * len(letters))
-    plain = "".join(folded)
+        folded_characters.append(letters)
+        original_positions.extend([position] * len(letters))
+
+    folded_text = "".join(folded_characters)
     spans = []
-    at = 0
-    while at < len(plain):
-        match = gazetteer.longest(plain, at)
+    position = 0
+    while position < len(folded_text):
+        match = gazetteer.longest(folded_text, position)
         if match is None:
-            at += 1
+            position += 1
             continue
-        end, meant = match
-        spans.append(Span(origin[at], origin[end - 1] + 1, meant))
-        at = end
+        end, matched_places = match
+        spans.append(Span(original_positions[position], original_positions[end - 1] + 1, matched_places))
+        position = end
+
     return spans
 
 

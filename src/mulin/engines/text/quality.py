@@ -48,35 +48,37 @@ class Quality:
 def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
     """Measure a categoriser by comparing held-out decision values, shape (n, k), with the true classes."""
     order = np.argsort(-values, axis=1, kind="stable")
-    right = order[:, 0] == classes
+    is_right = order[:, 0] == classes
     ranked = np.sort(values, axis=1)
     lead = ranked[:, -1] - ranked[:, -2] if values.shape[1] > 1 else np.zeros(len(values), np.float32)
+
     by_lead = np.argsort(-lead, kind="stable")
-    kept = np.arange(1, len(lead) + 1)
-    correct = np.cumsum(right[by_lead])
-    good = np.flatnonzero(
-        (kept >= _MIN_CASES_ABOVE_MARGIN) & (_wilson_lower_bound(correct, kept) >= _REQUIRED_PRECISION)
+    case_counts = np.arange(1, len(lead) + 1)
+    correct_counts = np.cumsum(is_right[by_lead])
+    precise_cutoffs = np.flatnonzero(
+        (case_counts >= _MIN_CASES_ABOVE_MARGIN)
+        & (_wilson_lower_bound(correct_counts, case_counts) >= _REQUIRED_PRECISION)
     )
-    filed = int(good[-1]) + 1 if len(good) else 0
+    filed_count = int(precise_cutoffs[-1]) + 1 if len(precise_cutoffs) else 0
     return Quality(
         examples=len(classes),
         macro_f1=compute_macro_f1(classes, order[:, 0], values.shape[1]),
-        accuracy=float(right.mean()),
+        accuracy=float(is_right.mean()),
         top3=float((order[:, :3] == classes[:, None]).any(axis=1).mean()),
-        margin=float(lead[by_lead[filed - 1]]) if filed else math.inf,
-        filed=filed / len(classes),
-        filed_right=float(correct[filed - 1] / filed) if filed else 0.0,
+        margin=float(lead[by_lead[filed_count - 1]]) if filed_count else math.inf,
+        filed=filed_count / len(classes),
+        filed_right=float(correct_counts[filed_count - 1] / filed_count) if filed_count else 0.0,
         table=tuple(map(tuple, build_confusion_matrix(classes, order[:, 0], values.shape[1]).tolist())),
     )
 
 
-def _wilson_lower_bound(right: npt.NDArray[np.int64], of: npt.NDArray[np.int64]) -> npt.NDArray[np.float64]:
+def _wilson_lower_bound(successes: npt.NDArray[np.int64], trials: npt.NDArray[np.int64]) -> npt.NDArray[np.float64]:
     """Return the one-sided 95 % lower Wilson bound of a proportion."""
-    share = right / of
+    share = successes / trials
     z2 = _Z * _Z
-    middle = share + z2 / (2 * of)
-    spread = _Z * np.sqrt(share * (1 - share) / of + z2 / (4 * of * of))
-    bound: npt.NDArray[np.float64] = (middle - spread) / (1 + z2 / of)
+    middle = share + z2 / (2 * trials)
+    spread = _Z * np.sqrt(share * (1 - share) / trials + z2 / (4 * trials * trials))
+    bound: npt.NDArray[np.float64] = (middle - spread) / (1 + z2 / trials)
     return bound
 
 
@@ -90,8 +92,8 @@ def compute_macro_f1(truth: npt.NDArray[np.int64], said: npt.NDArray[np.int64], 
 
     """
     table = build_confusion_matrix(truth, said, count)
-    occur = table.sum(axis=0) + table.sum(axis=1)
-    scores = 2 * np.diagonal(table)[occur > 0] / occur[occur > 0]
+    occurrences = table.sum(axis=0) + table.sum(axis=1)
+    scores = 2 * np.diagonal(table)[occurrences > 0] / occurrences[occurrences > 0]
     return float(scores.mean()) if len(scores) else 0.0
 
 

@@ -64,32 +64,37 @@ def parse_search_question(text: str) -> list[Spellings]:
 
     """
     typed = normal(text)
-    parted = _PUNCTUATION.sub(" ", typed)
-    meant, asked = _QUESTION_WORDS.subn(" ", parted)
-    if asked:
-        meant = " ".join(_LEADING_VERB.sub("", word) for word in meant.split())
-    rest = next((one for one in (meant, parted) if one.strip()), typed)
+    without_punctuation = _PUNCTUATION.sub(" ", typed)
+    without_question_words, question_word_count = _QUESTION_WORDS.subn(" ", without_punctuation)
+    if question_word_count:
+        without_question_words = " ".join(_LEADING_VERB.sub("", word) for word in without_question_words.split())
+
+    search_text = next(
+        (candidate for candidate in (without_question_words, without_punctuation) if candidate.strip()), typed
+    )
     words: list[Spellings] = []
     end = 0
-    for found in _NUMBERED_WORD.finditer(rest):
-        words += [(word,) for word in rest[end : found.start()].split()]
-        words.append(_list_number_spellings(found[0], found["number"], found["what"]))
-        end = found.end()
-    words += [(word,) for word in rest[end:].split()]
+    for match in _NUMBERED_WORD.finditer(search_text):
+        words += [(word,) for word in search_text[end : match.start()].split()]
+        words.append(_list_number_spellings(match[0], match["number"], match["what"]))
+        end = match.end()
+
+    words += [(word,) for word in search_text[end:].split()]
     return list(dict.fromkeys(words))
 
 
-def _list_number_spellings(typed: str, number: str, what: str) -> Spellings:
+def _list_number_spellings(typed: str, number: str, unit: str) -> Spellings:
     if number.isascii():
         value = int(number)
     else:
         tens, ten, ones = number.replace("两", "二").rpartition("十")
         value = (_DIGITS.index(tens or "一") * 10 if ten else 0) + _DIGITS.index(ones or "零")
+
     tens_digit, ones_digit = divmod(value, 10)
     han = (_DIGITS[tens_digit] if tens_digit > 1 else "") + "十" * bool(tens_digit) + _DIGITS[ones_digit].strip("零")
-    names = _BUILDING if what in {*_BUILDING, "#楼", "棟"} else (what,)
-    ways = (f"{written}{name}" for name in names for written in (han, value, f"{value} "))
-    return tuple(dict.fromkeys((typed, *ways)))
+    names = _BUILDING if unit in {*_BUILDING, "#楼", "棟"} else (unit,)
+    spellings = (f"{numeral}{name}" for name in names for numeral in (han, value, f"{value} "))
+    return tuple(dict.fromkeys((typed, *spellings)))
 
 
 def build_numbered_word_regex(spellings: Spellings) -> str:

@@ -121,20 +121,20 @@ def _compare_places(message: _Places, item: _Places) -> float:
 
 def _weigh_terms(text: str) -> dict[str, float]:
     """Return a text's terms with their weights before rarity; numbers of buildings are compared apart."""
-    plain = _STOCK_PHRASE.sub(" ", _BUILDING.sub(" ", normal(text[:_MAX_CHARACTERS])))
+    stripped_text = _STOCK_PHRASE.sub(" ", _BUILDING.sub(" ", normal(text[:_MAX_CHARACTERS])))
     sizes = [(2, 1 / 2), (3, 1 / 3)]
     if len(text) <= _MAX_SHORT_TEXT:
         sizes.append((1, _SINGLE_CHARACTER_WEIGHT))
 
-    terms = dict.fromkeys(_LINE.findall(plain), 1.0)
-    for run in _RUN.findall(plain):
+    terms = dict.fromkeys(_LINE.findall(stripped_text), 1.0)
+    for run in _RUN.findall(stripped_text):
         if run.isascii():
             terms[run] = 1.0 if run.isalpha() and len(run) > 3 else _WEAK_WEIGHT
             continue
 
         weights = [1.0] * len(run)
-        for weak in _WEAK_WORD.finditer(run):
-            weights[weak.start() : weak.end()] = [_WEAK_WEIGHT] * len(weak[0])
+        for weak_word in _WEAK_WORD.finditer(run):
+            weights[weak_word.start() : weak_word.end()] = [_WEAK_WEIGHT] * len(weak_word[0])
 
         for size, factor in sizes:
             for start in range(len(run) - size + 1):
@@ -172,10 +172,10 @@ def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
     """
     pairs = {term for term in _weigh_terms(text) if len(term) == 2}
     spans: list[tuple[int, int]] = []
-    for at in range(min(len(other), _MAX_CHARACTERS) - 1):
-        if normal(other[at : at + 2]) in pairs:
-            start = spans.pop()[0] if spans and at < spans[-1][1] else at
-            spans.append((start, at + 2))
+    for position in range(min(len(other), _MAX_CHARACTERS) - 1):
+        if normal(other[position : position + 2]) in pairs:
+            start = spans.pop()[0] if spans and position < spans[-1][1] else position
+            spans.append((start, position + 2))
     return spans
 
 
@@ -275,13 +275,13 @@ class RepeatIndex:
             return []
 
         query_weight = float(terms.weights @ self._compute_rarity(terms.columns))
-        shared = self._sum_shared_weights(terms)
+        shared_weights = self._sum_shared_weights(terms)
         places = _find_places([text])
         brevity = _SHORT_MESSAGE if len(text) <= _MAX_SHORT_TEXT else 1
 
         likenesses = []
-        for row, item in self._choose_candidates(shared, most):
-            score = brevity * self._score_text(row, item, float(shared[row]), query_weight)
+        for row, item in self._choose_candidates(shared_weights, most):
+            score = brevity * self._score_text(row, item, float(shared_weights[row]), query_weight)
             score *= _compare_places(places, item.places)
             if score >= least:
                 likenesses.append(Likeness(item.key, row - item.rows.start, score))
@@ -295,8 +295,8 @@ class RepeatIndex:
 
     def _compute_rarity(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.float64]:
         """Return 1 for a term that at most one item has, and less for commoner ones."""
-        items = self._distinct_items + _ASSUMED_OTHER_ITEMS
-        share = np.log1p(items / self._frequency[columns].clip(min=1)) / np.log1p(items)
+        item_count = self._distinct_items + _ASSUMED_OTHER_ITEMS
+        share = np.log1p(item_count / self._frequency[columns].clip(min=1)) / np.log1p(item_count)
         rarity: npt.NDArray[np.float64] = share**_RARITY_POWER
         return rarity
 
@@ -306,29 +306,32 @@ class RepeatIndex:
             self.sort_terms()
 
         columns = terms.columns
-        stored = np.frombuffer(self._columns, np.int32)
+        stored_columns = np.frombuffer(self._columns, np.int32)
         sorted_count = len(self._sorted_columns)
         firsts = np.searchsorted(self._sorted_columns, columns, "left")
         lasts = np.searchsorted(self._sorted_columns, columns, "right")
         parts = [self._sorted_positions[first:last] for first, last in zip(firsts, lasts, strict=True)]
-        positions = np.concatenate([*parts, sorted_count + np.flatnonzero(np.isin(stored[sorted_count:], columns))])
+        positions = np.concatenate(
+            [*parts, sorted_count + np.flatnonzero(np.isin(stored_columns[sorted_count:], columns))]
+        )
 
         rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
-        weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored[positions])
-        weights *= terms.emphasis[np.searchsorted(columns, stored[positions])]
+        weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored_columns[positions])
+        weights *= terms.emphasis[np.searchsorted(columns, stored_columns[positions])]
         return np.bincount(rows, weights, len(self._item_of_row)).astype(np.float64)
 
     def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
         rows = np.flatnonzero(shared)
-        places_left = {True: most, False: most}
+        slots_left = {True: most, False: most}
         candidates = []
         for row in rows[np.argsort(-shared[rows], kind="stable")].tolist():
             item = self._item_of_row[row]
-            if item is not None and places_left[item.distinct]:
-                places_left[item.distinct] -= 1
+            if item is not None and slots_left[item.distinct]:
+                slots_left[item.distinct] -= 1
                 candidates.append((row, item))
                 if len(candidates) == 2 * most:
                     break
+
         return candidates
 
     def _score_text(self, row: int, item: _Item, shared: float, query_weight: float) -> float:
@@ -338,6 +341,6 @@ class RepeatIndex:
         evidence = shared / (query_weight**_MESSAGE_LENGTH_POWER * text_weight**_TEXT_LENGTH_POWER)
         cosine = shared / (query_weight * text_weight) ** 0.5
 
-        rivals = self._distinct_items if item.distinct else len(self._items) - self._distinct_items
-        asked = _LEAST_EVIDENCE * (1 + rivals / _FEW_ITEMS) ** _CROWD_POWER
-        return float(max(evidence / asked, cosine / _LEAST_COSINE))
+        rival_count = self._distinct_items if item.distinct else len(self._items) - self._distinct_items
+        required_evidence = _LEAST_EVIDENCE * (1 + rival_count / _FEW_ITEMS) ** _CROWD_POWER
+        return float(max(evidence / required_evidence, cosine / _LEAST_COSINE))

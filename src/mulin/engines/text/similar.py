@@ -78,21 +78,24 @@ class Index:
         """
         if key in self._places:
             raise KeyError(key)
+
         columns, damped = self._count_hashed_ngrams(text, title)
         self._frequency[columns] += 1
-        place = len(self._keys)
+
+        position = len(self._keys)
         self._keys.append(key)
-        self._places[key] = place
-        found, weights = self._build_tfidf_vector(columns, damped)
+        self._places[key] = position
+
+        kept_columns, weights = self._build_tfidf_vector(columns, damped)
         self._weights.extend(weights + [0.0] * (NGRAMS_PER_MESSAGE - len(weights)))
-        for entry, column in enumerate(found, place * NGRAMS_PER_MESSAGE):
-            known = self._entries.get(column)
-            if known is None:
+        for entry, column in enumerate(kept_columns, position * NGRAMS_PER_MESSAGE):
+            entries = self._entries.get(column)
+            if entries is None:
                 self._entries[column] = entry
-            elif isinstance(known, int):
-                self._entries[column] = array("q", (known, entry))
+            elif isinstance(entries, int):
+                self._entries[column] = array("q", (entries, entry))
             else:
-                known.append(entry)
+                entries.append(entry)
 
     def remove(self, key: str) -> None:
         """Remove a message from search results; n-gram frequencies keep counting it until the next rebuild.
@@ -103,9 +106,9 @@ class Index:
             There is no such message.
 
         """
-        place = self._places.pop(key)
-        self._keys[place] = None
-        self._weights[place * NGRAMS_PER_MESSAGE : (place + 1) * NGRAMS_PER_MESSAGE] = array(
+        position = self._places.pop(key)
+        self._keys[position] = None
+        self._weights[position * NGRAMS_PER_MESSAGE : (position + 1) * NGRAMS_PER_MESSAGE] = array(
             "f", [0.0] * NGRAMS_PER_MESSAGE
         )
 
@@ -123,22 +126,29 @@ class Index:
 
         """
         columns, weights = self._build_tfidf_vector(*self._count_hashed_ngrams(text, title))
-        held = [
+        postings = [
             (self._entries[column], weight)
             for column, weight in zip(columns, weights, strict=True)
             if column in self._entries
         ]
-        if not held:
+        if not postings:
             return []
-        lists = [np.array([known] if isinstance(known, int) else known, np.int64) for known, _ in held]
-        entries = np.concatenate(lists)
-        asked = np.repeat([weight for _, weight in held], [len(known) for known in lists])
-        stored = np.frombuffer(self._weights, np.float32)[entries]
-        scores = np.bincount(entries // NGRAMS_PER_MESSAGE, asked * stored, len(self._keys))
-        near = np.flatnonzero(scores >= least)
-        near = near[np.argsort(-scores[near].round(9), kind="stable")][:most]
-        keys = ((self._keys[place], float(scores[place])) for place in near.tolist())
-        return [Match(key, min(score, 1.0)) for key, score in keys if key is not None]
+
+        entry_arrays = [
+            np.array([ngram_entries] if isinstance(ngram_entries, int) else ngram_entries, np.int64)
+            for ngram_entries, _ in postings
+        ]
+        entries = np.concatenate(entry_arrays)
+        query_weights = np.repeat(
+            [weight for _, weight in postings], [len(ngram_entries) for ngram_entries in entry_arrays]
+        )
+        stored_weights = np.frombuffer(self._weights, np.float32)[entries]
+        scores = np.bincount(entries // NGRAMS_PER_MESSAGE, query_weights * stored_weights, len(self._keys))
+
+        best_positions = np.flatnonzero(scores >= least)
+        best_positions = best_positions[np.argsort(-scores[best_positions].round(9), kind="stable")][:most]
+        scored_keys = ((self._keys[position], float(scores[position])) for position in best_positions.tolist())
+        return [Match(key, min(score, 1.0)) for key, score in scored_keys if key is not None]
 
     def shared(self, text: str, other: str) -> list[tuple[int, int]]:
         """Return the passages of `other` that also occur in `text`, ignoring phrases common to many messages.
@@ -157,25 +167,30 @@ class Index:
 
         """
         letters = []
-        origin = []
-        for at, character in enumerate(other):
+        original_positions = []
+        for position, character in enumerate(other):
             for letter in normalize_without_spaces(character):
                 letters.append(letter)
-                origin.append(at)
-        plain = "".join(letters)
-        here, _ = extract_ngrams([plain], (2,))
-        asked, _ = extract_ngrams([normalize_without_spaces(text)], (2,))
-        few = max(_FEW, _COMMON_BIGRAM_SHARE * (len(self._keys) + self._others))
-        strong = np.isin(here, asked) & (self._frequency[hash_ngrams(here)] <= few)
+                original_positions.append(position)
+
+        normal_text = "".join(letters)
+        other_bigrams, _ = extract_ngrams([normal_text], (2,))
+        text_bigrams, _ = extract_ngrams([normalize_without_spaces(text)], (2,))
+        max_frequency = max(_FEW, _COMMON_BIGRAM_SHARE * (len(self._keys) + self._others))
+        is_shared_and_rare = np.isin(other_bigrams, text_bigrams) & (
+            self._frequency[hash_ngrams(other_bigrams)] <= max_frequency
+        )
+
         spans: list[tuple[int, int]] = []
-        for at in np.flatnonzero(strong).tolist():
-            if not plain[at : at + 2].isalnum():
+        for position in np.flatnonzero(is_shared_and_rare).tolist():
+            if not normal_text[position : position + 2].isalnum():
                 continue
-            start = origin[at]
-            end = origin[at + 1] + 1
+            start = original_positions[position]
+            end = original_positions[position + 1] + 1
             if spans and start < spans[-1][1]:
                 start = spans.pop()[0]
             spans.append((start, end))
+
         return spans
 
     def _count_hashed_ngrams(self, text: str, title: str) -> tuple[Columns, Floats]:

@@ -18,8 +18,8 @@ def _load_stroke_order() -> str:
 def _get_stroke_rank(sign: str) -> int:
     if sign in DOTS:
         return -1
-    found = _load_stroke_order().find(sign)
-    return found if found >= 0 else len(_load_stroke_order()) + ord(sign)
+    rank = _load_stroke_order().find(sign)
+    return rank if rank >= 0 else len(_load_stroke_order()) + ord(sign)
 
 
 def get_stroke_sort_key(name: str) -> tuple[int, ...]:

@@ -58,33 +58,36 @@ def fit_linear_svm(
     signs = np.full((n, count), -1, np.float32)
     signs[np.arange(n), classes] = 1
     cost = costs[:, None].astype(np.float32)
-    across = rows.T.tocsr()
+    transposed = rows.T.tocsr()
     weights = np.zeros((d, count), np.float32)
     values = np.zeros((n, count), np.float32)
-    start: npt.NDArray[np.float64] | None = None
+    initial_length: npt.NDArray[np.float64] | None = None
     for _ in range(50):
         slack = 1 - signs * values
-        inside = slack > 0
-        gradient = weights - 2 * (across @ (cost * signs * np.where(inside, slack, 0)))
+        is_inside_margin = slack > 0
+        gradient = weights - 2 * (transposed @ (cost * signs * np.where(is_inside_margin, slack, 0)))
         length = np.sqrt(_compute_columnwise_dot_products(gradient, gradient))
-        start = length if start is None else start
-        if (length <= tolerance * start).all():
+        initial_length = length if initial_length is None else initial_length
+        if (length <= tolerance * initial_length).all():
             break
-        step = _solve_newton_step(rows, across, gradient, np.where(inside, 2 * cost, np.float32(0)))
-        moved = rows @ step
+
+        step = _solve_newton_step(rows, transposed, gradient, np.where(is_inside_margin, 2 * cost, np.float32(0)))
+        value_step = rows @ step
         slope = _compute_columnwise_dot_products(gradient, step)
-        now = _squared_hinge_loss(weights, values, signs, cost)
-        share = np.ones(count, np.float32)
+        loss = _squared_hinge_loss(weights, values, signs, cost)
+        step_size = np.ones(count, np.float32)
         for _ in range(_HALVINGS):
             too_far = (
-                _squared_hinge_loss(weights + share * step, values + share * moved, signs, cost)
-                > now + 1e-4 * share * slope
+                _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
+                > loss + 1e-4 * step_size * slope
             )
             if not too_far.any():
                 break
-            share = np.where(too_far, share / 2, share).astype(np.float32)
-        weights += share * step
-        values += share * moved
+            step_size = np.where(too_far, step_size / 2, step_size).astype(np.float32)
+
+        weights += step_size * step
+        values += step_size * value_step
+
     return weights
 
 
@@ -102,24 +105,33 @@ def _squared_hinge_loss(weights: Floats, values: Floats, signs: Floats, cost: Fl
 
 
 def _solve_newton_step(
-    rows: scipy.sparse.csr_matrix, across: scipy.sparse.csr_matrix, gradient: Floats, curvature: Floats
+    rows: scipy.sparse.csr_matrix, transposed: scipy.sparse.csr_matrix, gradient: Floats, curvature: Floats
 ) -> Floats:
     """Solve (I + X' diag(curvature) X) step = -gradient for all classes side by side."""
     step = np.zeros_like(gradient)
     residual = -gradient
     direction = residual.copy()
-    length = first = _compute_columnwise_dot_products(residual, residual)
+    squared_residual = initial_residual = _compute_columnwise_dot_products(residual, residual)
     for _ in range(_INNER):
-        bent = direction + across @ (curvature * (rows @ direction))
-        going = length > 0.01 * first
-        along = np.where(
-            going, length / np.maximum(_compute_columnwise_dot_products(direction, bent), 1e-30), 0
+        curved_direction = direction + transposed @ (curvature * (rows @ direction))
+        is_unconverged = squared_residual > 0.01 * initial_residual
+        step_size = np.where(
+            is_unconverged,
+            squared_residual / np.maximum(_compute_columnwise_dot_products(direction, curved_direction), 1e-30),
+            0,
         ).astype(np.float32)
-        step += along * direction
-        residual -= along * bent
-        after = _compute_columnwise_dot_products(residual, residual)
-        if (after <= 0.01 * first).all():
+        step += step_size * direction
+        residual -= step_size * curved_direction
+
+        next_residual = _compute_columnwise_dot_products(residual, residual)
+        if (next_residual <= 0.01 * initial_residual).all():
             break
-        direction = residual + np.where(going, after / np.maximum(length, 1e-30), 0).astype(np.float32) * direction
-        length = after
+
+        direction = (
+            residual
+            + np.where(is_unconverged, next_residual / np.maximum(squared_residual, 1e-30), 0).astype(np.float32)
+            * direction
+        )
+        squared_residual = next_residual
+
     return step

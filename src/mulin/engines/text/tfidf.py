@@ -79,16 +79,19 @@ def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, c
     keys = np.sort(
         rows.astype(np.uint64) << np.uint64(52) | (_BITS30 - bits) << np.uint64(22) | columns.astype(np.uint64)
     )
+
     rows = (keys >> np.uint64(52)).astype(np.int64)
     starts = np.searchsorted(rows, np.arange(count + 1))
-    keep = np.arange(len(rows)) - starts[rows] < NGRAMS_PER_MESSAGE
-    keys = keys[keep]
-    rows = rows[keep]
+    is_kept = np.arange(len(rows)) - starts[rows] < NGRAMS_PER_MESSAGE
+    keys = keys[is_kept]
+    rows = rows[is_kept]
+
     weights = ((_BITS30 - (keys >> np.uint64(22) & _BITS30)) << np.uint64(1)).astype(np.uint32).view(np.float32)
     columns = (keys & np.uint64(COLUMNS - 1)).astype(np.int64)
     rows = rows[weights > 0]
     columns = columns[weights > 0]
     weights = weights[weights > 0]
+
     length = np.sqrt(np.bincount(rows, weights.astype(np.float64) ** 2, count))
     length[length == 0] = 1
     starts = np.searchsorted(rows, np.arange(count + 1))
@@ -101,19 +104,23 @@ def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scip
     """Return many messages' TF-IDF vectors, with frequencies from the same messages; shape (messages, COLUMNS)."""
     frequency = np.zeros(COLUMNS, np.int64)
     batches = []
-    for part in _iter_batch_slices(len(titles)):
-        rows, columns, damped = count_hashed_ngrams(titles[part], details[part])
+    for batch in _iter_batch_slices(len(titles)):
+        rows, columns, damped = count_hashed_ngrams(titles[batch], details[batch])
         np.add.at(frequency, columns, 1)
         batches.append((rows.astype(np.int32), columns.astype(np.int32), damped))
+
     weight = compute_idf_weights(frequency, len(titles))
-    found = []
-    for part, (row, column, value) in zip(_iter_batch_slices(len(titles)), batches, strict=True):
-        count = min(part.stop, len(titles)) - part.start
-        found.append(
+    matrices = []
+    for batch, (row, column, value) in zip(_iter_batch_slices(len(titles)), batches, strict=True):
+        count = min(batch.stop, len(titles)) - batch.start
+        matrices.append(
             keep_top_weighted_ngrams(row.astype(np.int64), column.astype(np.int64), value * weight[column], count)
         )
+
     return (
-        scipy.sparse.vstack(found, format="csr") if found else scipy.sparse.csr_matrix((0, COLUMNS), dtype=np.float32)
+        scipy.sparse.vstack(matrices, format="csr")
+        if matrices
+        else scipy.sparse.csr_matrix((0, COLUMNS), dtype=np.float32)
     )
 
 

@@ -67,8 +67,8 @@ class _CleanedCharacters(dict[int, str]):
     """A lazily filled `str.translate` table that drops or replaces invisible and invalid characters."""
 
     def __missing__(self, code: int) -> str:
-        self[code] = seen = _replace_unprintable_character(chr(code))
-        return seen
+        self[code] = replacement = _replace_unprintable_character(chr(code))
+        return replacement
 
 
 _CLEANED_CHARACTERS = _CleanedCharacters()
@@ -79,11 +79,13 @@ def _replace_unprintable_character(character: str) -> str:
         return character
     if "\ufe00" <= character <= "\ufe0f" or "\U000e0100" <= character <= "\U000e01ef":
         return ""
+
     kind = unicodedata.category(character)
     if kind == "Cf":
         return ""
     if kind == "Cc":
         return " "
+
     return _UNKNOWN if kind == "Cs" or ord(character) in _UNASSIGNED else character
 
 
@@ -95,10 +97,12 @@ def _encode_as_ascii_letters(character: str) -> str:
         code -= len(_UNASSIGNED)
     if code >= _SURROGATES.stop:
         code -= len(_SURROGATES)
+
     letters = []
     for _ in range(_SPELLING):
         code, rest = divmod(code, 26)
         letters.append(chr(ord("a") + rest))
+
     return "".join(letters)
 
 
@@ -136,9 +140,9 @@ def index_terms(text: str) -> str:
     """
     terms: list[str] = []
     for run in normal(text).split():
-        spelled = [_ENCODED_CHARACTERS[character] for character in run]
-        terms.extend(a + b for a, b in pairwise(spelled))
-        terms.append(spelled[-1])
+        encoded = [_ENCODED_CHARACTERS[character] for character in run]
+        terms.extend(first + second for first, second in pairwise(encoded))
+        terms.append(encoded[-1])
     return " ".join(terms)
 
 
@@ -176,7 +180,7 @@ class Query:
     @property
     def like_any(self) -> list[list[str]]:
         """Return, for each search word, the LIKE patterns of its spellings."""
-        return [[_build_like_pattern(way) for way in ways] for ways in self.spellings]
+        return [[_build_like_pattern(spelling) for spelling in word_spellings] for word_spellings in self.spellings]
 
     def __bool__(self) -> bool:
         """Return whether the query has any word; an empty query must not be sent to a database."""
@@ -191,8 +195,8 @@ class Query:
         True
 
         """
-        plain = normal(text)
-        return all(any(way in plain for way in ways) for ways in self.spellings)
+        normal_text = normal(text)
+        return all(any(spelling in normal_text for spelling in word_spellings) for word_spellings in self.spellings)
 
 
 def query(text: str) -> Query:
@@ -230,21 +234,22 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
     True
 
     """
-    spellings = tuple(dict.fromkeys(tuple(ways) for ways in words))
+    spellings = tuple(dict.fromkeys(tuple(word_spellings) for word_spellings in words))
     fts5 = []
     phrases = []
-    sets = []
-    for ways in spellings:
-        forms = [_format_full_text_phrases(way) for way in ways]
+    unordered_queries = []
+    for word_spellings in spellings:
+        forms = [_format_full_text_phrases(spelling) for spelling in word_spellings]
         fts5.append(_join_search_terms_with_or([form[0] for form in forms], " OR "))
         phrases.append(_join_search_terms_with_or([form[1] for form in forms], " | "))
-        sets.append(_join_search_terms_with_or([form[2] for form in forms], " | "))
+        unordered_queries.append(_join_search_terms_with_or([form[2] for form in forms], " | "))
+
     return Query(
-        words=tuple(ways[0] for ways in spellings),
+        words=tuple(word_spellings[0] for word_spellings in spellings),
         fts5=" AND ".join(fts5),
         tsquery=" & ".join(phrases),
-        tsquery_any_length=" & ".join(sets),
-        like=tuple(_build_like_pattern(ways[0]) for ways in spellings),
+        tsquery_any_length=" & ".join(unordered_queries),
+        like=tuple(_build_like_pattern(word_spellings[0]) for word_spellings in spellings),
         spellings=spellings,
     )
 
