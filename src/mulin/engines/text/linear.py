@@ -132,18 +132,17 @@ class NgramClassifier:
         vocabulary = Vocabulary.learn(texts, settings.sizes, min_texts)
         counts = vocabulary.build_count_matrix(texts)
         scale = compute_smoothed_idf(counts) * np.sqrt(_compute_ngram_log_odds_spread(counts, classes, count))
-        weights = svm.fit_linear_svm(
-            _build_feature_vectors(counts, scale, settings.reach), classes, count, shares * np.float32(settings.cost)
-        )
-        # Kept in half precision, so that a stored model answers exactly as the one just trained.
+        vectors = _build_feature_vectors(counts, scale, settings.reach)
+        weights = svm.fit_linear_svm(vectors, classes, count, shares * np.float32(settings.cost))
         weights *= np.float32(settings.say)
+
+        # Kept in half precision, so that a stored model answers exactly as the one just trained.
         return cls(vocabulary, scale.astype(np.float16).astype(np.float32), _round_to_float16(weights), settings.reach)
 
     def values(self, texts: Sequence[str]) -> Floats:
         """Return the decision values of normalised texts, shape (n, k)."""
-        values: Floats = (
-            _build_feature_vectors(self.vocabulary.build_count_matrix(texts), self.scale, self.reach) @ self.weights
-        )
+        counts = self.vocabulary.build_count_matrix(texts)
+        values: Floats = _build_feature_vectors(counts, self.scale, self.reach) @ self.weights
         return values
 
     def extract_features(self, text: str) -> TextFeatures:
@@ -212,6 +211,5 @@ def _compute_ngram_log_odds_spread(
 def _build_feature_vectors(counts: scipy.sparse.csr_matrix, scale: Floats, reach: float) -> scipy.sparse.csr_matrix:
     """Return the texts' feature vectors, with a final column of ones for the bias."""
     vectors = weight_and_normalize_rows(counts, scale) * np.float32(reach)
-    return scipy.sparse.hstack(
-        [vectors, scipy.sparse.csr_matrix(np.ones((counts.shape[0], 1), np.float32))], format="csr"
-    )
+    bias_column = scipy.sparse.csr_matrix(np.ones((counts.shape[0], 1), np.float32))
+    return scipy.sparse.hstack([vectors, bias_column], format="csr")

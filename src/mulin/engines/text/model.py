@@ -123,9 +123,11 @@ class Model:
         if sum(lengths) != len(body) or hashlib.sha256(body).digest() != digest:
             raise ModelError("the model is damaged")
 
-        metadata = json.loads(body[: lengths[0]])
-        title = NgramClassifier.from_bytes(body[lengths[0] : lengths[0] + lengths[1]])
-        detail = NgramClassifier.from_bytes(body[lengths[0] + lengths[1] :])
+        title_start = lengths[0]
+        detail_start = title_start + lengths[1]
+        metadata = json.loads(body[:title_start])
+        title = NgramClassifier.from_bytes(body[title_start:detail_start])
+        detail = NgramClassifier.from_bytes(body[detail_start:])
         qualities = {
             kind: Quality(**{**quality, "table": tuple(map(tuple, quality["table"]))})
             for kind, quality in metadata["qualities"].items()
@@ -179,9 +181,9 @@ def train(
     classes = np.array([class_by_label[label] for label, *_ in messages], np.int64)
     titles = [title for _, title, _ in messages]
     details = [detail for *_, detail in messages]
-    training_set = TrainingSet(
-        titles, details, classes, [(class_by_label[label], word) for label, word in keywords], len(labels)
-    )
+    keyword_examples = [(class_by_label[label], word) for label, word in keywords]
+    training_set = TrainingSet(titles, details, classes, keyword_examples, len(labels))
+
     all_rows = np.ones(len(messages), bool)
     title_view, detail_view = training_set.train_classifiers(all_rows)
     qualities = training_set.cross_validate() if measure and len(messages) >= MIN_EXAMPLES_TO_MEASURE else {}

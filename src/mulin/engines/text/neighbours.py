@@ -52,9 +52,9 @@ def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.spars
     rank = np.empty(len(frequency), np.int32)
     rank[np.argsort(-frequency, kind="stable")] = np.arange(len(frequency))
     shape = (vectors.shape[0], len(frequency))
-    narrow = scipy.sparse.csr_matrix(
-        (vectors.data.copy(), rank[column], vectors.indptr), shape
-    )  # sorting moves the data
+
+    # The data is copied because sorting the indices moves it.
+    narrow = scipy.sparse.csr_matrix((vectors.data.copy(), rank[column], vectors.indptr), shape)
     narrow.sort_indices()
     return narrow
 

@@ -55,11 +55,10 @@ def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) 
     by_lead = np.argsort(-lead, kind="stable")
     case_counts = np.arange(1, len(lead) + 1)
     correct_counts = np.cumsum(is_right[by_lead])
-    precise_cutoffs = np.flatnonzero(
-        (case_counts >= _MIN_CASES_ABOVE_MARGIN)
-        & (_wilson_lower_bound(correct_counts, case_counts) >= _REQUIRED_PRECISION)
-    )
+    is_precise = _wilson_lower_bound(correct_counts, case_counts) >= _REQUIRED_PRECISION
+    precise_cutoffs = np.flatnonzero((case_counts >= _MIN_CASES_ABOVE_MARGIN) & is_precise)
     filed_count = int(precise_cutoffs[-1]) + 1 if len(precise_cutoffs) else 0
+
     return Quality(
         examples=len(classes),
         macro_f1=compute_macro_f1(classes, order[:, 0], values.shape[1]),

@@ -91,7 +91,10 @@ def _list_number_spellings(typed: str, number: str, unit: str) -> Spellings:
         value = (_DIGITS.index(tens or "一") * 10 if ten else 0) + _DIGITS.index(ones or "零")
 
     tens_digit, ones_digit = divmod(value, 10)
-    han = (_DIGITS[tens_digit] if tens_digit > 1 else "") + "十" * bool(tens_digit) + _DIGITS[ones_digit].strip("零")
+    chinese_tens = _DIGITS[tens_digit] if tens_digit > 1 else ""
+    chinese_ten = "十" if tens_digit else ""
+    han = chinese_tens + chinese_ten + _DIGITS[ones_digit].strip("零")
+
     names = _BUILDING if unit in {*_BUILDING, "#楼", "棟"} else (unit,)
     spellings = (f"{numeral}{name}" for name in names for numeral in (han, value, f"{value} "))
     return tuple(dict.fromkeys((typed, *spellings)))
@@ -121,11 +124,19 @@ def build_numbered_word_regex(spellings: Spellings) -> str:
     """
     if len(spellings) == 1:
         return ""
-    after: dict[str, list[str]] = {}
-    for way in spellings:
-        longer = "0-9" if way[0].isascii() else _DIGITS[2:] if way[0] == "十" else "十百零"
-        after.setdefault(longer, []).append(way)
-    return "|".join(f"(^|[^{longer}])({'|'.join(ways)})" for longer, ways in after.items())
+
+    # The spellings, by the characters that would make them part of a longer number.
+    by_forbidden_prefix: dict[str, list[str]] = {}
+    for spelling in spellings:
+        if spelling[0].isascii():
+            forbidden = "0-9"
+        elif spelling[0] == "十":
+            forbidden = _DIGITS[2:]
+        else:
+            forbidden = "十百零"
+        by_forbidden_prefix.setdefault(forbidden, []).append(spelling)
+
+    return "|".join(f"(^|[^{forbidden}])({'|'.join(group)})" for forbidden, group in by_forbidden_prefix.items())
 
 
 def broaden_search_question(text: str) -> str:
@@ -154,8 +165,16 @@ def broaden_search_question(text: str) -> str:
     '居住证'
 
     """
-    words = []
-    for typed, *others in parse_search_question(text):
-        word = typed if others else _COMPANY_SUFFIX.sub("", typed)
-        words += re.findall("..", word) if not others and _EVEN_RUN.fullmatch(word) else [word]
+    words: list[str] = []
+    for typed, *other_spellings in parse_search_question(text):
+        if other_spellings:
+            words.append(typed)
+            continue
+
+        word = _COMPANY_SUFFIX.sub("", typed)
+        if _EVEN_RUN.fullmatch(word):
+            words += re.findall("..", word)
+        else:
+            words.append(word)
+
     return " ".join(words)

@@ -174,7 +174,8 @@ def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
     spans: list[tuple[int, int]] = []
     for position in range(min(len(other), _MAX_CHARACTERS) - 1):
         if normal(other[position : position + 2]) in pairs:
-            start = spans.pop()[0] if spans and position < spans[-1][1] else position
+            overlaps_previous = bool(spans) and position < spans[-1][1]
+            start = spans.pop()[0] if overlaps_previous else position
             spans.append((start, position + 2))
     return spans
 
@@ -310,10 +311,9 @@ class RepeatIndex:
         sorted_count = len(self._sorted_columns)
         firsts = np.searchsorted(self._sorted_columns, columns, "left")
         lasts = np.searchsorted(self._sorted_columns, columns, "right")
-        parts = [self._sorted_positions[first:last] for first, last in zip(firsts, lasts, strict=True)]
-        positions = np.concatenate(
-            [*parts, sorted_count + np.flatnonzero(np.isin(stored_columns[sorted_count:], columns))]
-        )
+        sorted_hits = [self._sorted_positions[first:last] for first, last in zip(firsts, lasts, strict=True)]
+        unsorted_hits = sorted_count + np.flatnonzero(np.isin(stored_columns[sorted_count:], columns))
+        positions = np.concatenate([*sorted_hits, unsorted_hits])
 
         rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
         weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored_columns[positions])

@@ -108,9 +108,8 @@ class Index:
         """
         position = self._places.pop(key)
         self._keys[position] = None
-        self._weights[position * NGRAMS_PER_MESSAGE : (position + 1) * NGRAMS_PER_MESSAGE] = array(
-            "f", [0.0] * NGRAMS_PER_MESSAGE
-        )
+        start = position * NGRAMS_PER_MESSAGE
+        self._weights[start : start + NGRAMS_PER_MESSAGE] = array("f", [0.0] * NGRAMS_PER_MESSAGE)
 
     def similar(self, text: str, most: int = 5, *, title: str = "", least: float = 0.1) -> list[Match]:
         """Return the most similar messages, best first, with ties in the order they were added.

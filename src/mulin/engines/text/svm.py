@@ -77,10 +77,8 @@ def fit_linear_svm(
         loss = _squared_hinge_loss(weights, values, signs, cost)
         step_size = np.ones(count, np.float32)
         for _ in range(_HALVINGS):
-            too_far = (
-                _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
-                > loss + 1e-4 * step_size * slope
-            )
+            trial_loss = _squared_hinge_loss(weights + step_size * step, values + step_size * value_step, signs, cost)
+            too_far = trial_loss > loss + 1e-4 * step_size * slope  # Armijo's condition
             if not too_far.any():
                 break
             step_size = np.where(too_far, step_size / 2, step_size).astype(np.float32)
@@ -98,9 +96,8 @@ def _compute_columnwise_dot_products(a: Floats, b: Floats) -> npt.NDArray[np.flo
 
 def _squared_hinge_loss(weights: Floats, values: Floats, signs: Floats, cost: Floats) -> npt.NDArray[np.float64]:
     slack = np.maximum(0, 1 - signs * values)
-    total: npt.NDArray[np.float64] = _compute_columnwise_dot_products(weights, weights) / 2 + (
-        cost * slack * slack
-    ).sum(axis=0, dtype=np.float64)
+    penalty = _compute_columnwise_dot_products(weights, weights) / 2
+    total: npt.NDArray[np.float64] = penalty + (cost * slack * slack).sum(axis=0, dtype=np.float64)
     return total
 
 
@@ -115,11 +112,8 @@ def _solve_newton_step(
     for _ in range(_INNER):
         curved_direction = direction + transposed @ (curvature * (rows @ direction))
         is_unconverged = squared_residual > 0.01 * initial_residual
-        step_size = np.where(
-            is_unconverged,
-            squared_residual / np.maximum(_compute_columnwise_dot_products(direction, curved_direction), 1e-30),
-            0,
-        ).astype(np.float32)
+        denominator = np.maximum(_compute_columnwise_dot_products(direction, curved_direction), 1e-30)
+        step_size = np.where(is_unconverged, squared_residual / denominator, 0).astype(np.float32)
         step += step_size * direction
         residual -= step_size * curved_direction
 
@@ -127,11 +121,8 @@ def _solve_newton_step(
         if (next_residual <= 0.01 * initial_residual).all():
             break
 
-        direction = (
-            residual
-            + np.where(is_unconverged, next_residual / np.maximum(squared_residual, 1e-30), 0).astype(np.float32)
-            * direction
-        )
+        momentum = np.where(is_unconverged, next_residual / np.maximum(squared_residual, 1e-30), 0).astype(np.float32)
+        direction = residual + momentum * direction
         squared_residual = next_residual
 
     return step

@@ -44,9 +44,9 @@ def count_hashed_ngrams(titles: Sequence[str], details: Sequence[str]) -> tuple[
 
     """
     title_grams, title_rows = extract_ngrams([normalize_without_spaces(title)[:_TITLE] for title in titles], (2, 3))
-    grams, rows = extract_ngrams(
-        [normalize_without_spaces(detail[: 4 * _DETAIL])[:_DETAIL] for detail in details], (2, 3)
-    )
+    normal_details = [normalize_without_spaces(detail[: 4 * _DETAIL])[:_DETAIL] for detail in details]
+    grams, rows = extract_ngrams(normal_details, (2, 3))
+
     grams = np.concatenate([*[title_grams] * _TITLE_TIMES, grams])
     rows = np.concatenate([*[title_rows] * _TITLE_TIMES, rows])
     keys, counts = np.unique(rows * COLUMNS + hash_ngrams(grams), return_counts=True)
@@ -117,11 +117,9 @@ def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scip
             keep_top_weighted_ngrams(row.astype(np.int64), column.astype(np.int64), value * weight[column], count)
         )
 
-    return (
-        scipy.sparse.vstack(matrices, format="csr")
-        if matrices
-        else scipy.sparse.csr_matrix((0, COLUMNS), dtype=np.float32)
-    )
+    if not matrices:
+        return scipy.sparse.csr_matrix((0, COLUMNS), dtype=np.float32)
+    return scipy.sparse.vstack(matrices, format="csr")
 
 
 def _iter_batch_slices(count: int) -> Iterator[slice]:

@@ -240,9 +240,9 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
     unordered_queries = []
     for word_spellings in spellings:
         forms = [_format_full_text_phrases(spelling) for spelling in word_spellings]
-        fts5.append(_join_search_terms_with_or([form[0] for form in forms], " OR "))
-        phrases.append(_join_search_terms_with_or([form[1] for form in forms], " | "))
-        unordered_queries.append(_join_search_terms_with_or([form[2] for form in forms], " | "))
+        fts5.append(_join_search_terms_with_or([fts5_form for fts5_form, _, _ in forms], " OR "))
+        phrases.append(_join_search_terms_with_or([phrase for _, phrase, _ in forms], " | "))
+        unordered_queries.append(_join_search_terms_with_or([unordered for _, _, unordered in forms], " | "))
 
     return Query(
         words=tuple(word_spellings[0] for word_spellings in spellings),
@@ -258,11 +258,18 @@ def _format_full_text_phrases(spelling: str) -> tuple[str, str, str]:
     """Return a search word as an SQLite FTS5 phrase, a PostgreSQL tsquery phrase, and an unordered tsquery."""
     terms = index_terms(spelling).split()
     is_prefix = len(spelling.rsplit(maxsplit=1)[-1]) == 1
-    terms = terms if is_prefix else terms[:-1]  # the run may go on in the text
-    quoted = [f"'{term}'" for term in terms]
-    quoted[-1] += ":*" * is_prefix
-    phrase = quoted[0] if is_prefix and len(quoted) == 1 else "(" + " <-> ".join(quoted) + ")"
-    return f'"{" ".join(terms)}"' + "*" * is_prefix, phrase, " & ".join(dict.fromkeys(quoted))
+    if not is_prefix:
+        terms = terms[:-1]  # the run may go on in the text
+
+    fts5_phrase = f'"{" ".join(terms)}"'
+    quoted_terms = [f"'{term}'" for term in terms]
+    if is_prefix:
+        fts5_phrase += "*"
+        quoted_terms[-1] += ":*"
+
+    is_lone_prefix = is_prefix and len(quoted_terms) == 1
+    tsquery_phrase = quoted_terms[0] if is_lone_prefix else "(" + " <-> ".join(quoted_terms) + ")"
+    return fts5_phrase, tsquery_phrase, " & ".join(dict.fromkeys(quoted_terms))
 
 
 def _join_search_terms_with_or(parts: list[str], sign: str) -> str:
